@@ -17,7 +17,7 @@ from operator import or_
 
 from conclave.base.errors import ModelMistake
 from conclave.base.text import Context, Phrase, Text
-from conclave.language.data.sizes import size_overrides
+from conclave.language.data.variant import variant_of
 from conclave.language.election import (
     Election,
     can_hear,
@@ -57,8 +57,6 @@ Goal = Callable[..., bool]
 
 CAN_ELECT = Atom("can elect", if_never="no leader can ever be elected")
 
-LASTING_LEADER = "lasting leader"
-"""Name of the size that marks a copy of a model in which leaders may not take turns."""
 
 ABOUT_FOLLOWERS = ("no dead leader", "agreement", "no stuck state", "recovery", "no dead end")
 """The properties that read ``leader_of``. Of these, only ``recovery`` can do without it."""
@@ -208,7 +206,7 @@ def recovery(m: Election) -> Formula | LeftOut:
     assumed to stop, wrong suspicions too. If nodes may crash and no leader ever does, the property holds vacuously.
     So it does if no leader can be elected in any run that has lost one.
     """
-    if takes_turns(m) and LASTING_LEADER not in size_overrides(m):
+    if takes_turns(m) and not variant_of(m).requires_lasting_leader:
         return recurs(m, one_leads_alone)
     goal, _ = goals_of_recovery(m)
     return lasts_for_one_node(m, goal)

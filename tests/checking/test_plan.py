@@ -74,7 +74,10 @@ def test_nothing_is_asked_or_compiled_twice(seed, monkeypatch):
     with recording() as log:
         run_engine(Request(timed_election(seed, TIMEOUTS[seed % 2]), properties=properties, threads=1))
 
-    asked = Counter(repr((subject_of(entry), entry.engine, entry.unit, entry.parameters, entry.sizes)) for entry in log)
+    asked = Counter(
+        repr((subject_of(entry), entry.engine, entry.unit, entry.parameters, entry.sizes, entry.variant))
+        for entry in log
+    )
     assert len(asked) > 1 or seed % 2  # with durations, some of these models never reach their bound
     assert {*asked.values()} == {*compiled.values()} == {1}
 
@@ -273,5 +276,5 @@ class Flood(Election):
 """
     with recording() as log:
         assert run_engine(Request(define(source)["Flood"](), properties=["uniqueness"], threads=1), "every-n").holds
-    asked = Counter(repr((entry.engine, entry.parameters, entry.sizes)) for entry in log)
+    asked = Counter(repr((entry.engine, entry.parameters, entry.sizes, entry.variant)) for entry in log)
     assert len(asked) > 2 and {*asked.values()} == {1}

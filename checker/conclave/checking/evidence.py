@@ -34,7 +34,7 @@ class Answer(NamedTuple):
     carries: Carries
 
 
-class Variant(NamedTuple):
+class RelatedModel(NamedTuple):
     """A changed model, and what carries over from it."""
 
     model: Model

@@ -5,19 +5,18 @@ them. ``plan.py`` asks each of these, and beyond its horizon, too. So the states
 verdict: a command gets its verdicts from ``run_engine``, and whatever it reads off a graph, it limits to that question.
 """
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any
 
 from conclave.base.exact import Time
-from conclave.language.data.sizes import resized, size_overrides
+from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.model import Model
 from conclave.language.network import FIFO
 from conclave.language.parameter_text import parse_parameters
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import FairnessGroup
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, has_timeouts, has_unstated_budget, with_early_timeouts
-from conclave.language.timeouts.clock import EXTRA_STALL
 from conclave.language.timeouts.expansion import fairness_for_starvation
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION, SLOW_LINKS, has_durations
 from conclave.language.timeouts.rivals import rival_timing
@@ -88,7 +87,8 @@ def longest_stall(model: Model) -> Time:
 
 def with_longer_stall(model: Model, time: Time) -> Model:
     """Lengthen a default stall by ``time``."""
-    return resized(model, {EXTRA_STALL: size_overrides(model).get(EXTRA_STALL, 0) + time})
+    variant = variant_of(model)
+    return copy_model(model, variant=replace(variant, extra_stall=variant.extra_stall + time))
 
 
 def first_question(model: Model) -> Model:

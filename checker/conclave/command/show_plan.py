@@ -4,33 +4,10 @@ from collections.abc import Mapping, Sequence
 
 from conclave.base.numerals import plural
 from conclave.checking.asking.log import Entry
-from conclave.language.data.lifted_bounds import (
-    CHOSEN_BOUND,
-    IN_PLACE_OF_BOUNDS,
-    KNOWN_PROGRESS,
-    LIFTED_LINE,
-    SATURATED,
-    WIDENED,
-)
-from conclave.language.timeouts.clock import EXTRA_STALL
-from conclave.language.timeouts.expansion import LASTING_FAULTS, ONLY_UNTIED
-from conclave.specs.election import LASTING_LEADER
 
 _HEADINGS = ("question", "engine", "searched", "time", "", "answer", "with")
 _ALIGNMENTS = "<<>><<<"
 _BACKGROUND = "*"
-
-_MARKS = (
-    KNOWN_PROGRESS,
-    SATURATED,
-    LASTING_LEADER,
-    IN_PLACE_OF_BOUNDS,
-    LIFTED_LINE,
-    LASTING_FAULTS,
-    ONLY_UNTIED,
-    WIDENED,
-    EXTRA_STALL,
-)
 
 
 def plan_table(entries: Sequence[Entry], activities: Mapping[str, float], total: float) -> str:
@@ -54,15 +31,15 @@ def _row(entry: Entry, first: Entry) -> tuple[str, ...]:
 
 
 def _variant(entry: Entry, first: Entry) -> str:
-    """Name the parameters that differ from the user's, and the sizes."""
+    """Name the parameters that differ from the user's, the sizes, and the limits of growing numbers."""
     parts = [f"{name}={value}" for name, value in entry.parameters.items() if value != first.parameters.get(name)]
-    if entry.sizes.get(WIDENED, 1) > 1:  # its other marks follow from the question
+    variant = entry.variant
+    if variant.widening not in (None, 1):  # its limits follow from the question
         return ", ".join(parts)
-    for name, value in entry.sizes.items():
-        if name == SATURATED and value and not any(other.startswith(CHOSEN_BOUND) for other in entry.sizes):
-            parts.append(f"gaps up to {value}")
-        elif name.startswith(CHOSEN_BOUND):
-            parts.append(f"a {name} at {value}")
-        elif value and not name.startswith(_MARKS):
-            parts.append(f"{name} of size {value}")
+    parts += (f"{name} of size {value}" for name, value in entry.sizes.items() if value)
+    parts += (f"a bound of {slot} at {bound}" for slot, bound in variant.chosen_bounds)
+    if variant.gap_limit and not variant.chosen_bounds:
+        parts.append(f"gaps up to {variant.gap_limit}")
+    if variant.lifted_room:
+        parts.append(f"lifted bounds of size {variant.lifted_room}")
     return ", ".join(parts)

@@ -14,8 +14,9 @@ from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.compatibility import flags
 from conclave.language.data.domains import Bool, Fifo, Map, Optional, Range, Var
 from conclave.language.data.expressions import Expression
-from conclave.language.data.sizes import SIZES, Overflow, Size, open_size
+from conclave.language.data.sizes import Overflow, Size, open_size
 from conclave.language.data.types import Type
+from conclave.language.data.variant import SIZES
 from conclave.language.election import Election
 from conclave.language.params import UNLIMITED, Param
 from conclave.language.rules import fault, rule, when

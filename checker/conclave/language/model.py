@@ -24,8 +24,8 @@ from conclave.language.classes.overriding import overriding_warnings
 from conclave.language.compatibility import flags
 from conclave.language.compatibility.additions import addition_warnings
 from conclave.language.data.initial_values import InitialKind, InitialValues
-from conclave.language.data.sizes import SIZES
 from conclave.language.data.values import Slot
+from conclave.language.data.variant import AS_WRITTEN, SIZES, VARIANT
 from conclave.language.diagnostics.mistakes import did_you_mean
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.diagnostics.warnings import warn
@@ -72,8 +72,9 @@ class Model(Namespace):
     def __init__(self, **parameters: Any) -> None:
         cls = type(self)
         sizes = parameters.pop(SIZES, {})
+        variant = parameters.pop(VARIANT, AS_WRITTEN)
         read_declarations(cls, Model)  # A notebook may have added rules since the class was created.
-        bind(self, parameters, sizes)
+        bind(self, parameters, sizes, variant)
 
         _check_environment(self)
         for warning in (*overriding_warnings(cls), *addition_warnings(cls)):
@@ -86,6 +87,8 @@ class Model(Namespace):
             raise ModelMistake(problem, remedy, position_of(getattr(cls, self.initial_names[0])))
         self.load(first)
         reject_ignored_cuts(self)
+        if variant.removed_rules:  # last, since the checks above are about the rules as written
+            vars(self)["rules"] = tuple(rule for rule in self.rules if rule.name not in variant.removed_rules)
 
     def check_environment(self) -> None:
         """Hook for the environment classes: raise ``UsageError`` for parameters that have no effect on this model."""

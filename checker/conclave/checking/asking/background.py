@@ -24,7 +24,8 @@ from conclave.base.errors import ConclaveError
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.asking.follow_up import GRACE_SECONDS, Ask
 from conclave.checking.asking.log import Entry, asking, new_entry, record, recording
-from conclave.language.data.sizes import resized, size_overrides
+from conclave.language.data.sizes import size_overrides
+from conclave.language.data.variant import Variant, copy_model, variant_of
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR
@@ -48,11 +49,14 @@ class Key(NamedTuple):
     engine: str
     parameters: frozenset[tuple[str, str]]
     sizes: frozenset[tuple[str, int]]
+    variant: Variant
     inputs: tuple[Hashable, ...]
 
 
 def key_of(engine: str, model: Model, *inputs: Hashable) -> Key:
-    return Key(engine, frozenset(shown_parameters(model).items()), frozenset(size_overrides(model).items()), inputs)
+    parameters = frozenset(shown_parameters(model).items())
+    sizes = frozenset(size_overrides(model).items())
+    return Key(engine, parameters, sizes, variant_of(model), inputs)
 
 
 class Job(NamedTuple, Generic[T]):
@@ -95,7 +99,7 @@ class Process:
 
         with suppress(GaveUp, ConclaveError):  # the work is then repeated here, and meets the same exception
             for entries, data in self.worker.messages():
-                self.values.append(from_bytes(data, lambda: resized(self._model, {})))
+                self.values.append(from_bytes(data, lambda: copy_model(self._model)))
                 for entry in entries:
                     record(replace(entry, is_in_background=True))
 

@@ -7,7 +7,8 @@ from dataclasses import replace
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake
 from conclave.checking import budgets
-from conclave.language.data.sizes import resized, size_overrides
+from conclave.language.data.sizes import size_overrides
+from conclave.language.data.variant import AS_WRITTEN, copy_model, variant_of
 from conclave.language.model import Model
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import RUNS
@@ -63,10 +64,15 @@ def with_grace(deadline: Deadline) -> Deadline:
     return Deadline(None if remaining is None else max(remaining + GRACE_SECONDS - overdue, 0.0))
 
 
-def with_sizes_of(earlier: Model, model: Model) -> Model:
-    """Start a variant with the sizes that an earlier search has needed. Each overflow would cost a compilation."""
-    if not size_overrides(earlier):
+def with_limits_of(earlier: Model, model: Model) -> Model:
+    """Return ``model`` with the sizes that an earlier search has needed, and the limits that have kept it finite.
+
+    Each overflow would cost a compilation, and with other limits the two answers would be about different scopes.
+    """
+    sizes = size_overrides(earlier)
+    variant = variant_of(model).with_limits_of(variant_of(earlier))
+    if not sizes and variant == AS_WRITTEN:
         return model
     with suppress(ModelMistake):  # the variant may have larger messages
-        return resized(model, size_overrides(earlier))
+        return copy_model(model, sizes=sizes, variant=variant)
     return model

@@ -10,6 +10,7 @@ from conclave.base.stopwatch import Lap, timing
 from conclave.checking.cutoffs import with_cutoffs
 from conclave.checking.engine import engines
 from conclave.language.data.sizes import size_overrides
+from conclave.language.data.variant import Variant, variant_of
 from conclave.language.model import Model
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Run
@@ -17,12 +18,13 @@ from conclave.semantics.results.verdict import Run
 
 @dataclass
 class Entry:
-    """question: its name in the plan. sizes: those that were enlarged, and the marks of a copy of the model."""
+    """question: its name in the plan. sizes: those that were enlarged."""
 
     question: str
     engine: str
     parameters: dict[str, str]
     sizes: dict[str, int]
+    variant: Variant
     states: int | None = None
     seconds: float = 0.0
     answer: str = ""
@@ -68,7 +70,7 @@ def asking_all(question: str) -> Iterator[None]:
 
 def new_entry(engine: str, model: Model) -> Entry:
     parameters = {name: declared.show(model.parameters[name]) for name, declared in model.declared_parameters.items()}
-    return Entry(_QUESTION.get(), engine, parameters, dict(size_overrides(model)))
+    return Entry(_QUESTION.get(), engine, parameters, dict(size_overrides(model)), variant_of(model))
 
 
 def record(entry: Entry) -> None:

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field, replace
 
 from conclave.base.deadline import Cause, GaveUp, time_limit
 from conclave.checking.asking.background import Background
-from conclave.checking.asking.follow_up import Ask, as_sample, as_search, follow_up, with_sizes_of
+from conclave.checking.asking.follow_up import Ask, as_sample, as_search, follow_up, with_limits_of
 from conclave.checking.asking.unknown import all_unknown, out_of_time, stop_with_remedy
 from conclave.checking.decision import has_run
 from conclave.language.data.lifted_bounds import is_widened
@@ -84,7 +84,7 @@ def sample_unless_decided(ask: Ask, request: Request, searched: Run) -> Run:
     has_failure = any(has_run(verdict) and verdict.overflow is None for verdict in searched.verdicts)
     if searched.holds or has_failure or searched.interrupted:
         return searched
-    return sample(ask, replace(request, model=with_sizes_of(searched.model, request.model)))
+    return sample(ask, replace(request, model=with_limits_of(searched.model, request.model)))
 
 
 def sample(ask: Ask, request: Request) -> Run:

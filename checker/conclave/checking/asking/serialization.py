@@ -8,16 +8,17 @@ import io
 import pickle
 from collections.abc import Callable
 from dataclasses import replace
-from functools import cache
+from functools import cache, partial
 from typing import Any
 
 from conclave.base.errors import Position
 from conclave.base.sent_files import restore_paths
 from conclave.language.data.counters import ignoring_dead_counters
-from conclave.language.data.sizes import resized, size_overrides
+from conclave.language.data.sizes import size_overrides
+from conclave.language.data.variant import Variant, copy_model, variant_of
 from conclave.language.model import Model
 from conclave.language.steps import Argument, Step
-from conclave.language.timeouts.budget import EARLY_TIMEOUTS, shown_budget, with_early_timeouts
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS, shown_budget
 from conclave.language.timeouts.parameters import RESOLUTION
 from conclave.language.timeouts.rivals import present_timing
 from conclave.language.timeouts.waits import ticks_of, wait
@@ -37,26 +38,17 @@ def from_bytes(data: bytes, make_model: Callable[[], Model]) -> Any:
     return _Reader(io.BytesIO(data), make_model).load()
 
 
-_Numbers = tuple[tuple[str, int], ...]
-_ModelKey = tuple[int | None, str | None, _Numbers, _Numbers, tuple[str, ...]]
-"""A model's n, early timeouts, other timing, enlarged sizes, and the variables that ignore dead nodes' counters."""
-
-
 class _Writer(pickle.Pickler):
-    def persistent_id(self, obj: Any) -> _ModelKey | None:
-        if not isinstance(obj, Model):
-            return None
-        dead = tuple(part.name for part in obj.counting if part.ignores_dead)
-        n = obj.parameters.get("n")
-        return (
-            n if type(n) is int else None,
-            shown_budget(obj),
-            _timing(obj),
-            tuple(size_overrides(obj).items()),
-            dead,
-        )
+    def persistent_id(self, obj: Any) -> str | None:
+        """Leave out ``_rebuild_model``, whose first argument only the reader has."""
+        return "model" if obj is _rebuild_model else None
 
     def reducer_override(self, obj: Any) -> Any:
+        if isinstance(obj, Model):
+            parameters = tuple(_varying_parameters(obj).items())
+            sizes = tuple(size_overrides(obj).items())
+            dead_counters = tuple(part.name for part in obj.counting if part.ignores_dead)
+            return _rebuild_model, (parameters, sizes, variant_of(obj), dead_counters)
         if isinstance(obj, Position):
             return Position, (restore_paths(obj.file), obj.line, obj.column)
         if not isinstance(obj, Trace):
@@ -71,28 +63,41 @@ class _Writer(pickle.Pickler):
 class _Reader(pickle.Unpickler):
     def __init__(self, source: io.BytesIO, make_model: Callable[[], Model]) -> None:
         super().__init__(source)
-        self._model_for = cache(lambda key: _variant(make_model(), key))
+        self._rebuild_model = cache(partial(_rebuild_model, make_model))
 
-    def persistent_load(self, key: _ModelKey) -> Model:
-        return self._model_for(key)
-
-
-def _timing(model: Model) -> tuple[tuple[str, Any], ...]:
-    """The replay of a saved run may have chosen a finer tick."""
-    return (*present_timing(model), *(pair for pair in model.parameters.items() if pair[0] == RESOLUTION))
+    def persistent_load(self, _: str) -> Callable[..., Model]:
+        return self._rebuild_model
 
 
-def _variant(model: Model, key: _ModelKey) -> Model:
-    n, budget, timing, sizes, dead = key
-    if n is not None and n != model.parameters["n"]:  # a counterexample to a claim about every n
-        model = type(model)(**{**model.parameters, "n": n})
-    if budget is not None and budget != shown_budget(model):
-        model = with_early_timeouts(model, model.declared_parameters[EARLY_TIMEOUTS].parse(budget))
-    if timing != _timing(model):
-        model = type(model)(**{**model.parameters, **dict(timing)})
-    if dict(sizes) != size_overrides(model):
-        model = resized(model, dict(sizes))
-    return ignoring_dead_counters(model, dead)
+def _varying_parameters(model: Model) -> dict[str, Any]:
+    """Return the parameters in which the model of a trace may differ from the user's."""
+    parameters: dict[str, Any] = dict(present_timing(model))
+    if type(model.parameters.get("n")) is int:  # a counterexample to a claim about every n
+        parameters["n"] = model.parameters["n"]
+    if RESOLUTION in model.parameters:  # the replay of a saved run may have chosen a finer tick
+        parameters[RESOLUTION] = model.parameters[RESOLUTION]
+    if (budget := shown_budget(model)) is not None:  # as text, since ``auto`` equals a number
+        parameters[EARLY_TIMEOUTS] = budget
+    return parameters
+
+
+def _rebuild_model(
+    make_model: Callable[[], Model],
+    parameters: tuple[tuple[str, Any], ...],
+    sizes: tuple[tuple[str, int], ...],
+    variant: Variant,
+    dead_counters: tuple[str, ...],
+) -> Model:
+    model = make_model()
+    present = _varying_parameters(model)
+    changed = {name: value for name, value in parameters if value != present.get(name)}
+    if isinstance(changed.get(EARLY_TIMEOUTS), str):
+        changed[EARLY_TIMEOUTS] = model.declared_parameters[EARLY_TIMEOUTS].parse(changed[EARLY_TIMEOUTS])
+    if changed or dict(sizes) != size_overrides(model) or variant != variant_of(model):
+        model = copy_model(
+            model, parameters=changed, sizes=dict(sizes), variant=variant, fixes_parameters=bool(changed)
+        )
+    return ignoring_dead_counters(model, dead_counters)
 
 
 def _rebuild_trace(model: Model, initial: list[Any], steps: list[Any], loop_start: int | None, remark: str) -> Trace:

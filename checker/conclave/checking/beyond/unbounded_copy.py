@@ -8,14 +8,11 @@ from conclave.base.errors import ModelMistake
 from conclave.checking.lifted.lifting import extensible_ranges, lift_by
 from conclave.checking.sizes.growing_numbers import analyze, can_saturate
 from conclave.language.data.lifted_bounds import (
-    IN_PLACE_OF_BOUNDS,
-    LIFTED_LINE,
-    SATURATED,
     UNBOUNDED,
     first_gap,
     replaces_bounds,
 )
-from conclave.language.data.sizes import resized
+from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.model import Model
 from conclave.semantics.interpreter.number_slots import Slot, number_slots
 from conclave.semantics.requests.request import Request
@@ -69,14 +66,14 @@ def unbounded_copy(request: Request) -> Model | None:
     if replaces_bounds(model):
         return None
     bounded = bounded_numbers(request)
-    sizes = {IN_PLACE_OF_BOUNDS: 1, SATURATED: first_gap(model)}
+    variant = replace(variant_of(model), replaces_bounds=True, gap_limit=first_gap(model))
     with suppress(ModelMistake):
         if bounded.lines and (ranges := _ranges_of(model, bounded)) is not None:
-            copy = resized(model, sizes | ranges | {f"{LIFTED_LINE}{line}": line for line in bounded.lines})
+            copy = copy_model(model, sizes=ranges, variant=replace(variant, lifted_lines=bounded.lines))
             if _goes_on(replace(request, model=copy), bounded):
                 return copy
         if model.counting:
-            return resized(model, sizes)
+            return copy_model(model, variant=variant)
     return None
 
 

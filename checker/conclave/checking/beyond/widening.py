@@ -13,15 +13,13 @@ from conclave.checking.beyond.unbounded_copy import BoundedNumbers, bounded_numb
 from conclave.checking.lifted.choices import chooses_numbers
 from conclave.checking.lifted.lifting import extensible_ranges, lift
 from conclave.language.data.lifted_bounds import (
-    WIDENED,
-    ceiling_name,
     ceilings_of,
     ignores_bounds,
     is_widened,
     widening_of,
 )
-from conclave.language.data.sizes import resized
 from conclave.language.data.types import IntType
+from conclave.language.data.variant import LeafCeiling, copy_model, variant_of
 from conclave.language.model import Model
 from conclave.semantics.interpreter.number_slots import Slot, number_slots
 from conclave.semantics.requests.request import Request
@@ -40,7 +38,8 @@ def widened_copies(request: Request, found: Run, names: Collection[str], factor:
             model = found.counted.model
         elif LimitKind.WITHIN in kinds and has_within(model) and not is_widened(model):
             model = _with_ceilings(model, bounded_numbers(replace(request, model=model)))
-        yield resized(model, {WIDENED: factor * widening_of(model)})
+        variant = replace(variant_of(model), widening=factor * widening_of(model))
+        yield copy_model(model, variant=variant)
 
 
 def may_end_early(request: Request, copy: Model, proof: Verdict) -> bool:
@@ -71,4 +70,5 @@ def _with_ceilings(model: Model, bounded: BoundedNumbers) -> Model:
 
     # A longer range may be the key of a map, whose leaves then move.
     highest = {slot.name: bounded.bound or typ.most for slot, typ in numbers.items()}
-    return resized(model, {ceiling_name(one.variable, one.leaf, one.name): highest[one.name] for one in stored(model)})
+    ceilings = tuple(LeafCeiling(one.variable, one.leaf, one.name, highest[one.name]) for one in stored(model))
+    return copy_model(model, variant=replace(variant_of(model), ceilings=ceilings))

@@ -6,22 +6,23 @@ from dataclasses import replace
 from conclave.checking import budgets
 from conclave.checking.asking.search import Check
 from conclave.checking.evidence import Answer, Carries, CutShort, Evidence
-from conclave.language.data.sizes import resized
+from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.formulas.formula import Formula
+from conclave.language.model import Model
 from conclave.language.properties import TemporalProperty
 from conclave.language.rules import Pace
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from conclave.semantics.traces.trace_text import join_with_and
-from conclave.specs.election import LASTING_LEADER, takes_turns_by_default
+from conclave.specs.election import takes_turns_by_default
 
 
 def lasting_recovery(request: Request) -> Sequence[tuple[TemporalProperty, Formula]]:
     """Return the stronger form of recovery, if it will be asked. Zones decide it while they have their graph."""
     if request.is_follow_up or "recovery" not in request.selection.names or not takes_turns_by_default(request.model):
         return ()
-    return select_properties(resized(request.model, {LASTING_LEADER: 1}), ["recovery"]).temporal
+    return select_properties(_with_lasting_leader(request.model), ["recovery"]).temporal
 
 
 def changing_leaders(check: Check) -> Iterator[Evidence]:
@@ -31,7 +32,7 @@ def changing_leaders(check: Check) -> Iterator[Evidence]:
 
     lasting = check.result.lasting_leader
     if lasting is None or lasting.horizon:
-        model = resized(check.widest_model, {LASTING_LEADER: 1})  # a bound on the terms would end the changes
+        model = _with_lasting_leader(check.widest_model)  # a bound on the terms would end the changes
         found = check.explore(model, [proof.property], budgets.CHANGING_LEADERS_STATES, may_interpret=True)
         lasting = found.verdict(proof.property)
         if found.interrupted:
@@ -45,3 +46,7 @@ def changing_leaders(check: Check) -> Iterator[Evidence]:
         yield "to make endless changes of the leader a violation, and see the run, let takes_turns() return False"
     elif not lasting.is_proof:
         yield "whether one leader stays is unknown; to check that, let takes_turns() return False"
+
+
+def _with_lasting_leader(model: Model) -> Model:
+    return copy_model(model, variant=replace(variant_of(model), requires_lasting_leader=True))

@@ -7,7 +7,7 @@ if the run can use up its stalls and pauses without leaving it, since no limit m
 from collections.abc import Iterator
 
 from conclave.checking import budgets
-from conclave.checking.asking.follow_up import with_sizes_of
+from conclave.checking.asking.follow_up import with_limits_of
 from conclave.checking.asking.search import Check
 from conclave.checking.cutoffs import cutoffs_of
 from conclave.checking.evidence import BoundedBy, Evidence, if_cut_short
@@ -32,7 +32,7 @@ def missing_runs(check: Check) -> Iterator[Evidence]:
         if not _outlasts_stalls(result.model, formula):
             limits += [cutoff for cutoff in cutoffs_of(result, violation) if cutoff.kind is CutoffKind.STALL]
         if has_unstated_budget(result.model) and not _is_dead_end(formula):
-            any_timing = with_sizes_of(result.model, with_early_timeouts(check.request.model, UNLIMITED))
+            any_timing = with_limits_of(result.model, with_early_timeouts(check.request.model, UNLIMITED))
             found = check.explore(any_timing, [prop.name], budgets.MISSING_RUNS_STATES)
             yield from if_cut_short(found)
             if prop.name not in found.violated:

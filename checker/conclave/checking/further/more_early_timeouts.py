@@ -12,7 +12,7 @@ from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
 from conclave.base.text import Text
 from conclave.checking import budgets
-from conclave.checking.asking.follow_up import as_search, follow_up, with_sizes_of
+from conclave.checking.asking.follow_up import as_search, follow_up, with_limits_of
 from conclave.checking.asking.search import Check, obstacle_of, sample, search
 from conclave.checking.asking.unknown import memory_note, ran_out_of_memory
 from conclave.checking.beyond.revision import revise_beyond_horizon
@@ -22,8 +22,8 @@ from conclave.checking.evidence import (
     Carries,
     Doubt,
     Evidence,
+    RelatedModel,
     Unreached,
-    Variant,
     if_cut_short,
 )
 from conclave.checking.questions import FIRST_BUDGET, TimingQuestion, further_questions
@@ -58,7 +58,7 @@ def start_any_timing(check: Check, of_states: Run) -> None:
     if not questions or not names or not _may_fit(of_states, FIRST_BUDGET + 1):
         return
 
-    model = with_sizes_of(of_states.model, questions[0].model)
+    model = with_limits_of(of_states.model, questions[0].model)
     check.background.start_search(as_search(follow_up(request, model, names, budgets.EARLY_TIMEOUTS_STATES)), check.ask)
     if any(verdict.horizon for verdict in of_states.verdicts) and not _has_few_states(of_states):
         from conclave.checking.beyond.look import start_compiled_runs
@@ -209,7 +209,7 @@ class _Search:
         return any(self._covered[name] == budget for name in self._open)
 
     def _request_for(self, question: TimingQuestion, limits: Request, names: Collection[str]) -> Request:
-        request = follow_up(limits, with_sizes_of(self._sized, question.model), names, budgets.EARLY_TIMEOUTS_STATES)
+        request = follow_up(limits, with_limits_of(self._sized, question.model), names, budgets.EARLY_TIMEOUTS_STATES)
         return replace(request, on_progress=limits.on_progress, budget=limits.budget)
 
     def _explore(self, request: Request, _: str) -> Run:
@@ -223,7 +223,7 @@ class _Search:
 
     def _take(self, question: TimingQuestion, found: Run) -> Iterator[Evidence]:
         yield from if_cut_short(found)
-        for answer in Variant(question.model, Carries.RUNS | Carries.PROOFS).answers(found):
+        for answer in RelatedModel(question.model, Carries.RUNS | Carries.PROOFS).answers(found):
             verdict = answer.verdict
             name = verdict.property
             if verdict.overflow is not None and not verdict.overflow.size.is_open:

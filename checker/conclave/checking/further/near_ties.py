@@ -22,9 +22,8 @@ from conclave.checking.further.tied_outages import known_figure
 from conclave.checking.questions import uses_zones
 from conclave.checking.saved.replaying import replay_of_copy
 from conclave.language.data.lifted_bounds import replaces_bounds
-from conclave.language.data.sizes import resized, size_overrides
+from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.model import Model
-from conclave.language.timeouts.expansion import ONLY_UNTIED
 from conclave.language.timeouts.parameters import LEADER_WITHIN, RESOLUTION
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.assumptions import AssumptionKind
@@ -154,9 +153,9 @@ def _explore(check: Check, model: Model, names: list[str], has_zones: bool) -> R
     finer = copy(check)
     finer.request = replace(check.request, prefers_zones=has_zones)
     max_states = max(budgets.NEAR_TIES_STATES, 4 * figures.states if figures else 0)
-    return finer.explore(resized(model, {ONLY_UNTIED: 1}), names, max_states)
+    variant = replace(variant_of(model), asks_only_untied=True)
+    return finer.explore(copy_model(model, variant=variant), names, max_states)
 
 
 def _with_tick(model: Model, tick: float) -> Model:
-    given = {name: model.parameters[name] for name in model.__given__}
-    return resized(type(model)(**given | {RESOLUTION: tick}), size_overrides(model))
+    return copy_model(model, parameters={RESOLUTION: tick})

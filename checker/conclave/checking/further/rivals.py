@@ -11,7 +11,7 @@ from functools import partial
 from conclave.base.deadline import Cause, GaveUp, Interrupted
 from conclave.base.errors import UsageError
 from conclave.checking import budgets
-from conclave.checking.asking.follow_up import follow_up, with_sizes_of
+from conclave.checking.asking.follow_up import follow_up, with_limits_of
 from conclave.checking.asking.search import Check, obstacle_of, sample_unless_decided, search_or_sample
 from conclave.checking.asking.unknown import remedy_for
 from conclave.checking.decision import carries_over
@@ -20,9 +20,10 @@ from conclave.checking.evidence import (
     CutShort,
     Doubt,
     Evidence,
-    Variant,
+    RelatedModel,
 )
 from conclave.language.data.sizes import open_sizes
+from conclave.language.data.variant import copy_model
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.language.timeouts.rivals import present_timing, rival_timing
@@ -79,7 +80,7 @@ def _search(check: Check, model: Model, names: list[str]) -> Run:
     request = check.request
     if check.result.interrupted:
         raise Interrupted("interrupted")
-    question = follow_up(request, with_sizes_of(check.result.model, model), names, budgets.RIVALS_STATES)
+    question = follow_up(request, with_limits_of(check.result.model, model), names, budgets.RIVALS_STATES)
     question = replace(question, on_progress=request.on_progress, budget=request.budget)
     found = check.background.search(question, partial(search_or_sample, check.ask))
     # In the background, a violation of another invariant may have ended the work.
@@ -92,11 +93,12 @@ def _untried(check: Check, names: list[str], competing: str, cause: Cause) -> It
     yield CutShort(cause is Cause.INTERRUPT)
 
 
-def _with_rivals(check: Check) -> Variant | None:
+def _with_rivals(check: Check) -> RelatedModel | None:
     model = check.request.model
     nodes = {"n": _FEW_NODES} if check.engine == EVERY_N else {}
     with suppress(UsageError):  # a subclass may rule these values out
-        return Variant(type(model)(**{**model.parameters, **rival_timing(model), **nodes}), Carries.RUNS)
+        rivals = copy_model(model, parameters=rival_timing(model) | nodes, fixes_parameters=True)
+        return RelatedModel(rivals, Carries.RUNS)
     return None
 
 

@@ -8,15 +8,15 @@ from functools import partial
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
 from conclave.checking import budgets
-from conclave.checking.asking.follow_up import Ask, as_sample, follow_up, with_grace, with_sizes_of
+from conclave.checking.asking.follow_up import Ask, as_sample, follow_up, with_grace, with_limits_of
 from conclave.checking.asking.search import Check, search
 from conclave.checking.asking.unknown import remedy_for, starvation_reason
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.evidence import Assumed, CutShort, Doubt, Evidence
-from conclave.language.data.sizes import resized
+from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.params import UNLIMITED
 from conclave.language.timeouts.budget import budget_of, with_early_timeouts
-from conclave.language.timeouts.expansion import LASTING_FAULTS, fairness_for_starvation
+from conclave.language.timeouts.expansion import fairness_for_starvation
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.engine_names import AUTO, BDD, EXPLORER, POR, SIMULATE
@@ -82,7 +82,7 @@ def _ask_about_starvation(
     request: Request, result: Run, budget: int, proofs: list[Verdict], ask: Ask
 ) -> Verdict | None:
     """Search only if nothing has answered up to the horizon. ``proofs`` are those with ``budget`` early timeouts."""
-    question = replace(request, model=with_sizes_of(result.model, with_early_timeouts(request.model, budget)))
+    question = replace(request, model=with_limits_of(result.model, with_early_timeouts(request.model, budget)))
     copy = result.counted if budget == budget_of(request.model) else None  # it has all runs of the model
     if copy is not None and copy.starvation is not None and copy.starvation.is_proof and not copy.starvation.horizon:
         return copy.starvation
@@ -109,7 +109,9 @@ def is_worth_asking_in_passing(result: Run) -> bool:
 def search_starvation(request: Request, ask: Ask) -> Verdict | None:
     """Search all runs for one that starves a timeout. Return None if only a prover accepts the model."""
     name = NO_STARVED_TIMEOUT.name
-    model = resized(request.model, {LASTING_FAULTS: 1}) if fairness_for_starvation(request.model) else request.model
+    model = request.model
+    if fairness_for_starvation(model):
+        model = copy_model(model, variant=replace(variant_of(model), has_lasting_faults=True))
     question = follow_up(request, model, [name], request.max_states)
     short = replace(question, max_states=budgets.STARVATION_STATES, deadline=with_grace(request.deadline))
     with suppress(ModelMistake):

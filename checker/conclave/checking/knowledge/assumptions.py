@@ -7,8 +7,8 @@ from pathlib import Path
 
 from conclave.base.errors import ConclaveError, Position
 from conclave.checking.knowledge.findings import LINK_STATE, OBSERVERS, Finding, Use, findings_in
-from conclave.language.data.lifted_bounds import IN_PLACE_OF_BOUNDS, LIFTED
-from conclave.language.data.sizes import SIZES, size_overrides
+from conclave.language.data.lifted_bounds import is_lifted, replaces_bounds
+from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.diagnostics.source_positions import SHIPPED_DIRS, is_conclave_file
 from conclave.language.diagnostics.warnings import with_own_warnings
 from conclave.language.faults.crashes import Crashes
@@ -36,10 +36,7 @@ def watching_compiler(model: Model) -> Iterator[list[CompiledSteps]]:
     latest: list[CompiledSteps] = []
 
     def keep(compiled: CompiledSteps) -> None:
-        other = compiled.model
-        if {IN_PLACE_OF_BOUNDS, LIFTED} & (size_overrides(other).keys() - size_overrides(model).keys()):
-            return
-        if type(other) is type(model) and {**other.parameters, SIZES: None} == {**model.parameters, SIZES: None}:
+        if _has_same_steps(compiled.model, model):
             latest[:] = [compiled]
 
     token = ON_COMPILED.set(keep)
@@ -77,7 +74,7 @@ def _compile_small(model: Model) -> list[CompiledSteps]:
 
     if isinstance(model, Crashes) and model.n > _FEW_NODES:
         with suppress(ConclaveError):  # other parameters may need this n
-            model = type(model)(**{**model.parameters, "n": _FEW_NODES})
+            model = copy_model(model, parameters={"n": _FEW_NODES})
     with watching_compiler(model) as compiled, suppress(ConclaveError, TooManyTicks):
         compile_model(without_fine_ticks(with_own_warnings(model)), [], for_search=True)
     return compiled
@@ -149,3 +146,15 @@ def _describe(model: Model, finding: Finding) -> str:
 def _line(position: Position | None) -> str:
     assert position is not None
     return f"{Path(position.file).name}:{position.line}"
+
+
+def _has_same_steps(copy: Model, model: Model) -> bool:
+    """Return whether a copy has the parameters, the rules and the declared bounds of the model."""
+    if (is_lifted(copy) and not is_lifted(model)) or (replaces_bounds(copy) and not replaces_bounds(model)):
+        return False
+    return (
+        type(copy) is type(model)
+        and all(copy.parameters[name] == model.parameters[name] for name in model.declared_parameters)
+        and variant_of(copy).removed_rules == variant_of(model).removed_rules
+        and variant_of(copy).absolute_limit == variant_of(model).absolute_limit
+    )

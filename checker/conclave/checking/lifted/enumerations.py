@@ -9,7 +9,8 @@ from typing import Any
 from conclave.checking.lifted.named_numbers import Named, assign, named_values
 from conclave.language.classes.referenced_names import user_functions
 from conclave.language.data.domains import Domain, Range
-from conclave.language.data.sizes import nested_declarations, resized
+from conclave.language.data.sizes import nested_declarations
+from conclave.language.data.variant import copy_model
 from conclave.language.model import Model
 
 
@@ -60,7 +61,7 @@ class Enumerations:
                 if isinstance(one, Named):
                     is_type = isinstance(one.value, Range)
                     assign(one, Range(max(self.ends[one]) + self._amount) if is_type else self._longer(one.value), undo)
-            yield resized(self._model, {})
+            yield copy_model(self._model)
 
     def _longer(self, numbers: range) -> range:
         if numbers.step < 0:

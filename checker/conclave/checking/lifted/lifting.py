@@ -4,6 +4,7 @@ import ast
 import re
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
+from dataclasses import replace
 from itertools import product
 
 from conclave.base.errors import Beyond, ConclaveError, Disabled, ModelFault, Position
@@ -11,16 +12,16 @@ from conclave.base.syntax import module_in
 from conclave.language.classes.bytecode import functions_of
 from conclave.language.classes.referenced_names import is_users, names_in, names_in_user_code
 from conclave.language.data.domains import Map, Set
-from conclave.language.data.lifted_bounds import LIFTED, UNBOUNDED, range_size_name
+from conclave.language.data.lifted_bounds import UNBOUNDED, range_size_name
 from conclave.language.data.sizes import (
     INT_SIZE,
     NEGATIVE_INT_SIZE,
     all_declarations,
     nested_declarations,
     open_sizes,
-    resized,
 )
 from conclave.language.data.types import BagType, FifoType, IntType, MapType, OptionalType, RecordType, Type
+from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.diagnostics.source_positions import exception_position, is_environment_file
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
@@ -53,7 +54,8 @@ def lift_by(model: Model, ranges: Mapping[str, int], room: int, extra_capacity: 
     int_sizes = (INT_SIZE, NEGATIVE_INT_SIZE)
     ints = {size.name: max(value, least_int) + room for size, value in sizes.items() if size.name in int_sizes}
     with suppress(ConclaveError):
-        return resized(model, {**capacities, **ints, **ranges, LIFTED: room})
+        variant = replace(variant_of(model), lifted_room=room)
+        return copy_model(model, sizes={**capacities, **ints, **ranges}, variant=variant)
     return None
 
 

@@ -16,7 +16,8 @@ from conclave.language.classes.bytecode import is_environment_class
 from conclave.language.classes.referenced_names import is_users, names_in_user_code, user_functions
 from conclave.language.data.domains import Range
 from conclave.language.data.lifted_bounds import with_longer_ranges
-from conclave.language.data.sizes import SIZES, size_overrides
+from conclave.language.data.sizes import size_overrides
+from conclave.language.data.variant import copy_model
 from conclave.language.model import Model, State
 from conclave.language.rules import ON_BOUND
 from conclave.language.steps import LimitRecorder, Step
@@ -118,9 +119,9 @@ def raised(model: Model, numbers: Collection[Named], *preferred: int) -> Iterato
                 assign(one, one.value + amount, undo)
             if constants:
                 _derive_again(model, constants, undo)
-                values[SIZES] = with_longer_ranges(size_overrides(model), amount)
+            sizes = with_longer_ranges(size_overrides(model), amount) if constants else {}
             try:
-                wide = type(model)(**{**model.parameters, **values})
+                wide = copy_model(model, parameters=values, sizes=sizes)
                 timing_of(wide).require_ticks()
             except (ConclaveError, TooManyTicks):
                 continue

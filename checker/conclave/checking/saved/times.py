@@ -8,6 +8,7 @@ from fractions import Fraction
 
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.checking.saved.saved_run import TIME, SavedRun, SavedStep
+from conclave.language.data.variant import AS_WRITTEN, copy_model
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table
 from conclave.language.rules import Pace
@@ -36,8 +37,7 @@ def with_common_tick(model: Model, saved: SavedRun) -> tuple[Model, SavedRun]:
             tick, rest = rest, tick % rest
     if tick != _tick_length(model):
         finer = parameters_from_table(cls, {RESOLUTION: f"{Decimal(tick.numerator) / tick.denominator:f}"})[RESOLUTION]
-        given = {name: model.parameters[name] for name in model.__given__}
-        model = cls(**{**given, RESOLUTION: finer})
+        model = copy_model(model, parameters={RESOLUTION: finer}, variant=AS_WRITTEN, keeps_sizes=False)
     return model, replace(saved, steps=steps)
 
 

@@ -14,8 +14,7 @@ from conclave.checking.evidence import CutShort, Evidence, Ran, Widened
 from conclave.checking.questions import asks_about_rivals, starves_as_given, uses_zones
 from conclave.checking.timing.assumptions import assumptions_on_links
 from conclave.language.data.lifted_bounds import is_saturated
-from conclave.language.data.sizes import resized
-from conclave.language.timeouts.clock import EXTRA_STALL
+from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
@@ -36,7 +35,8 @@ def any_stall(request: Request, result: Run, max_zones: int | None = None) -> It
             max(budgets.FOLDED_ZONES_PER_STATE * states, budgets.MIN_FOLDED_ZONES), budgets.MAX_FOLDED_ZONES
         )
         with suppress(ModelMistake), asking("any stall"):
-            model = resized(result.model, {EXTRA_STALL: 0})
+            variant = replace(variant_of(result.model), extra_stall=0, folds_links=True)
+            model = copy_model(result.model, variant=variant)
             question = follow_up(request, model, [proof.property for proof in proofs], limit)
             request.budget.folded = search(_search_folded, replace(question, may_fork=request.may_fork))
 
@@ -69,7 +69,7 @@ def _may_fold(request: Request, result: Run) -> bool:
 
 def _search_folded(request: Request, engine: str) -> Run:
     with logged(EXPLORER, request.model) as entry:
-        found = engines()[engine].check(replace(request, prefers_zones=True, folds_links=True))
+        found = engines()[engine].check(replace(request, prefers_zones=True))
     entry.states = None if found.figures is None else found.figures.states
     entry.unit = "zone"
     entry.answer = f"{sum(verdict.is_proof for verdict in found.verdicts)} proved"

@@ -25,7 +25,7 @@ from conclave.checking.decision import decide
 from conclave.checking.questions import longest_stall
 from conclave.checking.scopes.answers import Answers, describe_answers
 from conclave.checking.scopes.sequence import EasierScope, is_within, shorter_stalls, smaller_scopes
-from conclave.language.data.sizes import resized
+from conclave.language.data.variant import copy_model
 from conclave.language.timeouts.parameters import LONGEST_STALL
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.forecast import Budget
@@ -103,7 +103,7 @@ class EasierScopes:
             if not result.lacked_resources and not result.interrupted and not lacked_room:
                 return result
             for report in self._reports():
-                self._found.include(from_bytes(report.answers, lambda: resized(request.model, {})))
+                self._found.include(from_bytes(report.answers, lambda: copy_model(request.model)))
         return self._with_next_step(decide(result, self._found.evidence(result)))
 
     # Beside the user's question.
@@ -186,7 +186,7 @@ class EasierScopes:
         for process in filter(None, (self._of_stalls, self._of_smaller)):
             process.worker.set_paused(True)
         for report in self._reports(self._of_stalls):
-            self._request.budget.folded = from_bytes(report.folded, lambda: resized(self._request.model, {}))
+            self._request.budget.folded = from_bytes(report.folded, lambda: copy_model(self._request.model))
 
     def _show(self) -> None:
         self._reports()

@@ -12,6 +12,7 @@ from typing import NamedTuple
 
 from conclave.base.exact import Time
 from conclave.checking.questions import FIRST_BUDGET, has_default_stall, longest_stall, with_longer_stall
+from conclave.language.data.variant import AS_WRITTEN, copy_model
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import RuleKind
@@ -42,9 +43,7 @@ class EasierScope(NamedTuple):
     def model(self, original: Model) -> Model:
         if self.stall is not None:  # it remains a limit of the search, which a verdict names
             return with_longer_stall(original, self.stall - longest_stall(original))
-        # A parameter that is given, even with its default, may rule out competing candidates.
-        given = {name: original.parameters[name] for name in original.__given__}
-        return type(original)(**given | self.changes)
+        return copy_model(original, parameters=self.changes, variant=AS_WRITTEN, keeps_sizes=False)
 
 
 def shorter_stalls(model: Model) -> list[EasierScope]:

@@ -12,9 +12,10 @@ from functools import partial
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.work import Allowance, spending
-from conclave.checking.asking.follow_up import follow_up, with_sizes_of
+from conclave.checking.asking.follow_up import follow_up, with_limits_of
 from conclave.checking.asking.search import Check, search
 from conclave.checking.evidence import Answer, Carries, CutShort, Evidence
+from conclave.language.data.variant import AS_WRITTEN, copy_model
 from conclave.language.election import Election
 from conclave.language.properties import Scope
 from conclave.language.timeouts.parameters import SLOW_LINKS
@@ -52,9 +53,8 @@ def _question(check: Check) -> Request | None:
     if not names or not can_cut or not model.parameters[SLOW_LINKS]:
         return None
 
-    given = {name: model.parameters[name] for name in model.__given__}
-    silent = type(model)(**given | {"cut_links": 1, SLOW_LINKS: 0})
-    return follow_up(request, with_sizes_of(check.result.model, silent), names)
+    silent = copy_model(model, parameters={"cut_links": 1, SLOW_LINKS: 0}, variant=AS_WRITTEN, keeps_sizes=False)
+    return follow_up(request, with_limits_of(check.result.model, silent), names)
 
 
 def _search_within_budget(check: Check, question: Request, engine: str) -> Run:

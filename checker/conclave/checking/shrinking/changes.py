@@ -1,15 +1,16 @@
 """Changed copies of a model: with fewer faults, to shrink a counterexample, or with an edit, to try a piece of advice.
 
-A changed model is a subclass that is made at run time. Changing the instance would be simpler, but a search
+An edited model is a subclass that is made at run time. Changing the instance would be simpler, but a search
 instantiates the class again whenever it needs larger sizes, and would then silently check the original.
 """
 
 import linecache
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from types import FunctionType
 from typing import Any
 
 from conclave.language.classes.marks import RULE_MARK, put_mark
+from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.model import Model
 from conclave.language.rules import RuleMark
 from conclave.semantics.traces.trace_text import join_with_and
@@ -34,14 +35,13 @@ class Change:
         cls: Any = type(model)
         if self.marks or self.definition:
             cls = self._with_changed_members(cls)
-        if self.removed:
-            cls = self._with_changed_rules(cls)
-        changed: Model = cls(**{**model.parameters, **dict(self.budgets)})
-        return changed
+        variant = variant_of(model)
+        variant = replace(variant, removed_rules=variant.removed_rules.union(self.removed))
+        return copy_model(model, parameters=dict(self.budgets), variant=variant, fixes_parameters=True, cls=cls)
 
     def _with_changed_members(self, base: Any) -> Any:
         members = {name: _marked_copy(getattr(base, name), mark) for name, mark in self.marks}
-        return _subclass(base, type(base), {**members, **self._defined()})
+        return _subclass(base, {**members, **self._defined()})
 
     def _defined(self) -> dict[str, Any]:
         """Execute ``definition``, and return what it defines."""
@@ -50,17 +50,6 @@ class Change:
         members: dict[str, Any] = {}
         exec(compile(self.definition, file, "exec"), {"__name__": file}, members)
         return members
-
-    def _with_changed_rules(self, base: Any) -> Any:
-        """Rules exist only in an instance, and a model must not define ``__init__``. So a metaclass changes them."""
-
-        def instantiate(cls: type, /, **parameters: Any) -> Model:
-            model: Model = type.__call__(cls, **parameters)
-            vars(model)["rules"] = tuple(rule for rule in model.rules if rule.name not in self.removed)
-            return model
-
-        metaclass = type("WithChangedRules", (type(base),), {"__call__": instantiate})
-        return _subclass(base, metaclass, {})
 
     def describe_faults(self) -> str:
         """Return text such as ``with crashes=0``."""
@@ -72,9 +61,9 @@ class Change:
         return " and ".join(parts)
 
 
-def _subclass(base: type, metaclass: Any, members: dict[str, Any]) -> Any:
+def _subclass(base: Any, members: dict[str, Any]) -> Any:
     """The subclass keeps the name and the module, by which reports and hints tell whose model it is."""
-    return metaclass(base.__name__, (base,), {"__module__": base.__module__, **members})
+    return type(base)(base.__name__, (base,), {"__module__": base.__module__, **members})
 
 
 def _marked_copy(method: FunctionType, mark: RuleMark) -> FunctionType:

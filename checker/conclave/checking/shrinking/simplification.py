@@ -17,7 +17,8 @@ from conclave.base.errors import ConclaveError
 from conclave.checking.shrinking.diagnosis import Diagnosis, keeps_its_length
 from conclave.engines.counterexamples.reordering import reorder_trace
 from conclave.engines.liveness.resolve import resolve_atoms
-from conclave.language.data.sizes import resized, size_overrides
+from conclave.language.data.sizes import size_overrides
+from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope, TemporalProperty
@@ -159,7 +160,7 @@ class _Presentation:
         if diagnosis.model is not None:  # the shrunk run needs larger sizes
             model = diagnosis.model
         if verdict.beyond:
-            model = resized(model, size_overrides(verdict.trace.model))
+            model = _with_runs_of(verdict.trace.model, model)
         check_deadlines()
 
         from conclave.engines.counterexamples.counterfactual import MAX_SECONDS, Counterfactual
@@ -320,3 +321,11 @@ def _is_counterexample(formula: Formula, trace: Trace) -> bool:
         confirm_lasso(trace, formula)
         return True
     return False
+
+
+def _with_runs_of(lifted: Model, model: Model) -> Model:
+    """Return ``model`` with the sizes, the limits and the fairness of a copy that has gone beyond its horizon."""
+    other = variant_of(lifted)
+    variant = variant_of(model).with_limits_of(other)
+    variant = replace(variant, has_endless_ties=other.has_endless_ties, has_lasting_faults=other.has_lasting_faults)
+    return copy_model(model, sizes=size_overrides(lifted), variant=variant)

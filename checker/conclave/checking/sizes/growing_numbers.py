@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Set
 from contextlib import suppress
+from dataclasses import replace
 from typing import NamedTuple
 
 from conclave.base.deadline import interruptible
@@ -10,13 +11,13 @@ from conclave.checking.questions import uses_zones
 from conclave.engines.liveness.graph.labels import queues_with_unstable_head
 from conclave.engines.liveness.graph.step_names import parse_step_names
 from conclave.engines.liveness.resolve import resolve_atoms
-from conclave.language.data.lifted_bounds import SATURATED, is_saturated
-from conclave.language.data.sizes import INT_SIZE, SIZES, resized, size_overrides
+from conclave.language.data.lifted_bounds import is_saturated
+from conclave.language.data.sizes import INT_SIZE, resized, size_overrides
+from conclave.language.data.variant import VARIANT, variant_of
 from conclave.language.election import has_leaders
 from conclave.language.formulas.formula import atoms_of, steps_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.rules import Fairness
-from conclave.language.timeouts.expansion import LASTING_FAULTS, ONLY_UNTIED
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import control_copy
 from conclave.semantics.compiler.compile import compile_model
@@ -36,7 +37,6 @@ MAX_ROOM = 1 << 16
 _MAX_ANCHOR = 256
 _MAX_REACH = 32
 """A search counts up to these in full."""
-_UNREAD = (SATURATED, LASTING_FAULTS, ONLY_UNTIED)
 
 
 class Analysis(NamedTuple):
@@ -80,10 +80,10 @@ def analyze(request: Request, is_number: Callable[[Slot, Encoding], bool]) -> An
 
 
 def _compiled(request: Request) -> TransitionSystem:
-    """A check compiles once for all questions that differ only in the sizes of ``_UNREAD``, or ask less."""
+    """Compile once for all questions of a check that ask less, or differ only in what the analysis does not read."""
     model = resized(request.model, {INT_SIZE: max(WIDE_INT, size_overrides(request.model).get(INT_SIZE, 0))})
-    sizes = {name: size for name, size in size_overrides(model).items() if name not in _UNREAD}
-    identity = type(model), {**model.parameters, SIZES: sizes}, is_saturated(model)
+    variant = replace(variant_of(model), gap_limit=None, has_lasting_faults=False, asks_only_untied=False)
+    identity = type(model), {**model.parameters, VARIANT: variant}, is_saturated(model)
     names = request.selection.names - {NO_MODEL_ERROR.name, NO_STARVED_TIMEOUT.name}
     kept: list[tuple[object, Set[str], TransitionSystem]] = FINDINGS.get([])
     for other, asked, system in kept:

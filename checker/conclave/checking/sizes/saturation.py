@@ -18,15 +18,14 @@ from conclave.checking.sizes.affordable import affordable, is_unaffordable
 from conclave.checking.sizes.growing_numbers import MAX_ROOM, WIDE_INT, GrowingNumbers, growing_numbers
 from conclave.engines.search.search import NoConcreteRun
 from conclave.language.data.lifted_bounds import (
-    CHOSEN_BOUND,
     FIRST_BOUND,
-    KNOWN_PROGRESS,
-    LIFTED,
-    SATURATED,
+    gap_limit,
     is_lifted,
     replaces_bounds,
+    with_gap_limit,
 )
-from conclave.language.data.sizes import INT_SIZE, SIZES, resized, size_overrides
+from conclave.language.data.sizes import INT_SIZE, size_overrides
+from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -100,7 +99,7 @@ class _Saturation:
         found = self._result
         for _ in range(_DOUBLINGS):
             if (spurious := _having(found, Safeguard.SPURIOUS_RUN)) and not found.interrupted:
-                model = resized(found.model, {SATURATED: 2 * size_overrides(found.model)[SATURATED]})
+                model = with_gap_limit(found.model, 2 * gap_limit(found.model))
                 found = self._ask_again(_about(self._limited, model, spurious))
 
     def _ask_zones(self) -> None:
@@ -138,10 +137,11 @@ class _Saturation:
         """Search within a bound. ``may_hide_loop``: a saturated run violates the properties, so a real one may."""
         model = self._result.model
         bound = max(bound, *(numbers.anchor + 2 * numbers.increase for numbers in self._numbers.classes))
-        sizes = {CHOSEN_BOUND + name: bound for name in self._numbers.names}
-        sizes[KNOWN_PROGRESS] = int(not may_hide_loop)
-        sizes[INT_SIZE] = max(size_overrides(model)[INT_SIZE], 2 * bound)
-        found = self._sized(replace(_about(request, resized(model, sizes), properties), ends_growth=False), None)
+        variant = variant_of(model).with_bounds(dict.fromkeys(self._numbers.names, bound))
+        variant = replace(variant, has_known_progress=not may_hide_loop)
+        room = max(size_overrides(model)[INT_SIZE], 2 * bound)
+        bounded = copy_model(model, sizes={INT_SIZE: room}, variant=variant)
+        found = self._sized(replace(_about(request, bounded, properties), ends_growth=False), None)
         self._take(found, ())
         return found
 
@@ -151,11 +151,12 @@ class _Saturation:
             raise CannotSaturate
         self._numbers = numbers
         sizes = size_overrides(request.model)
-        limit = max(sizes[SATURATED], *(one.reach + 1 for one in numbers.classes))
+        limit = max(gap_limit(request.model), *(one.reach + 1 for one in numbers.classes))
         room = max(sizes.get(INT_SIZE, 0), 1 << (numbers.largest + 4 * limit).bit_length())
         may_be_other_number = True
         while room <= MAX_ROOM:
-            model = resized(request.model, {INT_SIZE: room, SATURATED: limit})
+            variant = replace(variant_of(request.model), gap_limit=limit)
+            model = copy_model(request.model, sizes={INT_SIZE: room}, variant=variant)
             if room > max(WIDE_INT, sizes.get(INT_SIZE, 0)):  # the analysis must be as wide
                 return self._search_with_room(replace(request, model=model))
             gaps = Gaps(_with_real_numbers(model, room), numbers.classes, limit)
@@ -199,7 +200,8 @@ def _with_real_numbers(model: Model, room: int) -> Model:
     for bits in _REAL_BITS:
         with suppress(ModelMistake):  # a message has only so many bits
             size = max(1 << bits, 2 * room)
-            return resized(model, {INT_SIZE: size, LIFTED: size})
+            variant = replace(variant_of(model), lifted_room=size)
+            return copy_model(model, sizes={INT_SIZE: size}, variant=variant)
     raise CannotSaturate
 
 
@@ -265,7 +267,6 @@ def _in_own_model(trace: Trace) -> Trace:
     ):
         return replace(trace, remark=f"Each time round, {growth}. {trace.remark}".strip())
     highest = max((value for state in trace.states for _, value in slot_values(real, state)), default=0)
-    sizes = {name: size for name, size in size_overrides(real).items() if name != LIFTED}
-    own = type(real)(**{**real.parameters, SIZES: {**sizes, INT_SIZE: 4 << highest.bit_length()}})
-    vars(own)["__given__"] = real.__given__
+    variant = replace(variant_of(real), lifted_room=None)
+    own = copy_model(real, sizes={INT_SIZE: 4 << highest.bit_length()}, variant=variant)
     return replay_in(own, trace)

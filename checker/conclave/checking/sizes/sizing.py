@@ -25,14 +25,13 @@ from conclave.checking.sizes.growth_text import describe_growth
 from conclave.checking.sizes.sampling import backlog_of_stalls, keeps_growing, with_room_for_nodes, with_sampled_sizes
 from conclave.language.data.domains import Domain, is_unbounded
 from conclave.language.data.lifted_bounds import (
-    CHOSEN_BOUND,
     FIRST_BOUND,
-    SATURATED,
     chosen_bounds,
     first_gap,
     is_lifted,
     is_saturated,
     replaces_bounds,
+    with_gap_limit,
 )
 from conclave.language.data.sizes import (
     INFINITE_SIZE,
@@ -46,10 +45,10 @@ from conclave.language.data.sizes import (
     resized,
     size_overrides,
 )
+from conclave.language.data.variant import AS_WRITTEN, copy_model, variant_of
 from conclave.language.model import Model
 from conclave.language.network import Order, fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.language.timeouts.clock import EXTRA_STALL
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.tabulation import WITHOUT_DIVISION
 from conclave.semantics.frontend.source import body_of, node_position
@@ -177,15 +176,15 @@ class _SizeSearch:
 
     def check(self) -> Run:
         model = self._request.model
-        is_untried = self._ends_growth and not self._request.is_follow_up and SATURATED not in size_overrides(model)
+        is_untried = self._ends_growth and not self._request.is_follow_up and variant_of(model).gap_limit is None
         if is_untried and _values(model).get(INT_SIZE, 0) > _LARGE_INT:
-            model = resized(model, {SATURATED: first_gap(model)})
+            model = with_gap_limit(model, first_gap(model))
         if self._ends_growth and is_saturated(model):
             if (saturated := self._saturated(model)) is not None:
                 return saturated
             if replaces_bounds(model):
                 return all_unknown(self._request, EXPLORER, Stop(Cause.UNBOUNDED, "its numbers cannot be saturated"))
-            self._request = replace(self._request, model=resized(model, {SATURATED: 0}))
+            self._request = replace(self._request, model=with_gap_limit(model, 0))
 
         result = self._first_search()
         try:
@@ -239,10 +238,12 @@ class _SizeSearch:
         if directory:
             from conclave.engines.search.persistence import checkpoint_sizes
 
-            names = {*_values(model), EXTRA_STALL}  # version 0.10.0 may have chosen a longer stall
-            kept = {name: value for name, value in checkpoint_sizes(directory).items() if name in names}
+            sizes, stored = checkpoint_sizes(directory)
+            kept = {name: value for name, value in sizes.items() if name in _values(model)}
             if kept:
                 model = resized(model, kept)
+            if stored.extra_stall:  # version 0.10.0 may have chosen a longer stall
+                model = copy_model(model, variant=replace(variant_of(model), extra_stall=stored.extra_stall))
         return self._search_or_equalize(model)
 
     def _with_guessed_sizes(self, model: Model) -> Model:
@@ -272,7 +273,7 @@ class _SizeSearch:
                 return self._probe(result, overflow.problem)
 
             # If the trace has a loop that can be repeated forever, no size suffices.
-            may_saturate = self._ends_growth and SATURATED not in size_overrides(result.model)
+            may_saturate = self._ends_growth and variant_of(result.model).gap_limit is None
             with interruptible(self._request.deadline):
                 is_int = may_saturate and overflow.size.name == INT_SIZE
                 is_growing = is_int and self._seems_to_grow(trace, overflow)
@@ -280,10 +281,10 @@ class _SizeSearch:
                 growth = find_pump(trace, overflow) if may_pump else PumpingResult()
             pump = growth.pump
             if is_growing or (may_saturate and pump is not None and pump.size.name == INT_SIZE):
-                saturated = self._saturated(resized(result.model, {SATURATED: first_gap(result.model)}))
+                saturated = self._saturated(with_gap_limit(result.model, first_gap(result.model)))
                 if saturated is not None:
                     return saturated
-                result = replace(result, model=resized(result.model, {SATURATED: 0}))
+                result = replace(result, model=with_gap_limit(result.model, 0))
                 continue
             if pump is not None:
                 if pump.size.keyword or not self._may_bound(result.model, pump.slot):
@@ -340,20 +341,21 @@ class _SizeSearch:
 
         # The proofs of these searches are no answers yet, so nobody is told of them.
         trial = replace(self._request, on_verdict=None, on_partial_result=None)
-        narrow = _with_bound(resized(model, {SATURATED: 0}), climb.slot, size, climb.first)
+        narrow = _with_bound(with_gap_limit(model, 0), climb.slot, size, climb.first)
         bounded = _SizeSearch(replace(trial, model=narrow), self._engine).check()
         if not may_be_exact or bounded.figures is None or not bounded.is_complete:
             return bounded
 
         bounds = chosen_bounds(bounded.model)
-        doubled = {CHOSEN_BOUND + slot: 2 * bound for slot, bound in bounds.items()}
-        doubled[size.name] = max(_values(bounded.model)[size.name], 4 * abs(bounds[climb.slot]))
+        doubled = variant_of(bounded.model).with_bounds({slot: 2 * bound for slot, bound in bounds.items()})
+        room = max(_values(bounded.model)[size.name], 4 * abs(bounds[climb.slot]))
         doublings = max(1, log2(needed / abs(bounds[climb.slot])))
         # Each doubling of the bound is taken to multiply the states by the same factor.
         factor = (affordable_states(bounded.figures.has_zones) / bounded.figures.states) ** (1 / doublings)
         limit = int(factor * bounded.figures.states)
         try:
-            counting = replace(_sizing_request(trial), model=resized(bounded.model, doubled), max_states=limit)
+            copy = copy_model(bounded.model, sizes={size.name: room}, variant=doubled)
+            counting = replace(_sizing_request(trial), model=copy, max_states=limit)
             wider = _SizeSearch(replace(counting, prefers_zones=bounded.figures.has_zones), self._engine).check()
         except ModelMistake:  # a message has only so many bits
             return bounded
@@ -377,7 +379,7 @@ class _SizeSearch:
         from conclave.checking.sizes.growing_numbers import growing_numbers
 
         # A number that has not passed its constants yet may end at one.
-        numbers = growing_numbers(replace(self._request, model=resized(trace.model, {SATURATED: 1})))
+        numbers = growing_numbers(replace(self._request, model=with_gap_limit(trace.model, 1)))
         return numbers is not None and any(one.anchor + one.increase < overflow.needed - 1 for one in numbers.classes)
 
     def _saturated(self, model: Model) -> Run | None:
@@ -517,7 +519,8 @@ def _with_bound(model: Model, slot: str, size: Size, needed: int) -> Model:
     bound = FIRST_BOUND if needed <= FIRST_BOUND + 1 else 4 * (needed - 1)
     sign = 1 if size.name == INT_SIZE else -1
     room = max(_values(model)[size.name], 1 << bound.bit_length())
-    return resized(model, {CHOSEN_BOUND + slot: sign * bound, size.name: room})
+    variant = variant_of(model).with_bounds({slot: sign * bound})
+    return copy_model(model, sizes={size.name: room}, variant=variant)
 
 
 def _guess_capacities(model: Model) -> dict[str, int]:
@@ -532,7 +535,7 @@ def _guess_capacities(model: Model) -> dict[str, int]:
         share = _FIRST_SLOTS // max(1, perm(links.node.size, 2))
         if fitting >= INITIAL_SIZE:
             guess[name] = min(fitting, max(share, INITIAL_SIZE), _FIRST_CAPACITY)
-        elif size_overrides(model):  # as after any overflow; see ``_search_larger``
+        elif size_overrides(model) or variant_of(model) != AS_WRITTEN:  # as after any overflow; see ``_search_larger``
             guess[name] = INITIAL_SIZE
     return guess
 

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Cause
 from conclave.base.errors import UsageError
 from conclave.base.replace_file import replace_file
-from conclave.language.data.sizes import size_overrides
+from conclave.language.compatibility.stored_sizes import stored_sizes
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.semantics.requests.request import Request
@@ -31,7 +31,7 @@ def subject_with_sizes(name: str, model: Model, property_name: str) -> Certifica
     from conclave.engines.smt.certificate import CertificateSubject
 
     settings = tuple(f"{parameter}={value}" for parameter, value in shown_parameters(model).items())
-    settings += tuple(f"{SIZE_PREFIX}{size}={value}" for size, value in size_overrides(model).items())
+    settings += tuple(f"{SIZE_PREFIX}{size}={value}" for size, value in stored_sizes(model).items())
     return CertificateSubject(name, settings, property_name)
 
 

@@ -39,7 +39,7 @@ from conclave.engines.liveness.graph.valuation import Valuation, initially_met_g
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.liveness.run_graph import LabeledGraph, RunGraph, check_growing
 from conclave.language.data.lifted_bounds import has_known_progress
-from conclave.language.data.sizes import size_overrides
+from conclave.language.data.variant import variant_of
 from conclave.language.formulas.formula import Atom, Formula, always_eventually, atoms_of, is_ctl, steps_of
 from conclave.language.model import position_of
 from conclave.language.properties import TemporalProperty
@@ -56,7 +56,7 @@ from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT, none_
 from conclave.semantics.traces.step_wording import BY_NUMBER, StepWording
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
-from conclave.specs.election import LASTING_LEADER, recovery
+from conclave.specs.election import recovery
 
 _TRAPPED = Atom("chance does not stop the ties")
 
@@ -90,7 +90,7 @@ def temporal_verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, b
         verdict = replace(verdict, assumptions=(*verdict.assumptions, *choices))
     # ``further/tied_outages.py`` needs the figure even if recovery is not checked.
     has_figure = prop.function is recovery or (prop is NO_STARVED_TIMEOUT and timing.leader_within is not None)
-    is_repeated = LASTING_LEADER in size_overrides(runs.model)  # the first search has found the figure
+    is_repeated = variant_of(runs.model).requires_lasting_leader  # the first search has found the figure
     if verdict.outcome is Outcome.HOLDS and has_figure and timing.has_durations and not is_repeated:
         from conclave.checking.verdicts.failover import longest_failover
 

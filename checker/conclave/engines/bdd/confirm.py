@@ -18,7 +18,8 @@ from conclave.engines.smt.limits import Limits
 from conclave.engines.smt.script import Obligation, ProofScript, Refused, Undecided, certificate_check
 from conclave.engines.smt.smtlib import NotSmtLib, tokenize
 from conclave.engines.smt.solvers import session
-from conclave.language.data.sizes import size_overrides
+from conclave.language.compatibility.stored_sizes import parse_stored_sizes, stored_sizes
+from conclave.language.data.variant import Variant
 
 _PROOF_PREFIX = "; proof: "
 
@@ -64,7 +65,7 @@ class ConfirmationScript:
         subject = self._subject
         config = {
             "room": subject.counter_limit,
-            "sizes": dict(size_overrides(subject.system.model)),
+            "sizes": stored_sizes(subject.system.model),
             "lifts_link_bounds": subject.lifts_link_bounds,
         }
         data = json.dumps({**config, **vars(self._proof)}, default=_to_json, separators=(",", ":"))
@@ -80,11 +81,12 @@ class ConfirmationScript:
 
 
 class StoredProof(NamedTuple):
-    """A certificate's proof, and the counter limit, open sizes and bounds of the model that it is about."""
+    """A certificate's proof, and the counter limit, open sizes, variant and bounds of the model that it is about."""
 
     proof: Proof
     counter_limit: int | None
     sizes: dict[str, int]
+    variant: Variant
     lifts_link_bounds: bool
 
 
@@ -95,11 +97,11 @@ def read_proof(text: str) -> StoredProof:
         data = json.loads(line.removeprefix(_PROOF_PREFIX))
         arguments = {name: [_parse_argument(entry) for entry in given] for name, given in data["arguments"].items()}
         alphabets = {name: [int(m) for m in messages] for name, messages in data["alphabets"].items()}
-        sizes = {name: int(size) for name, size in data["sizes"].items()}
+        sizes, variant = parse_stored_sizes({name: int(size) for name, size in data["sizes"].items()})
         conjuncts = [_parse_diagram(part) for part in data.get("conjuncts", ())]
         proof = Proof(alphabets, _parse_diagram(data["invariant"]), arguments, conjuncts)
         counter_limit = data["room"] and int(data["room"])
-        return StoredProof(proof, counter_limit, sizes, bool(data.get("lifts_link_bounds")))
+        return StoredProof(proof, counter_limit, sizes, variant, bool(data.get("lifts_link_bounds")))
     except (StopIteration, ValueError, LookupError, TypeError, AttributeError):
         raise NotSmtLib(f"its line '{_PROOF_PREFIX.strip()}' is missing or damaged") from None
 

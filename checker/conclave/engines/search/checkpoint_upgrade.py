@@ -23,7 +23,7 @@ from conclave.engines.search.disk.files import RowFile, Words
 from conclave.engines.search.memory.search_problem import SearchProblem
 from conclave.engines.search.memory.sleep_sets import LabelKinds
 from conclave.engines.search.source_info import SourceInfo
-from conclave.language.data.sizes import size_overrides
+from conclave.language.compatibility.stored_sizes import stored_sizes
 from conclave.language.properties import Property
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.native.compiled import NativeSystem
@@ -53,7 +53,7 @@ def open_checkpoint(
         "problem": problem.digest(native.assembly),
         "layout": hashlib.sha256(repr(places).encode()).hexdigest(),
         "source": source.digest,
-        "sizes": dict(size_overrides(native.system.model)),
+        "sizes": stored_sizes(native.system.model),
         "conclave": version_digest(),
     }
 

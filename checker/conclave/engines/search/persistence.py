@@ -10,6 +10,8 @@ from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING
 
 from conclave.engines.search.source_info import SourceInfo
+from conclave.language.compatibility.stored_sizes import parse_stored_sizes
+from conclave.language.data.variant import Variant
 
 if TYPE_CHECKING:
     from conclave.engines.search.cluster.fault_tolerant_search import FaultTolerantSearch
@@ -73,12 +75,11 @@ class Persistence:
             raise
 
 
-def checkpoint_sizes(directory: Path | str) -> dict[str, int]:
-    """Return the open sizes recorded in the checkpoint in ``directory``, if there is one."""
+def checkpoint_sizes(directory: Path | str) -> tuple[dict[str, int], Variant]:
+    """Return the open sizes and the variant recorded in the checkpoint in ``directory``, if there is one."""
     from conclave.engines.search.disk.checkpoint import read_identity
 
-    sizes: dict[str, int] = read_identity(Path(directory)).get("sizes", {})
-    return sizes
+    return parse_stored_sizes(read_identity(Path(directory)).get("sizes", {}))
 
 
 @dataclass(frozen=True)

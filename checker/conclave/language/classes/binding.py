@@ -23,8 +23,9 @@ from conclave.language.data.counters import (
 )
 from conclave.language.data.domains import Domain
 from conclave.language.data.initial_values import InitialValues, declared_values, initial_values
-from conclave.language.data.sizes import SIZES, Overflow, size_overrides
+from conclave.language.data.sizes import Overflow
 from conclave.language.data.types import IntType, Type
+from conclave.language.data.variant import AS_WRITTEN, SIZES, VARIANT, Variant, variant_of
 from conclave.language.diagnostics.arity import check_takes_model
 from conclave.language.diagnostics.mistakes import did_you_mean, map_all
 from conclave.language.diagnostics.source_positions import as_mistake, is_environment_file
@@ -37,7 +38,6 @@ from conclave.language.network import Links, Network
 from conclave.language.params import PerNodeParameter
 from conclave.language.party import all_parties_type
 from conclave.language.timeouts.expansion import (
-    LASTING_FAULTS,
     fairness_for_starvation,
     timing_variables,
     with_timing,
@@ -84,7 +84,7 @@ class BoundModel(Declarations):
         return resolved
 
 
-def bind(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int]) -> None:
+def bind(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int], variant: Variant) -> None:
     """Set the attributes of a new model. Raise ``UsageError`` or ``ModelMistake`` if it cannot be bound.
 
     given: parameter values.
@@ -95,7 +95,7 @@ def bind(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int]) 
     while True:
         attributes.clear()
         init_warnings(model)
-        _bind_parameters(model, given, sizes)
+        _bind_parameters(model, given, sizes, variant)
         attributes[TIMING] = blank_timing(model)
         initializers = _bind_variables(model)
         _bind_rules(model, initializers)
@@ -128,10 +128,12 @@ def parameter_values(cls: type[Declarations], given: Mapping[str, Any]) -> dict[
     return {name: parameter.accept(given.get(name, parameter.default)) for name, parameter in declared.items()}
 
 
-def _bind_parameters(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int]) -> None:
+def _bind_parameters(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int], variant: Variant) -> None:
     values = parameter_values(type(model), given)
     if sizes:
         values[SIZES] = sizes
+    if variant != AS_WRITTEN:
+        values[VARIANT] = variant
     vars(model).update(parameters=values, __given__=tuple(given), __open__={}, _resolved={}, _sent=[])
     for name, parameter in model.declared_parameters.items():
         if isinstance(parameter, PerNodeParameter):
@@ -229,7 +231,7 @@ def _bind_rules(model: BoundModel, initializers: _Initializers) -> None:
     if model._timers:
         rules.append(tick_rule(tick, model.rule_names))
     vars(model)["rules"] = tuple(with_timing(model, rules))
-    if LASTING_FAULTS in size_overrides(model):
+    if variant_of(model).has_lasting_faults:
         changes = fairness_for_starvation(model)
         vars(model)["rules"] = tuple(replace(r, fairness=changes.get(r.name, r.fairness)) for r in model.rules)
 

@@ -14,6 +14,7 @@ override. No part of this package has an effect on a model without such a clash,
     For subclasses of shipped models, such as ``Raft``. People read and copy these models, so their text has no flags:
     this module inserts the tests when a subclass needs them.
 
+``stored_sizes`` is for files: it translates the keys under which checkpoints and certificates name a variant.
 ``conclave.language.additions`` is for copies of shipped models that import ``added`` from there.
 ``docs/compatibility.md`` states the promise, and ``tests/released/`` tests it.
 """

@@ -10,7 +10,7 @@ A type has three forms. Start with ``types.py``.
 
 Every type of a bound model is finite. ``sizes.py`` has the capacities that an author leaves open, ``counters.py`` the
 numbers that grow forever, and ``lifted_bounds.py`` the room for runs beyond a model's bounds. ``initial_values.py``
-evaluates ``initial=``.
+evaluates ``initial=``. ``variant.py`` copies a model with other parameters, other sizes or another meaning.
 
 To add a type, derive it from ``Type`` as ``LiteralType`` in ``data_types.py`` does, and declare it in ``domains.py``.
 If rules change its values in place, it also needs a view.

@@ -3,32 +3,21 @@
 Those of a *saturated* model, whose growing numbers the explorer keeps finite (``semantics/interpreter/gaps.py``). Its
 counters are ``int``s, and so are the ranges that are ``UNBOUNDED``. It may ignore the ``within`` of some lines.
 
-These marks are sizes, so that copies and serialized traces keep them.
+The ``Variant`` of a model says which of these it is.
 """
 
 from collections.abc import Iterator, Mapping
-from typing import Any
+from dataclasses import replace
+from typing import Any, TypeVar
 
 from conclave.language.data.sizes import all_declarations, size_overrides
+from conclave.language.data.variant import LeafCeiling, copy_model, variant_of
 
-LIFTED = "lifted bounds"
-"""Name of the size that marks a lifted model. Its value is the room for a number without a bound."""
+M = TypeVar("M")
+
 UNBOUNDED = 0
 """As the size of a ``Range``: it has no upper end. Any other size is the number of values that it gains."""
-SATURATED = "saturated"
-"""Name of the size that marks a saturated model. Its value is the limit of a gap."""
-IN_PLACE_OF_BOUNDS = "in place of bounds"
-"""Name of the size that marks a saturated copy of a model that has a horizon of its own."""
-LIFTED_LINE = "lifted line "
-"""Prefix of the sizes that name these lines."""
-CHOSEN_BOUND = "bound of "
-"""Prefix of the size by which Conclave bounds a growing ``int``. The name of its slot follows."""
 FIRST_BOUND = 16
-KNOWN_PROGRESS = "known progress"
-"""Name of the size that marks a bounded copy whose properties no saturated run violates. Its bounds hide no loop."""
-WIDENED = "widening of bounds"
-"""Name of the size by which all spreads and ceilings are multiplied."""
-_CEILING = "ceiling of "
 
 
 class Ceiling(int):
@@ -36,7 +25,7 @@ class Ceiling(int):
 
 
 def is_lifted(model: Any) -> bool:
-    return hasattr(model, "parameters") and LIFTED in size_overrides(model)
+    return variant_of(model).lifted_room is not None
 
 
 def lifted_end(model: Any, end: int) -> int:
@@ -46,9 +35,9 @@ def lifted_end(model: Any, end: int) -> int:
 
 def lifted_spread(model: Any, spread: int) -> int:
     """Return the spread of a counter in ``model``."""
-    if hasattr(model, "parameters"):
-        spread *= widening_of(model)
-    return Ceiling(max(spread, size_overrides(model)[LIFTED] - 1)) if is_lifted(model) else spread
+    spread *= widening_of(model)
+    room = variant_of(model).lifted_room
+    return spread if room is None else Ceiling(max(spread, room - 1))
 
 
 def range_size_name(model: Any, declaration: Any) -> str:
@@ -66,17 +55,29 @@ def range_end(model: Any, size_name: str, end: int) -> int:
     """Return the largest value of a ``Range`` in a lifted model."""
     sizes = size_overrides(model)
     if sizes.get(size_name) == UNBOUNDED:
-        return Ceiling(end + sizes[LIFTED])
+        room = variant_of(model).lifted_room
+        assert room is not None
+        return Ceiling(end + room)
     return end + sizes.get(size_name, 0)
 
 
 def absolute_limit(model: Any) -> int:
     """Return the largest absolute counter value, or 0 if the model normalizes its counters."""
-    return getattr(type(model), "__counts_on__", 0)
+    return variant_of(model).absolute_limit
 
 
 def is_saturated(model: Any) -> bool:
-    return hasattr(model, "parameters") and bool(size_overrides(model).get(SATURATED))
+    return bool(variant_of(model).gap_limit)
+
+
+def gap_limit(model: Any) -> int:
+    """Return the limit of a gap, or 0 if the model is not saturated."""
+    return variant_of(model).gap_limit or 0
+
+
+def with_gap_limit(model: M, limit: int) -> M:
+    """Return a saturated copy, or with a limit of 0, one that no search will saturate."""
+    return copy_model(model, variant=replace(variant_of(model), gap_limit=limit))
 
 
 def first_gap(model: Any) -> int:
@@ -86,39 +87,34 @@ def first_gap(model: Any) -> int:
 
 
 def replaces_bounds(model: Any) -> bool:
-    return IN_PLACE_OF_BOUNDS in size_overrides(model)
+    return variant_of(model).replaces_bounds
 
 
 def has_known_progress(model: Any) -> bool:
-    return bool(size_overrides(model).get(KNOWN_PROGRESS))
+    return bool(variant_of(model).has_known_progress)
 
 
-def lifted_lines(model: Any) -> set[int]:
-    return {line for name, line in size_overrides(model).items() if name.startswith(LIFTED_LINE)}
+def lifted_lines(model: Any) -> frozenset[int]:
+    return variant_of(model).lifted_lines
 
 
 def chosen_bounds(model: Any) -> dict[str, int]:
     """Return the value that each slot must not reach. It is negative for a number that falls."""
-    sizes = {} if is_lifted(model) else size_overrides(model)
-    bounds = {name: size for name, size in sizes.items() if name.startswith(CHOSEN_BOUND)}
-    return {name.removeprefix(CHOSEN_BOUND): size * widening_of(model) for name, size in bounds.items()}
+    bounds = () if is_lifted(model) else variant_of(model).chosen_bounds
+    return {slot: bound * widening_of(model) for slot, bound in bounds}
 
 
 def is_widened(model: Any) -> bool:
-    return hasattr(model, "parameters") and WIDENED in size_overrides(model)
+    return variant_of(model).widening is not None
 
 
 def widening_of(model: Any) -> int:
-    return size_overrides(model).get(WIDENED, 1)
-
-
-def ceiling_name(variable: str, leaf: int, slot: str) -> str:
-    return f"{_CEILING}{variable} {leaf} {slot}"
+    return variant_of(model).widening or 1
 
 
 def ceilings_of(model: Any) -> dict[tuple[str, int], int]:
     """Return a limit for some leaves of variables. A step ignores ``within`` if it starts within all of them."""
-    return {(variable, int(leaf)): limit for variable, leaf, _, limit in _ceilings(model)}
+    return {(variable, leaf): limit for variable, leaf, _, limit in _ceilings(model)}
 
 
 def ceilings_by_slot(model: Any) -> dict[str, int]:
@@ -126,11 +122,11 @@ def ceilings_by_slot(model: Any) -> dict[str, int]:
     return {slot: limit for _, _, slot, limit in _ceilings(model)}
 
 
-def _ceilings(model: Any) -> Iterator[tuple[str, str, str, int]]:
-    for name, bound in size_overrides(model).items() if is_widened(model) else ():
-        if name.startswith(_CEILING):
-            variable, leaf, slot = name.removeprefix(_CEILING).split()
-            yield variable, leaf, slot, bound * widening_of(model)
+def _ceilings(model: Any) -> Iterator[LeafCeiling]:
+    variant = variant_of(model)
+    if variant.widening is not None:
+        for variable, leaf, slot, limit in variant.ceilings:
+            yield LeafCeiling(variable, leaf, slot, limit * variant.widening)
 
 
 def ignores_bounds(model: Any) -> bool:

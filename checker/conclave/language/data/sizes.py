@@ -11,11 +11,10 @@ from functools import lru_cache
 from typing import Any, TypeVar
 
 from conclave.base.errors import ModelFault, ModelMistake, Position
+from conclave.language.data.variant import SIZES, copy_model
 
 M = TypeVar("M")
 
-SIZES = "__sizes__"
-"""Key of the enlarged sizes in ``model.parameters``. They are stored there so that copies of a model have them."""
 
 INT_SIZE = "int"
 """Name of the size that counts the non-negative values of ``int``. All uses share it, so their types are equal."""
@@ -93,10 +92,7 @@ def size_overrides(model: Any) -> Mapping[str, int]:
 
 def resized(model: M, sizes: Mapping[str, int]) -> M:
     """Return the same configuration with other sizes; raise ``ModelMistake`` if its types get too large."""
-    bound: Any = model
-    copy = type(model)(**{**bound.parameters, SIZES: {**size_overrides(model), **sizes}})
-    vars(copy)["__given__"] = bound.__given__
-    return copy
+    return copy_model(model, sizes=sizes)
 
 
 def with_large_sizes(model: M, capacity: int = INTERPRETER_CAPACITY, int_bits: int = 20) -> M:

@@ -8,6 +8,7 @@ from conclave.language.classes.marks import mark_value
 from conclave.language.classes.overriding import declaration_position
 from conclave.language.data.domains import Domain, Range, Variable
 from conclave.language.data.expressions import Expression
+from conclave.language.data.variant import copy_model
 from conclave.language.params import UNLIMITED, Parameter
 from conclave.language.timeouts.parameters import has_durations
 
@@ -115,6 +116,4 @@ def has_unstated_budget(model: Any) -> bool:
 
 def with_early_timeouts(model: M, budget: int) -> M:
     """Return the same configuration with another number of early timeouts."""
-    bound: Any = model
-    other: M = type(bound)(**{**bound.parameters, EARLY_TIMEOUTS: budget})
-    return other
+    return copy_model(model, parameters={EARLY_TIMEOUTS: budget}, fixes_parameters=True)

@@ -31,11 +31,6 @@ LEADERLESS_TICKS = "_leaderless_ticks"
 AFTER_TIE = -1
 """As that time: the outage has had a tie, and is not counted."""
 
-EXTRA_STALL = "patience"
-"""Name of the size by which a copy of a model lengthens its default stall. Checkpoints store that name."""
-
-CONTROL = "control"
-"""Name of the size that marks a copy whose times are kept in zones; see ``semantics/compiler/control_steps.py``."""
 
 NO_DURATION = 0
 """As the code of a duration: it is invalid, or none is kept."""

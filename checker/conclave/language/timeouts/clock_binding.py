@@ -17,8 +17,9 @@ from conclave.language.classes.marks import mark_value
 from conclave.language.classes.referenced_names import is_mentioned, names_in_user_code
 from conclave.language.data.domains import Bool, Domain, Map, as_domain
 from conclave.language.data.lifted_bounds import is_lifted, is_saturated
-from conclave.language.data.sizes import INITIAL_SIZE, SIZES, size_overrides
+from conclave.language.data.sizes import INITIAL_SIZE
 from conclave.language.data.types import FifoType, IntType, MapType, Type
+from conclave.language.data.variant import Variant, copy_model, variant_of
 from conclave.language.diagnostics.source_positions import as_mistake
 from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.faults.party_crashes import crash_rules
@@ -26,8 +27,6 @@ from conclave.language.network import FIFO, Network
 from conclave.language.steps import Argument
 from conclave.language.timeouts.clock import (
     AFTER_TIE,
-    CONTROL,
-    EXTRA_STALL,
     LEADERLESS_TICKS,
     NODE_CLOCK_RUNS,
     REAL_TIME_RUNS,
@@ -144,10 +143,6 @@ def _has_unordered_links(model: Any) -> bool:
     return any(links.order is not FIFO for links in model.networks.values())
 
 
-def _is_control(model: Any) -> bool:
-    return CONTROL in size_overrides(model)
-
-
 def _key_choices(rule: Rule) -> Iterator[tuple[Argument, ...]]:
     keys = [rule.parameters[k] for k in timer_keys(rule)]
     for key in keys:
@@ -210,10 +205,11 @@ def _empty_clock(
     model: Any, rules: Sequence[Rule], durations: dict[str, _Durations], further: dict[str, set[int]]
 ) -> Clock:
     reads_state = any(possible.reads_state for by_keys in durations.values() for possible in by_keys.values())
-    extra_stall = size_overrides(model).get(EXTRA_STALL, 0)
+    extra_stall = variant_of(model).extra_stall
     if reads_state and (is_lifted(model) or is_saturated(model)):
         # Such a copy has wider types, but its runs must be those of the original.
-        original = timing_of(type(model)(**{**model.parameters, SIZES: {EXTRA_STALL: extra_stall}}))
+        variant = Variant(extra_stall=extra_stall, absolute_limit=variant_of(model).absolute_limit)
+        original = timing_of(copy_model(model, variant=variant, keeps_sizes=False))
         return Clock(original.resolution, original.latency, original.longest_stall, waits=original.waits)
 
     # A back-off over an ``int`` has no longest duration, so its first few stand for it.
@@ -299,7 +295,7 @@ def _add_variables(clock: Clock, model: Any, timeout: Timeout) -> None:
         clock.variables[timeout.kept] = for_each_timer(timeout.encode(Duration(timeout.most, timeout.most)))
     if timeout.can_tie:
         clock.variables[timeout.recent] = for_each_timer(clock.latency + 1)
-    if _is_control(model):
+    if variant_of(model).is_control:
         clock.variables[timeout.waited] = for_each_timer(2)._replace(initial=1)
 
 
@@ -311,7 +307,7 @@ def _add_links(clock: Clock, model: Any, taken: set[str]) -> None:
         if links.is_monotonic:
             continue  # its messages need never arrive
         slow_link = "slow_link" if len(model.networks) == 1 and "slow_link" not in taken else f"slow_link_{name}"
-        ages = range(2 if _is_control(model) else clock.latency)
+        ages = range(2 if variant_of(model).is_control else clock.latency)
         if ages.stop <= _MAX_LATENCY:
             timed = TimedLinks(tuple(f"_{name}_older_{k}" for k in ages), f"_{name}_stall", slow_link)
         else:
@@ -327,7 +323,7 @@ def _add_links(clock: Clock, model: Any, taken: set[str]) -> None:
         if links.order is not FIFO:
             older = HiddenVariable(links.type, network)
         clock.variables |= dict.fromkeys(timed.older, older)
-        longest = 2 if _is_control(model) else clock.longest_stall
+        longest = 2 if variant_of(model).is_control else clock.longest_stall
         clock.variables[timed.stall] = _for_each_link(model, name, IntType(0, longest if budget else 0))
 
 

@@ -11,8 +11,8 @@ from conclave.language.classes.bytecode import is_environment_class
 from conclave.language.classes.marks import mark_value
 from conclave.language.data.counters import with_dead_counters_of
 from conclave.language.data.domains import Domain, Map, as_domain
-from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.data.types import BoolType, MapType, Type
+from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.faults.party_cuts import has_party_cuts
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import Fairness, FairnessGroup, Pace, RuleKind
@@ -35,13 +35,6 @@ _REPAIRS = {
 """The steps of the environment that end a fault, with its parameters. A fault may last longer than any timeout."""
 RESUMPTIONS = frozenset(("resume", "stop_hanging"))
 """Those that let a node go on."""
-
-ONLY_UNTIED = "only untied outages"
-"""Name of the size that marks a copy of which nobody asks whether ties can prolong an outage forever."""
-_ENDLESS_TIES = "endless ties"
-"""Name of the size that marks a copy ``with_endless_ties``."""
-LASTING_FAULTS = "lasting faults"
-"""Name of the size that marks a copy with ``fairness_for_starvation``. As a size, it survives further copies."""
 
 
 def timing_variables(model: Any) -> Iterator[tuple[str, Type, Any]]:
@@ -84,7 +77,8 @@ def _repairs_of(model: Any) -> set[str]:
 
 def with_endless_ties(model: Any) -> Any:
     """Return a copy with the same states, in which a run with ties can be a counterexample."""
-    return with_dead_counters_of(model, resized(model, {_ENDLESS_TIES: 1}))
+    variant = replace(variant_of(model), has_endless_ties=True)
+    return with_dead_counters_of(model, copy_model(model, variant=variant))
 
 
 def with_timing(model: Any, rules: Sequence[Rule]) -> Iterator[Rule]:
@@ -113,7 +107,7 @@ def with_timing(model: Any, rules: Sequence[Rule]) -> Iterator[Rule]:
 def _other_ways(model: Any, rule: Rule, is_random: bool) -> Iterator[Rule]:
     if DUE in model.variables and rule.actor is not None:
         # Temporal properties are about the runs in which faults stop, and that is what chance does to ties.
-        is_excused = is_random and _ENDLESS_TIES not in size_overrides(model)
+        is_excused = is_random and not variant_of(model).has_endless_ties
         tie = _as_fault(rule) if is_excused else replace(rule, timing=Pace.LATE)
         yield replace(tie, name=rule.name + Expiry.TOGETHER.value, expiry=Expiry.TOGETHER)
     yield from _early(model, rule)
@@ -179,7 +173,7 @@ def _clocked_ways(model: Any, on_time: Rule, timeout: Timeout) -> Iterator[Rule]
             continue
         fairness = Fairness.NONE if expiry.is_instant else on_time.fairness
         name = on_time.name + expiry.value
-        is_excused = expiry.is_tie and _ENDLESS_TIES not in size_overrides(model)
+        is_excused = expiry.is_tie and not variant_of(model).has_endless_ties
         yield replace(on_time, name=name, expiry=expiry, fairness=fairness, is_clocked_tie=is_excused)
 
 

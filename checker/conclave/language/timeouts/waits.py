@@ -1,13 +1,13 @@
 """A *wait* is one step that stands for several ticks in a row. Only a model without a ``Timer`` has such steps."""
 
+from dataclasses import replace
 from typing import Any
 
 from conclave.language.classes.bound_rules import Rule
-from conclave.language.data.sizes import resized
 from conclave.language.data.types import IntType
+from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Argument, Step
-from conclave.language.timeouts.clock import CONTROL
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import bound_timers
 
@@ -28,9 +28,8 @@ def has_fine_ticks(model: Any) -> bool:
 
 def control_copy(model: Any) -> Any:
     """Return the copy that a search of zones compiles."""
-    copy = resized(model, {CONTROL: 1})
-    vars(copy)["rules"] = model.rules  # a further question may have left some out
-    return copy
+    variant = replace(variant_of(model), is_control=True)
+    return copy_model(model, variant=variant)
 
 
 def without_fine_ticks(model: Any) -> Any:

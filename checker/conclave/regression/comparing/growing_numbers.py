@@ -6,16 +6,15 @@ from dataclasses import replace
 from conclave.base.numerals import format_count
 from conclave.checking.dispatch import dispatch
 from conclave.checking.sizes.growing_numbers import growing_numbers
-from conclave.language.data.lifted_bounds import CHOSEN_BOUND, FIRST_BOUND, SATURATED, chosen_bounds, is_saturated
+from conclave.language.data.lifted_bounds import FIRST_BOUND, chosen_bounds, is_saturated
 from conclave.language.data.sizes import (
     INITIAL_SIZE,
     INT_SIZE,
     NEGATIVE_INT_SIZE,
-    SIZES,
     open_sizes,
-    resized,
     size_overrides,
 )
+from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.regression.comparing.difference import EnterTree
@@ -38,11 +37,7 @@ def with_real_numbers(searched: Model) -> Model:
     """Return the model with the open sizes of its search, but without saturated gaps and chosen bounds."""
     if not has_growing_numbers(searched):
         return searched
-    marks = {SATURATED, *(CHOSEN_BOUND + name for name in chosen_bounds(searched))}
-    sizes = {name: size for name, size in size_overrides(searched).items() if name not in marks}
-    real = type(searched)(**{**searched.parameters, SIZES: sizes})
-    vars(real)["__given__"] = searched.__given__
-    return real
+    return copy_model(searched, variant=replace(variant_of(searched), gap_limit=None, chosen_bounds=()))
 
 
 def wide_ints(*searched: Model) -> Iterator[dict[str, int]]:
@@ -79,10 +74,11 @@ def search_with_equal_bounds(*versions: Version) -> list[Run]:
 
     results = []
     for (request, entered), bounds in zip(versions, needed, strict=True):
-        sizes = {CHOSEN_BOUND + name: common if bound > 0 else -common for name, bound in bounds.items()}
-        sizes[INT_SIZE] = max(2 * common, size_overrides(request.model).get(INT_SIZE, 0))
+        equal_bounds = {name: common if bound > 0 else -common for name, bound in bounds.items()}
+        room = max(2 * common, size_overrides(request.model).get(INT_SIZE, 0))
         with entered():
-            model = resized(with_real_numbers(request.model), sizes)
+            real = with_real_numbers(request.model)
+            model = copy_model(real, sizes={INT_SIZE: room}, variant=variant_of(real).with_bounds(equal_bounds))
             sizing = replace(request, model=model, properties=(NO_MODEL_ERROR.name,), ends_growth=False)
             results.append(dispatch(sizing, EXPLORER))
     return results

@@ -32,7 +32,8 @@ from conclave.checking.questions import (
 )
 from conclave.checking.run_engine import run_engine
 from conclave.checking.shrinking.simplification import simplify_traces
-from conclave.language.data.sizes import describe_sizes, open_sizes, resized, size_overrides
+from conclave.language.data.sizes import describe_sizes, open_sizes, size_overrides
+from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.regression.comparing.beyond_horizon import violations_beyond, with_runs_of, with_wider_runs_of
@@ -502,7 +503,8 @@ class _Comparison:
             self._rules = None
             with suppress(ModelMistake):
                 with self._in_new():
-                    new = resized(self._new.model, size_overrides(searched))
+                    variant = variant_of(self._new.model).with_limits_of(variant_of(searched))
+                    new = copy_model(self._new.model, sizes=size_overrides(searched), variant=variant)
                 self._compile(searched, new)
             self._attempt(RuleComparison.prove, _PROOF_SECONDS)
 

@@ -17,6 +17,7 @@ from conclave.base.stack import call_on_large_stack
 from conclave.checking.adapters.every_n.small_instances import MAX_NODES, search_instance
 from conclave.checking.dispatch import dispatch
 from conclave.checking.sizes.sizing import fit_sizes
+from conclave.language.data.variant import copy_model
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -125,7 +126,7 @@ class _Test:
         for n in range(2, MAX_NODES + 1):
             instance = None
             with suppress(UsageError, ModelMistake):  # the model may reject this number of nodes
-                instance = type(model)(**{**model.parameters, "n": n})
+                instance = copy_model(model, parameters={"n": n})
             if instance is not None:
                 yield instance
 

@@ -25,7 +25,7 @@ from conclave.language.data import types
 from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.data.data_types import WideSetType
 from conclave.language.data.lifted_bounds import chosen_bounds
-from conclave.language.data.sizes import size_overrides
+from conclave.language.data.variant import variant_of
 from conclave.language.diagnostics.mistakes import combine_mistakes
 from conclave.language.diagnostics.source_positions import is_environment_file
 from conclave.language.diagnostics.warnings import with_own_warnings
@@ -34,7 +34,6 @@ from conclave.language.network import Order
 from conclave.language.properties import Property, Scope, invariants_of, is_checked_if_enabled
 from conclave.language.rules import Pace
 from conclave.language.steps import Argument
-from conclave.language.timeouts.clock import CONTROL
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler import partial_sends
 from conclave.semantics.compiler.access_log import ON_COMPILED, AccessLog, CompiledSteps, StepLog
@@ -198,7 +197,7 @@ class Compiler:
             from conclave.semantics.compiler.clocked_steps import ClockedSteps
             from conclave.semantics.compiler.control_steps import ControlSteps
 
-            steps = ControlSteps if CONTROL in size_overrides(model) else ClockedSteps
+            steps = ControlSteps if variant_of(model).is_control else ClockedSteps
             self._clocked = steps(model, clock, self.cells, self._evaluator)
 
     # The system.

@@ -16,6 +16,7 @@ from conclave.base.numerals import format_count
 from conclave.language.classes.model_state import FEW_COMBINATIONS
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import FifoLeaf
+from conclave.language.data.variant import copy_model
 from conclave.language.model import Model, Rule
 from conclave.language.network import Order
 from conclave.semantics.compiler.meter import Meter, metered
@@ -131,7 +132,7 @@ def _check_estimate(model: Model, trial: Callable[[Model], object], estimate: _E
             break
         try:
             with metered(Meter(work=1)) as meter:
-                trial(type(model)(**{**model.parameters, name: size}))
+                trial(copy_model(model, parameters={name: size}))
         except ConclaveError:  # the model does not support this size
             continue
         tried.append((size, meter.work))

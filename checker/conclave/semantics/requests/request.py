@@ -106,8 +106,6 @@ class Request:
     """The numbers that the explorer saturates. They belong to this very model and these properties."""
     prefers_zones: bool | None = None
     """Whether the explorer searches durations by zones where it can, or by ticks. By default, their length decides."""
-    folds_links: bool = False
-    """Whether zones are to prove the properties for a stall of any length. They then refute nothing."""
     has_company: bool = False
     """Whether other concurrent requests already keep all cores busy."""
     has_passed_plain_run: bool = False

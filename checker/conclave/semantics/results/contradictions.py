@@ -5,6 +5,7 @@ from typing import NamedTuple
 
 from conclave.language.data.lifted_bounds import chosen_bounds
 from conclave.language.data.sizes import size_overrides
+from conclave.language.data.variant import variant_of
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.covering import covers
@@ -55,6 +56,8 @@ def _was_missed(result: Run, verdict: Verdict) -> bool:
     if verdict.outcome is not Outcome.VIOLATED or verdict.trace is None or verdict.beyond or result.figures is None:
         return False
     if size_overrides(verdict.trace.model) != size_overrides(result.model):  # the run may need larger sizes
+        return False
+    if variant_of(verdict.trace.model) != variant_of(result.model):
         return False
 
     is_open = any(v.property == verdict.property and v.engine == EXPLORER and v.cause for v in result.verdicts)

@@ -22,6 +22,7 @@ from conclave.base.errors import ModelFault, Position, UsageError
 from conclave.base.numerals import plural
 from conclave.base.text import Context, Phrase, Text, parts_of, render
 from conclave.language.data.sizes import Overflow, size_overrides
+from conclave.language.data.variant import variant_of
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.formulas.formula import Atom, Formula
 from conclave.language.model import Model
@@ -695,7 +696,8 @@ class Run:
         if verdict.engine == REPLAY and not verdict.beyond:
             return True
         has_own_sizes = Traits.of(model).has_compiled_steps and not verdict.beyond
-        return has_own_sizes and size_overrides(model) != size_overrides(self.model)
+        is_alike = size_overrides(model) == size_overrides(self.model) and variant_of(model) == variant_of(self.model)
+        return has_own_sizes and not is_alike
 
     @property
     def with_traces(self) -> list[Verdict]:

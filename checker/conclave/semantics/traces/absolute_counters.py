@@ -11,6 +11,7 @@ from conclave.language.data.counters import (
     reset_dead_counters,
 )
 from conclave.language.data.types import CounterType
+from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
 from conclave.language.timeouts.waits import is_wait
@@ -121,10 +122,7 @@ def _absolute_growth(model: Model, absolute: Trace) -> dict[CounterType, int]:
 
 def absolute_model(model: Model, limit: int = ABSOLUTE_SPREAD) -> Model:
     """Return a copy of the model that stores absolute counter values up to ``limit``."""
-    cls = type(model)
-    body = {"__counts_on__": limit, "__module__": cls.__module__, "__doc__": cls.__doc__}
-    absolute: Model = type(cls.__name__, (cls,), body)(**model.parameters)
-    return absolute
+    return copy_model(model, variant=replace(variant_of(model), absolute_limit=limit), fixes_parameters=True)
 
 
 def _is_dead_counter(model: Model, change: Change) -> bool:

@@ -15,9 +15,10 @@ from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.data import types
 from conclave.language.data.counters import ABSOLUTE_SPREAD
 from conclave.language.data.expressions import evaluate
-from conclave.language.data.sizes import SIZES, Overflow, Size, open_size, open_sizes, size_overrides
+from conclave.language.data.sizes import Overflow, Size, open_size, open_sizes, size_overrides
 from conclave.language.data.types import Plain, Type
 from conclave.language.data.values import MapView, to_plain, to_view
+from conclave.language.data.variant import SIZES
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.model import Model, State, did_you_mean
 from conclave.language.properties import Abstraction, Property, Scope, abstractions_of

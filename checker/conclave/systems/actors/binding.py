@@ -11,7 +11,8 @@ from typing import Any, TypeVar, cast
 
 from conclave.base.errors import UsageError
 from conclave.language.classes.binding import MAX_LEAVES, parameter_values
-from conclave.language.data.sizes import INITIAL_SIZE, SIZES, open_size
+from conclave.language.data.sizes import INITIAL_SIZE, open_size
+from conclave.language.data.variant import AS_WRITTEN, SIZES, VARIANT, Variant
 from conclave.language.model import Model
 from conclave.language.network import ANY
 from conclave.language.params import UNLIMITED
@@ -58,7 +59,8 @@ class _ActorModelMeta(type):
         origin = origin_of(cls)
         is_bound = cls is not origin.root
         is_widened = parameters.pop(_WIDENED, is_bound and cls._tables.behavior.config.is_widened)
-        given = {name: value for name, value in parameters.items() if name != SIZES}
+        sizes = parameters.pop(SIZES, {})
+        variant = parameters.pop(VARIANT, AS_WRITTEN)
         values = _parameter_values(cls, parameters)
 
         # A bound model's class is called again for larger sizes. The steps that it has taken stay valid.
@@ -69,7 +71,7 @@ class _ActorModelMeta(type):
             config = replace(config_of(origin.actor_class, values, predicate_mistakes), is_widened=is_widened)
             binder = origin.binder_for(config)
             numbering = _numbering_of(binder, binder.new_behavior(config, _may_crash(config)))
-        return _bind(origin, binder, numbering, values, given=given, sizes=parameters.get(SIZES) or {})
+        return _bind(origin, binder, numbering, values, given=parameters, sizes=sizes, variant=variant)
 
 
 def new_model_class(
@@ -122,7 +124,7 @@ def _may_crash(config: ActorConfig) -> list[bool]:
 
 def _parameter_values(model_type: Any, parameters: Mapping[str, Any]) -> dict[str, Any]:
     """Return the value of each parameter. Raise ``UsageError`` as ``Model`` does."""
-    values = parameter_values(model_type, {name: argument for name, argument in parameters.items() if name != SIZES})
+    values = parameter_values(model_type, parameters)
     if values["n"] > _MAX_NODES:
         raise UsageError(f"n={values['n']} is too large: actors allow at most {_MAX_NODES} nodes. Begin with n=3")
 
@@ -145,6 +147,7 @@ def _bind(
     *,
     given: dict[str, Any],
     sizes: Mapping[str, int],
+    variant: Variant = AS_WRITTEN,
 ) -> ActorSystem:
     root = origin.root
     behavior = numbering.behavior
@@ -164,7 +167,7 @@ def _bind(
     body["__conclave_output__"] = output_of
     bound_class = _ActorModelMeta(root.__name__, (*binder.mixins, root), body)
 
-    model: ActorSystem = type.__call__(bound_class, **given, **{SIZES: sizes})
+    model: ActorSystem = type.__call__(bound_class, **given, **{SIZES: sizes, VARIANT: variant})
     open_size(model, TABLES.name, INITIAL_SIZE)
     vars(model)["rules"] = tuple(filter(None, (binder.specialize(rule, model) for rule in model.rules)))
     return model

@@ -11,6 +11,7 @@ from conclave.base.errors import UsageError
 from conclave.language.data.counters import counter_minima
 from conclave.language.data.sizes import Overflow
 from conclave.language.data.types import Plain
+from conclave.language.data.variant import copy_model
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
 from conclave.semantics.compiler.compile import compile_model
@@ -85,7 +86,7 @@ class ConformanceSetup:
         self.model = self.graph.model
         self.concrete = absolute_model(model) if model.counting else model
         """The model with absolute counter values; states of ``model`` are normalized."""
-        self.visible: Model = type(self.concrete)(**model.parameters)
+        self.visible: Model = copy_model(self.concrete)
         """The model that the system may inspect. It holds the state before the current step."""
         self.rules = {rule.name: rule for rule in self.concrete.rules}
         self.parties = parties(self.concrete)

@@ -16,6 +16,7 @@ from typing import Any
 from conclave.language.classes.bound_rules import Rule, RuleAction
 from conclave.language.classes.model_state import plain_value
 from conclave.language.data.types import MapType, Plain
+from conclave.language.data.variant import copy_model
 from conclave.language.model import Model, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
@@ -77,7 +78,7 @@ class StepMatcher:
             self._local_steps_of.setdefault(self.actor(step), []).append(step)
 
         # Some events hold under other parameters, and binding a model to them for each step would be slow.
-        self._interpreter_with = cache(lambda **changed: Interpreter(type(model)(**{**model.parameters, **changed})))
+        self._interpreter_with = cache(lambda **changed: Interpreter(copy_model(model, parameters=changed)))
         self._receipts = [r for r in model.rules if r.kind is RuleKind.RECEIVE or r.action is RuleAction.LOSE]
 
     def perform(self, state: State, step: Step, event: Event | None = None) -> StepOutcome | None:

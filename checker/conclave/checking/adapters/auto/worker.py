@@ -15,7 +15,7 @@ from conclave.checking.asking.serialization import from_bytes, to_bytes
 from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import PortfolioRole
 from conclave.engines.bdd.forking import release_managers
-from conclave.language.data.sizes import resized
+from conclave.language.data.variant import copy_model
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.compiler.reuse import kept_systems, reusing_systems
@@ -36,7 +36,7 @@ class Answer:
 
     def verdict(self, model: Model) -> Verdict:
         """Raise ``InternalError`` if the run is none of the model. A copy replays it, since the explorer is at work."""
-        return cast(Verdict, from_bytes(self.data, lambda: resized(model, {})))
+        return cast(Verdict, from_bytes(self.data, lambda: copy_model(model)))
 
 
 def start_engine(request: Request, engine: str, role: PortfolioRole) -> Worker:
@@ -46,7 +46,7 @@ def start_engine(request: Request, engine: str, role: PortfolioRole) -> Worker:
 
     def work(channel: Channel) -> None:
         own = Request(
-            resized(request.model, {}),
+            copy_model(request.model),
             request.name,
             request.properties,
             memory,

@@ -12,7 +12,7 @@ from conclave.engines.smt.certificate import CertificateSubject
 from conclave.engines.smt.limits import Limits
 from conclave.engines.smt.script import CertificateCheck
 from conclave.engines.smt.smtlib import NotSmtLib
-from conclave.language.data.sizes import resized
+from conclave.language.data.variant import AS_WRITTEN, copy_model
 from conclave.language.model import Model
 from conclave.language.properties import SUPERSEDED
 from conclave.semantics.requests.property_selection import select_properties
@@ -21,8 +21,9 @@ from conclave.semantics.requests.property_selection import select_properties
 def check_bdd_certificate(text: str, model: Model, origin: CertificateSubject, limits: Limits) -> CertificateCheck:
     """Check that a certificate of the BDD engine proves its property of ``model``."""
     try:
-        proof, capacity, sizes, lifts_link_bounds = read_proof(text)
-        model = resized(model, sizes) if sizes else model
+        proof, capacity, sizes, variant, lifts_link_bounds = read_proof(text)
+        if sizes or variant != AS_WRITTEN:
+            model = copy_model(model, sizes=sizes, variant=variant)
         chosen = select_properties(model, [origin.property])
         as_in_file = ((replace(p, name=p.name.removesuffix(SUPERSEDED)), formula) for p, formula in chosen.temporal)
         chosen = replace(chosen, temporal=tuple(as_in_file))

@@ -12,6 +12,7 @@ from conclave.checking.adapters.every_n.small_instances import ALL_SIZES, MAX_NO
 from conclave.checking.asking.follow_up import with_grace
 from conclave.checking.dispatch import dispatch
 from conclave.language.classes.referenced_names import user_functions
+from conclave.language.data.variant import copy_model
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.request import Request
@@ -64,7 +65,7 @@ def _errors(request: Request) -> Iterator[tuple[int, Verdict]]:
 def _ask(request: Request, n: int, engine: str) -> Verdict | None:
     with suppress(ConclaveError, GaveUp):  # the model may reject this number of nodes
         request.deadline.check_time()
-        instance = type(request.model)(**{**request.model.parameters, "n": n})
+        instance = copy_model(request.model, parameters={"n": n})
         result = dispatch(replace(request, model=instance), engine)
         return replace(result.verdict(NO_MODEL_ERROR.name), engine=EVERY_N)
     return None

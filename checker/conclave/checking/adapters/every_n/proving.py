@@ -31,6 +31,7 @@ from conclave.checking.asking.unknown import stopped_by
 from conclave.checking.engine import timed_run
 from conclave.checking.verdicts.certificates import parameters_except_n, write_every_n_certificate
 from conclave.language.classes.marks import MEASURE, marked_names
+from conclave.language.data.variant import copy_model
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.lemmas import check_lemma_targets, has_dedicated_lemma
 from conclave.language.model import Model
@@ -296,7 +297,7 @@ def _with_few_nodes(model: Model) -> Model:
     """Return the model with at most three nodes, which compile quickly."""
     if model.parameters.get("n", 0) <= 3:
         return model
-    return type(model)(**{**model.parameters, "n": 3})
+    return copy_model(model, parameters={"n": 3})
 
 
 def _check_predicates(request: Request) -> None:

@@ -11,6 +11,7 @@ from conclave.base.deadline import Cause, Deadline, GaveUp
 from conclave.base.errors import ConclaveError, ModelMistake
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.dispatch import dispatch
+from conclave.language.data.variant import copy_model
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.request import Request
@@ -82,7 +83,7 @@ class SmallInstances:
         known = self._verdicts[n]
         if new := [name for name in names if name not in known]:
             try:
-                small = type(model)(**{**model.parameters, "n": n})
+                small = copy_model(model, parameters={"n": n})
                 verdicts = search_instance(self._request, small, new, looks_beyond=not self._request.is_bounded)
                 known |= {verdict.property: verdict for verdict in verdicts}
             except ConclaveError:  # the model may reject this number of nodes
@@ -130,7 +131,7 @@ def small_violations(model: Model, names: Sequence[str], sizes: Sequence[int] = 
     smallest: dict[str, int] = {}
     for n in sizes:
         try:
-            small = type(model)(**{**model.parameters, "n": n})
+            small = copy_model(model, parameters={"n": n})
             for name in _violated(small, names):
                 smallest.setdefault(name, n)
         except ConclaveError:  # the model may reject this number of nodes

@@ -12,6 +12,7 @@ from conclave.checking.adapters.every_n.small_instances import SmallInstances
 from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.questions import FALLBACK_BUDGET
 from conclave.language.classes.referenced_names import is_mentioned
+from conclave.language.data.variant import copy_model
 from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
@@ -40,7 +41,7 @@ def without_timing(model: Model) -> Model:
         problem = f"a proof for every n is about any timing, but a method of {cls.__name__} reads {EARLY_TIMEOUTS}"
         raise ModelMistake(problem, "leave that parameter to @timeout", class_position(cls))
     if leader_limit(model) is not None:
-        model = cls(**{**model.parameters, LEADER_WITHIN: UNLIMITED})
+        model = copy_model(model, parameters={LEADER_WITHIN: UNLIMITED})
     return with_early_timeouts(model, ANY_TIMING)
 
 

@@ -24,6 +24,7 @@ from conclave.checking.questions import uses_zones
 from conclave.engines.search.persistence import CHECKPOINT_SECONDS, Persistence
 from conclave.engines.search.source_info import SourceInfo
 from conclave.language.classes.bytecode import is_user_class
+from conclave.language.data.variant import variant_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.memory_limit import SEARCH_FACTOR, fit_address_space
@@ -106,7 +107,9 @@ class ExplorerEngine(Engine):
 
         from conclave.checking.adapters.explorer.zones.check import check_folded, check_with_zones
 
-        return check_folded(request) if request.folds_links else check_with_zones(request, self._check_states)
+        if variant_of(request.model).folds_links:
+            return check_folded(request)
+        return check_with_zones(request, self._check_states)
 
     def _check_states(self, request: Request) -> Run:
         from conclave.checking.adapters.explorer.tiers import check_in_tiers

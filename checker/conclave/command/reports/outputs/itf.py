@@ -16,8 +16,8 @@ from conclave.command.reports.output import OutputFormat
 from conclave.language.data import types
 from conclave.language.data.data_types import ClassType, LiteralType, UnionType
 from conclave.language.data.ever_sent import SentSetType
-from conclave.language.data.sizes import SIZES
 from conclave.language.data.types import Plain, Type
+from conclave.language.data.variant import SIZES, VARIANT
 from conclave.language.model import State
 from conclave.semantics.results.verdict import Run
 from conclave.semantics.traces.shown_variables import hidden_names
@@ -47,7 +47,7 @@ def trace_itf(trace: Trace) -> str:
         "format-description": _FORMAT_URL,
         "conclave-version": VERSION,
         "source": name,
-        "description": " ".join([name, *(f"{k}={v}" for k, v in parameters.items() if k != SIZES)]),
+        "description": " ".join([name, *(f"{k}={v}" for k, v in parameters.items() if k not in (SIZES, VARIANT))]),
     }
     if trace.fault is not None:
         meta["status"] = "violation"

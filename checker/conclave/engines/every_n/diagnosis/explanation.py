@@ -34,8 +34,7 @@ from conclave.engines.every_n.translation.transitions import TranslatedRules, is
 from conclave.engines.every_n.validation.compiled_instance import InstanceSize, with_size
 from conclave.engines.smt.connectives import and_, not_, or_
 from conclave.engines.smt.solvers import check
-from conclave.language.data.lifted_bounds import LIFTED
-from conclave.language.data.sizes import resized
+from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.lemmas import lemmas_for
 from conclave.language.model import Model, Rule, State
 from conclave.language.properties import Property, Scope, TemporalProperty
@@ -129,7 +128,8 @@ class _Example:
             with suppress(UsageError, ModelMistake):
                 self._sampled.append(_sampled_model(model, SAMPLED_NODES))
         roomy = with_size(model, InstanceSize(nodes, REPLAY_NUMBERS))
-        self._model = absolute_model(resized(roomy, {LIFTED: REPLAY_NUMBERS}))
+        variant = replace(variant_of(roomy), lifted_room=REPLAY_NUMBERS)
+        self._model = absolute_model(copy_model(roomy, variant=variant))
         self._arguments = gap.step.parameters
 
     def find(self, claim: Claim, assumed: Sequence[Lemma]) -> InductionStep | None:
@@ -245,7 +245,8 @@ def small_model(model: Model, nodes: int) -> Model:
 
 def _sampled_model(model: Model, nodes: int) -> Model:
     """Return a small model that ignores ``within``, as a proof does."""
-    return resized(small_model(model, nodes), {LIFTED: COUNTER_VALUES})
+    variant = replace(variant_of(model), lifted_room=COUNTER_VALUES)
+    return copy_model(small_model(model, nodes), variant=variant)
 
 
 def _is_initial(fact: Fact) -> bool:

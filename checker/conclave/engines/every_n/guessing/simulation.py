@@ -32,6 +32,7 @@ from conclave.engines.every_n.validation.coded_steps import key_names
 from conclave.engines.every_n.validation.errors import TranslationMismatch
 from conclave.engines.every_n.validation.formula_code import FormulaCompiler, Function
 from conclave.engines.every_n.validation.instances import ConcreteInstance, CopyTable, Key, Subsets, Table, ValueTable
+from conclave.language.data.variant import copy_model
 from conclave.language.model import Model, RuleAction
 from conclave.language.rules import RuleKind
 
@@ -189,7 +190,7 @@ class Simulation:
         """Like ``states``, with the step that has led to each. The first step of a run starts in its own result."""
         if nodes not in self._instances:
             try:
-                small = type(self._model)(**{**self._model.parameters, "n": nodes})
+                small = copy_model(self._model, parameters={"n": nodes})
             except ConclaveError:
                 return []
             self._instances[nodes] = ConcreteInstance(small, self._rules, self._coder, NUMBERS)

@@ -65,6 +65,7 @@ from conclave.engines.smt.connectives import and_
 from conclave.language.classes.bound_rules import RuleParameter
 from conclave.language.classes.marks import mark_of
 from conclave.language.data.domains import Permutations, Uniform
+from conclave.language.data.variant import copy_model
 from conclave.language.data.weighted import Weighted
 from conclave.language.faults.fault_bounds import budget_parameter
 from conclave.language.faults.party_cuts import cut_from_party, reconnect_party
@@ -313,7 +314,7 @@ def _min_nodes(model: Model) -> int:
     """Return the least number of nodes that the model accepts with its other parameters."""
     for n in range(1, model.parameters["n"]):
         with suppress(ConclaveError):
-            return int(type(model)(**{**model.parameters, "n": n}).parameters["n"])
+            return int(copy_model(model, parameters={"n": n}).parameters["n"])
     return int(model.parameters["n"])
 
 

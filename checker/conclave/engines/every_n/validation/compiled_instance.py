@@ -25,8 +25,9 @@ from conclave.engines.smt.solvers import check
 from conclave.engines.smt.state_conditions import initial_conditions, type_constraints
 from conclave.engines.smt.translate import Translator
 from conclave.engines.smt.variables import state_vector
-from conclave.language.data.sizes import INT_SIZE, NEGATIVE_INT_SIZE, SIZES, Size, open_sizes, size_overrides
+from conclave.language.data.sizes import INT_SIZE, NEGATIVE_INT_SIZE, Size, open_sizes, size_overrides
 from conclave.language.data.types import FifoLeaf, MapType, ScalarLeaf, Type
+from conclave.language.data.variant import copy_model
 from conclave.language.model import InitialKind, InitialValues, Model
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.compiler.packing import queue_of
@@ -57,10 +58,7 @@ def with_size(model: Model, size: InstanceSize) -> Model:
         needed = [size_overrides(model).get(name, 0) for name in (INT_SIZE, NEGATIVE_INT_SIZE)]
         capacities |= dict.fromkeys((INT_SIZE, NEGATIVE_INT_SIZE), max(size.numbers, *needed))
 
-    parameters = {**model.parameters, "n": size.nodes}
-    if capacities:
-        parameters[SIZES] = capacities
-    return type(model)(**parameters)
+    return copy_model(model, parameters={"n": size.nodes}, sizes=capacities, keeps_sizes=not capacities)
 
 
 @dataclass

@@ -20,9 +20,8 @@ from conclave.engines.zones.loops import LoopQuery
 from conclave.engines.zones.schedule import schedule_to, stay_in
 from conclave.engines.zones.search import BATCH, ZoneSearch, has_outage, initial_locations
 from conclave.engines.zones.space import Undecided
-from conclave.language.data.sizes import size_overrides
+from conclave.language.data.variant import variant_of
 from conclave.language.model import Model
-from conclave.language.timeouts.expansion import ONLY_UNTIED
 from conclave.semantics.results.outage import Failover
 from conclave.semantics.traces.trace import Trace
 
@@ -67,7 +66,7 @@ class Outages:
         longest = search.fields.longest_outage
         if longest == _MAX_OUTAGE:
             raise Undecided(f"an outage lasts for more than {_MAX_OUTAGE} ticks")
-        if excludes_ties and ONLY_UNTIED not in size_overrides(self._model) and self.have_forced_ties(longest):
+        if excludes_ties and not variant_of(self._model).asks_only_untied and self.have_forced_ties(longest):
             return Failover(None, is_exact, has_forced_ties=True)
         worst = self._longest_run(search) if longest else None
         return Failover(longest * timing.resolution, is_exact, worst, excludes_ties)
@@ -129,7 +128,7 @@ class Outages:
         """
         zones = self._zones
         graph = zones.graph
-        if ONLY_UNTIED in size_overrides(self._model):
+        if variant_of(self._model).asks_only_untied:
             return self._search(self.untied), True
         if self._ties.any() and LoopQuery(self._goes_on, is_fair=False).find(zones, self.is_leaderless):
             return self._search(self.untied), True
