@@ -70,7 +70,7 @@ def test_a_limit_on_the_states_ends_a_search_at_the_same_state():
     assert not is_complete and states > 30_000
 
 
-@pytest.mark.parametrize(("seconds", "detect_after", "ends"), [(0.12, 10**9, False), (100, 50_000, True)])
+@pytest.mark.parametrize(("seconds", "detect_after", "ends"), [(0.17, 10**9, False), (100, 50_000, True)])
 def test_a_search_spends_the_same_work(seconds, detect_after, ends, monkeypatch):
     monkeypatch.setattr(symmetry_reduction, "DETECT_AFTER", detect_after)
 

@@ -69,6 +69,8 @@ _PROMISING_SECONDS = 60.0
 _SAMPLE_BYTES = 32 << 20
 _SAMPLE_TRANSITIONS = 200_000
 
+_LOOKUP_WORDS = 3
+"""Looking a successor up takes as long as computing so many of its words."""
 _COST_OF_GAPS = 6
 """A step takes longer with saturated gaps, and each old message adds a gap."""
 
@@ -289,7 +291,7 @@ def explore(
         assert compiled is not None and footprints is not None
         driver = persistent = persistence.begin(request, properties, compiled, problem, footprints, decided_after)
     else:
-        words = transition_words(native)
+        words = transition_words(native, _LOOKUP_WORDS)
         new_search = partial(
             MemorySearch, problem, request.memory, decided_after, request.threads, footprints, for_graph, words
         )
@@ -337,9 +339,9 @@ def compile_for_search(
     return system if request.gaps is None else replace(system, gaps=request.gaps)
 
 
-def transition_words(native: ExecutableSystem) -> int:
+def transition_words(native: ExecutableSystem, overhead: int = 0) -> int:
     """Return the work of a transition, in words of successors."""
-    return native.words * (1 if native.system.gaps is None else _COST_OF_GAPS)
+    return (native.words + overhead) * (1 if native.system.gaps is None else _COST_OF_GAPS)
 
 
 def _start_machine_code(request: Request, system: TransitionSystem) -> NativeSystem:

@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, GaveUp, check_deadlines
 from conclave.base.stopwatch import COMPILATION, activity
-from conclave.base.work import ASSEMBLY_LINE, spend
+from conclave.base.work import ASSEMBLY_LINE, NATIVE_SYSTEM, spend
 from conclave.semantics.compiler.branches import BranchFinder
 from conclave.semantics.native.assembly import ModuleBuilder
 from conclave.semantics.native.executable import ExecutableSystem
@@ -102,6 +102,7 @@ class NativeSystem(ExecutableSystem):
 
         self.assembly = module.text()
         lines = self.assembly.count("\n")
+        spend(NATIVE_SYSTEM)
         spend(ASSEMBLY_LINE, lines)
         check_deadlines()  # the wait for LLVM polls only on a slow machine
         if optimized is None:
