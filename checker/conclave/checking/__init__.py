@@ -15,13 +15,12 @@ Start with ``decision.py``, which says what ✓ and ◐ need, and ``plan.py``, w
 
 ``cross_check.py`` holds engines against each other, and ``verify_certificate.py`` checks a stored proof.
 
-A slow machine may say *unknown* where a fast one has a verdict. Its speed has further effects:
+What nobody has asked for has a limit in ``budgets.py``. Give a new search ``max_states``, or run it within
+``spending`` (``base/work.py``). Either ends it at the same state on every machine, and with any number of threads.
 
-* It decides how far the limits of a ◐ are widened, and so whether a violation beyond the first ones is found.
-* A search is looked at between slices of time, so a further search that ends within a slice of its limit on the states
-  may count or not. That may change the scope of a *holds*: its horizon or its early timeouts.
-* It decides when symmetry is proved, which lowers those counts.
-* It decides which trials of advice finish, and which easier scopes have an answer when the check ends.
+With a time limit, a slow machine may say *unknown* where a fast one has a verdict. Its speed has further effects:
+
+* It decides which easier scopes have an answer when the check ends, and whether the check settles for them.
 * If Z3 does not confirm a proof of ``bdd`` in time, the verdict is *holds*, "not wholly confirmed".
 * It decides which engine answers first, and how far proofs are tested in small instances
   (``adapters/every_n/small_instances.py``).

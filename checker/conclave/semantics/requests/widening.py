@@ -1,4 +1,4 @@
-"""How far a check widens its artificial limits, and for how long."""
+"""How far a check widens its artificial limits, and with how much work."""
 
 import os
 from contextlib import suppress
@@ -10,7 +10,7 @@ FACTORS = (4, 16, 64)
 MAX_WIDER = 10_000
 
 WIDENING_SECONDS = "CONCLAVE_WIDENING_SECONDS"
-"""A variable of the environment. With 0, only ``--wider`` widens a limit, and no scope depends on the machine."""
+"""A variable of the environment. It gives nominal seconds of work. With 0, only ``--wider`` widens a limit."""
 _DEFAULT_SECONDS = 2.5
 """Ending a search takes a moment, too, and a ◐ may cost 3 s in all."""
 

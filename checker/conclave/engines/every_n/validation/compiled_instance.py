@@ -21,7 +21,7 @@ from conclave.engines.every_n.translation.transitions import TranslatedRules
 from conclave.engines.every_n.validation.errors import Inconclusive
 from conclave.engines.smt.connectives import and_
 from conclave.engines.smt.numbers import Number, Term, width_of
-from conclave.engines.smt.solvers import check
+from conclave.engines.smt.solvers import check, steps_of
 from conclave.engines.smt.state_conditions import initial_conditions, type_constraints
 from conclave.engines.smt.translate import Translator
 from conclave.engines.smt.variables import state_vector
@@ -72,18 +72,11 @@ class SolverBudget:
         if self.remaining <= 0:
             return z3.unknown
         solver.set("rlimit", self.remaining)
-        before = _spent(solver)
+        before = steps_of(solver)
         result = check(solver)
         # Z3's counter has 32 bits, and may wrap around.
-        self.remaining -= (_spent(solver) - before) % 2**32
+        self.remaining -= (steps_of(solver) - before) % 2**32
         return result
-
-
-def _spent(solver: Any) -> int:
-    statistics = solver.statistics()
-    if "rlimit count" not in statistics.keys():  # noqa: SIM118
-        return 0
-    return int(statistics.get_key_value("rlimit count"))
 
 
 class CompiledInstance:
