@@ -51,7 +51,7 @@ def test_guessing_sizes_does_not_execute_the_call(tmp_path: Path, engine: str) -
 @pytest.mark.parametrize("place", ["guard", "claim"])
 def test_the_first_walks_do_not_execute_the_call(tmp_path: Path, place: str) -> None:
     request = request_with_call(tmp_path, place)
-    with Background(is_available=True) as background:
+    with Background.of(request) as background:
         start_first_walks(Check(request, "auto", None, background))
         key = walks_key(request.model, Sample(("no model error", "claim"), {}, is_brief=False))
         background.answer(key)

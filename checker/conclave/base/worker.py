@@ -34,6 +34,7 @@ from conclave.base.channel import Channel
 from conclave.base.deadline import POLL_SECONDS, Cause, GaveUp, OutOfMemory, check_deadlines, uninterrupted
 from conclave.base.errors import InternalError, ModelMistake, UsageError
 from conclave.base.parent import end_with_parent
+from conclave.base.process_memory import resident_bytes
 from conclave.base.waiting import finish_threads, threads_idle
 
 Work = Callable[[Channel], object]
@@ -74,7 +75,7 @@ class Worker:
     ) -> None:
         self.name = name
         self._memory = memory
-        self._inherited_bytes = _resident_bytes(os.getpid())
+        self._inherited_bytes = resident_bytes(os.getpid())
         self._has_begun = False
 
         ours, theirs = socket.socketpair()
@@ -114,7 +115,7 @@ class Worker:
     @property
     def used_memory(self) -> int:
         """The bytes beyond those that it has inherited. They are known only on Linux."""
-        return max(0, _resident_bytes(self.pid) - self._inherited_bytes)
+        return max(0, resident_bytes(self.pid) - self._inherited_bytes)
 
     @property
     def processor_seconds(self) -> float | None:
@@ -249,6 +250,11 @@ def wait_for_message(workers: Iterable[Worker]) -> None:
         selector.select(POLL_SECONDS)
 
 
+def worker_processes() -> list[int]:
+    """Return the ids of the workers of this process."""
+    return [worker.pid for worker in _workers if not worker.is_finished]
+
+
 def is_worker() -> bool:
     return _is_worker
 
@@ -345,14 +351,6 @@ def _kill(child: int) -> int | None:
     return None
 
 
-def _resident_bytes(process: int) -> int:
-    try:
-        pages = Path(f"/proc/{process}/statm").read_text().split()[1]
-    except OSError:  # it has ended, or this is not Linux
-        return 0
-    return int(pages) * os.sysconf("SC_PAGE_SIZE")
-
-
 def _serve_job(job: int, end: int) -> NoReturn:
     with open(job, "rb") as file:
         arguments = pickle.load(file)
@@ -375,15 +373,15 @@ def _serve(
         os.dup2(2, 1)
 
         channel.receive()  # the sign to begin
-        channel.send(_End(_problem_of(name, work, channel)))
+        channel.send(_End(problem_of(name, lambda: work(channel))))
     finally:
         os._exit(0)  # without the parent's handlers and buffers
 
 
-def _problem_of(name: str, work: Work, channel: Channel) -> Exception | None:
+def problem_of(name: str, work: Callable[[], object]) -> Exception | None:
     """Do the work, and return the exception that the parent is to raise."""
     try:
-        work(channel)
+        work()
     except (UsageError, ModelMistake, GaveUp) as problem:
         return _portable(problem)
     except InternalError as bug:

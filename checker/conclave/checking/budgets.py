@@ -11,6 +11,19 @@ WIDENED_STATES_PER_SECOND = 40_000
 STATES_PER_ZONE = 20
 """A zone takes about as long as so many states."""
 
+# Memory.
+
+RESERVED_BYTES = 180 << 20
+"""The part of ``--memory`` that a search leaves to Python, the compilers and the proofs of reductions."""
+MIN_SEARCH_BYTES = 100 << 20
+"""The reserve leaves a search this much. So a limit that is too low for both applies to the search alone."""
+STARTUP_BYTES = 100 << 20
+"""What a process has beyond this when a check begins belongs to the caller of the API, and does not count."""
+EVICTION_MARGIN_BYTES = 30 << 20
+"""Tasks are evicted this far below the limit, since the processes grow between two polls."""
+SMALLER_SCOPES_MEMORY_SHARE = 0.25
+"""For the smaller configurations, beside the search, which may need the rest."""
+
 # Further searches, in states.
 
 CHANGING_LEADERS_STATES = 2_000_000
@@ -102,3 +115,18 @@ SHRINKING_STATES_OF_ACTORS = 5_000
 SHRINKING_RUNS = 1_000
 SHRINKING_WORK = 30.0
 """For all these searches. It matters for actors with slow steps, and for models that compile slowly."""
+
+# By the clock: when side searches begin, and when their answers end a check.
+
+SECONDS_ALONE = 2.0
+"""Most checks have ended by then. A worker that is forked later keeps a copy of all states found until then."""
+ENOUGH_SECONDS = 30.0
+"""After this time, a ◐ for a stall that outlasts the longest timeout ends the check."""
+SECONDS_AFTERWARDS = 15.0
+"""For the smaller configurations, if the memory has ended first. The user is waiting for an unknown."""
+SECONDS_WITHOUT_ANSWER = 15.0
+"""If even the scope without stalls takes longer, the smaller ones begin."""
+SHARE_IF_HOPELESS = 0.3
+"""Of the time limit. Earlier forecasts are often far too high, and a worker would slow a search that ends in time."""
+LATEST_SHARE = 0.75
+"""Forecasts are also too low, so the smaller ones begin by then in any case. Later, only the first would end."""

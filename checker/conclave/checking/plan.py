@@ -16,7 +16,7 @@ from conclave.base.stopwatch import activity
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.follow_up import Ask
 from conclave.checking.asking.log import asking
-from conclave.checking.asking.search import Check, answer
+from conclave.checking.asking.search import Check, FoldedSearch, answer
 from conclave.checking.asking.unknown import with_skipped_properties
 from conclave.checking.beyond.revision import beyond_horizon, start_first_walks
 from conclave.checking.cutoffs import with_cutoffs
@@ -106,10 +106,10 @@ def _near_ties(check: Check) -> Iterator[Evidence]:
 
 
 @activity("between searches")
-def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:
+def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask, folded: FoldedSearch | None = None) -> Run:
     """``ask`` answers one question. ``run_check`` takes another configuration to its final verdicts."""
     background = Background.of(request)
-    check = Check(request, engine, ask, background)
+    check = Check(request, engine, ask, background, folded or FoldedSearch())
     with background, reusing_systems(), watching_compiler(request.model) as compiled:
         _start_at_once(check)
         as_given = check.result = _as_given(check)
@@ -161,7 +161,7 @@ def _widen(check: Check, run_check: Ask) -> None:
 
     if check.request.on_partial_result is not None and check.request.wider == 1:
         check.request.on_partial_result(check.result)
-    check.result = decide(check.result, any_stall(check.request, check.result))
+    check.result = decide(check.result, any_stall(check.request, check.result, check.folded))
     with asking("a silent link"):
         start_silent_link(check)
     check.result = decide(check.result, wider_limits(check, run_check))

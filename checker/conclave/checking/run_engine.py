@@ -6,11 +6,14 @@ from functools import partial
 from conclave.base.errors import UsageError
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.asking.follow_up import Ask
+from conclave.checking.asking.search import FoldedSearch
+from conclave.checking.asking.supervisor import Supervisor
+from conclave.checking.asking.unknown import with_true_ending
 from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import engines
 from conclave.checking.hints.replaced_faults import faults_without_super
 from conclave.checking.plan import follow_plan
-from conclave.checking.scopes.easier import EasierScopes
+from conclave.checking.scopes.beside import SideSearches
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.request import Request
@@ -34,15 +37,23 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     elif request.is_single:  # the user has chosen this engine, perhaps for a second opinion
         request = replace(request, zones_may_drop_messages=False)
 
-    def plan(scope: Request, ask: Ask) -> Run:
-        return follow_plan(scope, name, ask, run_engine)
-
-    # A suite or a table gets exactly its question.
-    check = EasierScopes(request, name, plan, dispatch).check if request.is_single else partial(plan, request, dispatch)
-    result = call_on_large_stack(check)
+    with Supervisor.of(request).supervising() as supervisor:
+        result = call_on_large_stack(partial(_check, request, name, supervisor))
     warnings = sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)])
     lints = [note for note in faults_without_super(request.model) if note not in result.notes]
     return replace(result, notes=(*lints, *result.notes), unchecked=_unchecked(request, result), warnings=warnings)
+
+
+def _check(request: Request, name: str, supervisor: Supervisor) -> Run:
+    def plan(scope: Request, ask: Ask, folded: FoldedSearch | None = None) -> Run:
+        return follow_plan(scope, name, ask, run_engine, folded)
+
+    if request.is_single:
+        request = replace(request, memory=supervisor.search_memory)
+        result = SideSearches(request, name, plan, dispatch, supervisor).check()
+    else:  # a suite or a table gets exactly its question
+        result = plan(request, dispatch)
+    return with_true_ending(result, request.deadline)
 
 
 def _unchecked(request: Request, result: Run) -> tuple[str, ...]:

@@ -83,6 +83,7 @@ def check(
     Ctrl-C.
     """
     from conclave.base.deadline import Deadline
+    from conclave.checking.asking.supervisor import Supervisor
     from conclave.checking.hints.idle_parameters import with_idle_parameters
     from conclave.checking.run_engine import run_engine
     from conclave.checking.shrinking.simplification import simplify_traces
@@ -111,14 +112,18 @@ def check(
         bound, name, names, max_bytes, deadline, threads, options or {}, is_bounded=is_bounded, wider=wider
     )
 
-    result = with_idle_parameters(run_engine(replace(request, is_single=True), engine))
+    single = replace(request, is_single=True)
+    supervisor = Supervisor(single)
+    with supervisor.supervising():
+        result = with_idle_parameters(run_engine(single, engine))
     result = simplify_traces(suggest_sizes(request, result), None, deadline)
     emit_warnings(result.warnings)
     notes = [*result.notes, *_notes_on_where(bound)]
     if not result.holds:
         from conclave.checking.advice.advise import advise
 
-        notes += advise(request, result)
+        with supervisor.supervising():
+            notes += advise(request, result)
     return replace(result, notes=tuple(notes))
 
 

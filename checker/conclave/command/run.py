@@ -147,6 +147,7 @@ def run(args: argparse.Namespace) -> int:
 
 
 def _check(args: argparse.Namespace) -> int:
+    from conclave.checking.asking.supervisor import Supervisor
     from conclave.checking.hints.idle_parameters import with_idle_parameters
     from conclave.checking.loading.find_model import find_model, violated_by_mistake
     from conclave.command.progress import load_kernels, progress_display
@@ -196,7 +197,9 @@ def _check(args: argparse.Namespace) -> int:
             is_interactive=not args.json,
             may_fork=True,
         )
-        result = with_idle_parameters(run_engine(request, args.engine or AUTO))
+        supervisor = Supervisor(request)
+        with supervisor.supervising():
+            result = with_idle_parameters(run_engine(request, args.engine or AUTO))
 
     if any(verdict.overflow for verdict in result.verdicts):
         from conclave.checking.sizes.sizing import suggest_sizes
@@ -210,7 +213,8 @@ def _check(args: argparse.Namespace) -> int:
 
     PreviousCheck(args.last).report_changes({result.title: summarize(result)})
     try:
-        result = _print_with_advice(args, request, result, display.printed)
+        with supervisor.supervising():
+            result = _print_with_advice(args, request, result, display.printed)
     finally:  # write the files even if the reader of the output has left
         write_run(args, result)
         if args.save:

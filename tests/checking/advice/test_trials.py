@@ -6,7 +6,8 @@ from hypothesis import strategies as st
 
 from conclave import check
 from conclave.checking import budgets
-from conclave.checking.advice import advise, trials
+from conclave.checking.advice import advise
+from conclave.checking.asking.supervisor import Supervisor
 from conclave.command.main import main
 from tests.checking.hints.test_advice import HASTY, HEAD, STALE, STANDBY, TIES, advice_of, explore
 from tests.language.snippets import load_class
@@ -85,8 +86,13 @@ def test_a_setting_must_help_with_all_faults():
     assert not advice_on("silence=", explore(HASTY, slow_links=1))
 
 
+def test_one_thread_tries_advice_without_a_fork(monkeypatch):
+    monkeypatch.delattr("os.fork")
+    assert "Tried" in advice_on("silence=3", explore(HASTY, slow_links=0, threads=1))
+
+
 def test_a_stall_is_named_without_a_trial(monkeypatch):
-    monkeypatch.setattr(trials, "Worker", lambda *_: pytest.fail("a trial has started"))
+    monkeypatch.setattr(Supervisor, "task", lambda *_: pytest.fail("a trial has started"))
     [advice] = advice_of(explore(STANDBY))
     assert "has a stalled link" in advice and "holds" not in advice
 

@@ -13,6 +13,7 @@ from conclave.base.deadline import Deadline
 from conclave.checking import budgets
 from conclave.checking.asking import background
 from conclave.checking.asking.log import recording
+from conclave.checking.asking.supervisor import Supervisor
 from conclave.checking.beyond import look, revision
 from conclave.checking.run_engine import run_engine
 from conclave.models.raft import Raft
@@ -112,13 +113,12 @@ def test_the_look_takes_its_own_walks_if_the_worker_is_killed(tmp_path, monkeypa
     assert run.verdict("claim").outcome is Outcome.VIOLATED
 
 
-def test_a_worker_brings_back_what_it_has_found_within_the_time_limit(tmp_path, monkeypatch):
+def test_a_worker_brings_back_what_it_has_found_within_the_time_limit(tmp_path):
     def ask(request, engine):
         return Run(request.model, f"{request.deadline.remaining} s left", {}, ())
 
-    monkeypatch.setattr(background, "_RETURN_SECONDS", None)
     request = Request(draft(tmp_path, DUEL), deadline=Deadline(0), threads=2, may_fork=True)
-    with background.Background(is_available=True) as jobs:
+    with background.Background(Supervisor(request, clock=lambda: 0)) as jobs:
         jobs.start_search(request, ask)
         assert jobs.search(request, lambda *_: None).name == "0.0 s left"
 

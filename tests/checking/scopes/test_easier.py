@@ -9,11 +9,11 @@ from unittest.mock import patch
 import pytest
 
 from conclave.base.deadline import Cause, Deadline, check_deadlines, interruptible
+from conclave.checking.asking.supervisor import Supervisor
 from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.dispatch import dispatch
 from conclave.checking.questions import longest_stall
 from conclave.checking.run_engine import run_engine
-from conclave.checking.scopes import easier
 from conclave.command.show_verdicts import verdicts_text
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -58,13 +58,23 @@ FOLDS, DOES_NOT_FOLD = (define(SOURCE.format(guard=guard))["Beats"] for guard in
 
 
 @pytest.fixture(autouse=True)
-def at_once(monkeypatch):
-    monkeypatch.setattr(easier, "FORK_SECONDS", 0)
+def brief_widening(monkeypatch):
     monkeypatch.setenv(WIDENING_SECONDS, "0.01")
 
 
-def checked(model, longest: int, is_endless: bool = True, remedy: str = "choose smaller parameters"):
-    """Check on a machine on which stalls above ``longest`` take forever, or more than its memory."""
+def checked(
+    model,
+    longest: int,
+    is_endless: bool = True,
+    remedy: str = "choose smaller parameters",
+    now=3,
+    threads=2,
+    gauge=None,
+):
+    """Check on a machine on which stalls above ``longest`` take forever, or more than its memory.
+
+    Its clock stands at ``now`` seconds.
+    """
     lines = []
 
     def ask(request, engine):
@@ -77,8 +87,9 @@ def checked(model, longest: int, is_endless: bool = True, remedy: str = "choose 
                 time.sleep(0.01)
         return all_unknown(request, engine, Stop(Cause.MEMORY, f"out of memory; {remedy}"))
 
-    with patch("conclave.checking.run_engine.dispatch", ask):
-        return run_engine(Request(model, is_single=True, on_easier_answer=lines.append), "explorer"), lines
+    request = Request(model, threads=threads, is_single=True, on_easier_answer=lines.append)
+    with patch("conclave.checking.run_engine.dispatch", ask), Supervisor(request, lambda: now, gauge).supervising():
+        return run_engine(request, "explorer"), lines
 
 
 def signs(result) -> str:
@@ -92,9 +103,20 @@ def test_a_violation_and_folded_links_end_the_check() -> None:
     assert lines[:2] == [f"without stalls: {holds}", f"for stalls up to 101: {holds}"]
 
 
-def test_a_stall_that_outlasts_the_longest_timeout_is_enough(monkeypatch) -> None:
-    monkeypatch.setattr(easier, "ENOUGH_SECONDS", 0)
-    result, _ = checked(DOES_NOT_FOLD(crashes=1), longest=551)
+def test_one_thread_gets_the_same_answers_without_a_fork(monkeypatch) -> None:
+    monkeypatch.delattr(os, "fork")
+    result, lines = checked(FOLDS(crashes=1), longest=551, threads=1)
+    assert signs(result) == "✗✓✓" and lines[0].startswith("without stalls: uniqueness, termination and recovery hold")
+
+
+def test_without_memory_for_a_worker_the_answers_come_afterwards(monkeypatch) -> None:
+    monkeypatch.delattr(os, "fork")
+    result, _ = checked(FOLDS(crashes=1), longest=0, is_endless=False, gauge=lambda: 1 << 50)
+    assert "unknown; holds without stalls" in verdicts_text(result)
+
+
+def test_a_stall_that_outlasts_the_longest_timeout_is_enough() -> None:
+    result, _ = checked(DOES_NOT_FOLD(crashes=1), longest=551, now=31)
     assert signs(result) == "✗◐◐" and result.verdict("recovery").qualifier == " for stalls up to 551"
     assert any("give longest_stall=651" in note for note in result.notes)
 
@@ -146,9 +168,8 @@ ENDINGS = {
 
 @pytest.mark.parametrize("ending", ENDINGS)
 @pytest.mark.parametrize("resolution", [0, 50])
-def test_a_violation_survives_an_end_in_any_phase(ending: str, resolution: int, monkeypatch) -> None:
+def test_a_violation_survives_an_end_in_any_phase(ending: str, resolution: int) -> None:
     """Each phase polls its deadline, so the check is ended at polls that are spread over all that follows the find."""
-    monkeypatch.setattr(easier, "FORK_SECONDS", 1000)
     usual = Deadline.check_time
 
     def ended_at(last: float) -> int:
@@ -163,7 +184,7 @@ def test_a_violation_survives_an_end_in_any_phase(ending: str, resolution: int, 
 
         model = FOLDS(crashes=1, latency=50 if resolution else 7, resolution=resolution)
         request = Request(model, deadline=deadline, is_single=True, on_verdict=found.append, widening_seconds=0.2)
-        with patch.object(Deadline, "check_time", check_time):
+        with patch.object(Deadline, "check_time", check_time), Supervisor(request, clock=lambda: 0).supervising():
             assert run_engine(request, "auto").verdict("uniqueness").outcome is Outcome.VIOLATED
         return next(polls)
 

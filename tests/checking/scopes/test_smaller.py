@@ -6,11 +6,10 @@ from unittest.mock import patch
 import pytest
 
 from conclave.base.deadline import Cause, Deadline
-from conclave.checking.asking.background import Background
+from conclave.checking.asking.supervisor import Supervisor
 from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
-from conclave.checking.scopes import easier
 from conclave.command.as_json import verdict_as_dict
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -36,12 +35,7 @@ class Slips(Model):
 """
 
 
-@pytest.fixture(autouse=True)
-def patience(monkeypatch):
-    monkeypatch.setattr(easier, "SECONDS_AFTERWARDS", 600)
-
-
-def checked(claim, fits, seconds=None, members="", engine="explorer"):
+def checked(claim, fits, seconds=None, members="", engine="explorer", now=0):
     """Return the result on a machine that has memory only for the configurations that ``fits`` accepts."""
 
     def ask(request, engine):
@@ -52,8 +46,9 @@ def checked(claim, fits, seconds=None, members="", engine="explorer"):
         return all_unknown(request, engine, Stop(Cause.MEMORY, "out of memory"))
 
     model = define(f"{SOURCE.format(claim=claim)}\nclass Variant(Slips):\n{members or '    pass'}")["Variant"]()
-    with patch("conclave.checking.run_engine.dispatch", ask):
-        return run_engine(Request(model, deadline=Deadline(seconds), is_single=True), engine)
+    request = Request(model, deadline=Deadline(seconds), is_single=True)
+    with patch("conclave.checking.run_engine.dispatch", ask), Supervisor(request, clock=lambda: now).supervising():
+        return run_engine(request, engine)
 
 
 @pytest.mark.parametrize(("nodes", "faults"), [*product((3, 4), (0, 1))])
@@ -76,15 +71,13 @@ def test_a_violation_counts_only_if_it_replays(claim):
         assert verdict.outcome is Outcome.UNKNOWN and "violated with" in describe_weaker(verdict.weaker)
 
 
-def test_they_are_asked_beside_a_hopeless_search(monkeypatch):
-    monkeypatch.setattr(easier, "_SHARE_IF_HOPELESS", 0)
-    verdict = checked("self.slipped < 3", lambda n, slips: n < 5, seconds=1000).verdict("claim")
+def test_they_are_asked_beside_a_hopeless_search():
+    verdict = checked("self.slipped < 3", lambda n, slips: n < 5, seconds=1000, now=301).verdict("claim")
     assert describe_weaker(verdict.weaker) == "holds with n=4"
 
 
 def test_none_is_asked_if_the_check_ends_in_time(monkeypatch):
-    monkeypatch.setattr(easier, "FORK_SECONDS", 1000)
-    monkeypatch.delattr(Background, "fork")
+    monkeypatch.delattr(Supervisor, "task")
     assert checked("self.slipped < 3", lambda n, slips: True, seconds=1000).holds
 
 

@@ -10,6 +10,7 @@ from conclave.checking import budgets
 from conclave.checking.advice import remarks, settings, terms, timing
 from conclave.checking.advice.suggestion import Suggestion
 from conclave.checking.advice.trials import Trial, run_trials
+from conclave.checking.asking.supervisor import Supervisor
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
@@ -32,14 +33,16 @@ _MINOR = ("no dead leader", "agreement", "no stuck state", "no dead end")
 
 def advise(request: Request, result: Run) -> list[str]:
     work = budgets.TIMED_TRIAL_WORK if timing_of(result.model).has_durations else budgets.TRIAL_WORK
-    trials = list(_trials(request, result))
+    supervisor = Supervisor.of(request)
+    trials = list(_trials(replace(request, memory=supervisor.search_memory), result))
     count = sum(trial.suggestion.change is not None for trial in trials)
     for trial in trials:
         trial.work = work * budgets.FULL_TRIALS / max(count, budgets.FULL_TRIALS)
 
     if work and not result.interrupted:
         remaining = request.deadline.remaining
-        run_trials(trials, Deadline(None if remaining is None else remaining + work))
+        with supervisor.supervising():
+            run_trials(trials, Deadline(None if remaining is None else remaining + work), supervisor)
     return [trial.advice for trial in trials if trial.advice]
 
 

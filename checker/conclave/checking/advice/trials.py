@@ -1,22 +1,20 @@
-"""Checks the models that suggestions describe, in workers, since a compilation cannot be interrupted in time.
+"""Checks the models that suggestions describe, as tasks of the supervisor.
 
 A trial has all the faults that the user asked for. It drops its suggestion unless a property then holds, and also if
 one holds vacuously: such a change passes the check by leaving it nothing to test.
 """
 
-from collections.abc import Sequence
-from contextlib import ExitStack, suppress
-from contextvars import Context
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 
-from conclave.base.channel import Channel
-from conclave.base.cores import usable_cores
 from conclave.base.deadline import Deadline, GaveUp, interruptible
-from conclave.base.errors import ConclaveError, InternalError
+from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.work import Allowance, spending
-from conclave.base.worker import Worker, wait_for_message
 from conclave.checking import budgets
 from conclave.checking.advice.suggestion import Suggestion
+from conclave.checking.asking.log import recording
+from conclave.checking.asking.supervisor import Supervisor
 from conclave.checking.questions import FIRST_BUDGET
 from conclave.checking.run_engine import run_engine
 from conclave.checking.shrinking.changes import Change
@@ -43,8 +41,14 @@ class Trial:
     work: float = 0.0
     """Its own budget in nominal seconds, so that the number of cores does not decide which trials end."""
 
-    def serve(self, channel: Channel) -> None:
-        channel.send(self._tried())
+    def run(self) -> Iterator[str]:
+        """Yield the advice, unless the model does not accept the change, or the resources end."""
+        try:
+            with suppress(UsageError, ModelMistake, GaveUp, MemoryError):
+                yield self._tried()
+        except Exception as bug:  # advice must not cost the verdicts, but the bug has to show
+            problem = f"{type(bug).__name__}: {bug}".strip().splitlines()[-1]
+            yield f"{self.suggestion.text}. Its trial met a bug in Conclave, please report it: {problem}"
 
     def _tried(self) -> str:
         suggestion = self.suggestion
@@ -108,35 +112,15 @@ def _differences(model: Model, other: Model) -> dict[str, int]:
     return {name: other.parameters[name] for name in shared if other.parameters[name] != model.parameters[name]}
 
 
-def run_trials(trials: Sequence[Trial], deadline: Deadline) -> None:
+def run_trials(trials: Sequence[Trial], deadline: Deadline, supervisor: Supervisor) -> None:
     """Note the advice that arrives by the deadline. The cores go to the trials in turn, and to guesses last."""
-    waiting = [trial for trial in trials if trial.suggestion.change is not None]
-    waiting.sort(key=lambda trial: trial.suggestion.is_guess)
-    running: dict[Worker, Trial] = {}
-    with suppress(GaveUp, OSError), ExitStack() as workers, interruptible(deadline):  # OSError: no process can start
-        while waiting or running:
-            deadline.check_time()
-            if waiting and len(running) < (waiting[0].request.threads or usable_cores()):
-                trial = waiting.pop(0)
-                running[workers.enter_context(_start(trial))] = trial
-                continue
-
-            wait_for_message(running)
-            for worker, trial in running.items():
-                _collect(worker, trial)
-            running = {worker: trial for worker, trial in running.items() if not worker.is_finished}
-
-
-def _collect(worker: Worker, trial: Trial) -> None:
-    try:
-        for advice in worker.messages():
-            trial.advice = advice
-    except InternalError as bug:  # advice must not cost the verdicts, but the bug has to show
-        problem = str(bug).strip().splitlines()[-1]
-        trial.advice = f"{trial.suggestion.text}. Its trial met a bug in Conclave, please report it: {problem}"
-    except (ConclaveError, GaveUp):  # the model need not accept the change
-        pass
-
-
-def _start(trial: Trial) -> Worker:
-    return Worker("a trial of advice", lambda channel: Context().run(trial.serve, channel))
+    changes = [trial for trial in trials if trial.suggestion.change is not None]
+    changes.sort(key=lambda trial: trial.suggestion.is_guess)
+    tasks = [supervisor.task(trial.run, trial.request.model) for trial in changes]
+    with recording():  # their searches are no questions of the plan
+        with suppress(GaveUp), interruptible(deadline):
+            supervisor.finish(tasks)
+        for trial, task in zip(changes, tasks, strict=True):
+            supervisor.release(task)
+            if task.values:
+                trial.advice = task.values[0]

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field, replace
 from conclave.base.deadline import Cause, GaveUp, time_limit
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.follow_up import Ask, as_sample, as_search, follow_up, with_limits_of
-from conclave.checking.asking.unknown import all_unknown, out_of_time, stop_with_remedy
+from conclave.checking.asking.unknown import all_unknown, out_of_time, stop_with_remedy, with_true_ending
 from conclave.checking.decision import has_run
 from conclave.language.data.lifted_bounds import is_widened
 from conclave.language.model import Model
@@ -17,6 +17,13 @@ from conclave.semantics.results.verdict import Run, Verdict
 
 
 @dataclass
+class FoldedSearch:
+    """Keeps the search with folded links, which is the same for all scopes that differ only in their stall."""
+
+    result: Run | None = None
+
+
+@dataclass
 class Check:
     """What the questions of one check share."""
 
@@ -24,6 +31,7 @@ class Check:
     engine: str
     ask: Ask
     background: Background
+    folded: FoldedSearch = field(default_factory=FoldedSearch)
     result: Run = field(init=False)
     """The verdicts so far."""
     early_timeouts: dict[str, int] = field(default_factory=dict)
@@ -43,7 +51,7 @@ class Check:
     ) -> Run:
         """Search the states. A proof depends on the answer, so it gets all the time that is left."""
         question = follow_up(self.request, model, names, max_states)
-        if self.result.interrupted and self.request.deadline.remaining != 0:
+        if self.result.interrupted and self.request.deadline.is_ctrl_c():
             return all_unknown(question, EXPLORER, stop_with_remedy(Cause.INTERRUPT, "interrupted"))
         budget = Budget(has_many_states=self.request.budget.has_many_states or not may_interpret)
         if is_widened(model):  # it needs at least the reductions of the user's question
@@ -69,11 +77,10 @@ def answer(ask: Ask, request: Request, engine: str) -> Run:
 def search(ask: Ask, request: Request, engine: str = EXPLORER) -> Run:
     """Answer a further question. The result ``is_cut_short`` if its time has ended."""
     deadline = request.deadline
-    if deadline.remaining == 0:
+    if deadline.is_over:
         return replace(all_unknown(request, engine, out_of_time(deadline)), is_cut_short=True)
     found = answer(ask, request, engine)
-    # The alarm of the time limit looks like an interrupt.
-    return replace(found, interrupted=False, is_cut_short=True) if deadline.remaining == 0 else found
+    return replace(with_true_ending(found, deadline), is_cut_short=found.is_cut_short or deadline.is_over)
 
 
 def search_or_sample(ask: Ask, request: Request, engine: str = EXPLORER) -> Run:

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime
 from conclave.base.text import join_clauses
+from conclave.checking.asking.supervisor import stated_memory
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.memory_limit import memory_remedy
@@ -40,7 +41,7 @@ def remedy_for(cause: Cause) -> str:
 
 def memory_note(request: Request, what: str) -> str:
     """Say that the verdicts cover less than they might, since ``what`` did not fit."""
-    return f"the memory limit of {max(request.memory >> 20, 1)} MB is too low for {what}; {memory_remedy()}"
+    return f"the memory limit of {max(stated_memory(request) >> 20, 1)} MB is too low for {what}; {memory_remedy()}"
 
 
 def ran_out_of_memory(result: Run) -> bool:
@@ -58,10 +59,17 @@ def out_of_time(deadline: Deadline) -> Stop:
 
 
 def stopped_by(problem: GaveUp, deadline: Deadline) -> Stop:
-    """Return the stop for an exception. An interrupt after the deadline is the alarm of the time limit."""
-    if deadline.remaining == 0:
+    """Return the stop for an exception."""
+    if deadline.is_over:
         return out_of_time(deadline)
     return Stop(problem.cause, str(problem))
+
+
+def with_true_ending(result: Run, deadline: Deadline) -> Run:
+    """Return a result that is ``interrupted`` only if the user has ended it."""
+    if result.interrupted and not deadline.is_ctrl_c():
+        return replace(result, interrupted=False, is_cut_short=True)
+    return result
 
 
 def all_unknown(request: Request, engine: str, stop: Stop, partial_results: Sequence[Run] = ()) -> Run:
@@ -89,7 +97,7 @@ def compilation_stopped(request: Request, engine: str, problem: GaveUp) -> Run:
 def compilation_stop(request: Request, problem: GaveUp) -> Stop:
     if problem.cause is Cause.UNSUPPORTED:
         return stop_with_remedy(problem.cause, problem)
-    if request.deadline.remaining == 0:  # the alarm of the time limit looks like an interrupt
+    if request.deadline.cause_of(problem) is not problem.cause:
         problem = OutOfTime.after(request.deadline)
     return stop_with_remedy(problem.cause, f"{problem}, while the model was being compiled", SMALLER)
 

@@ -70,9 +70,9 @@ def starved_timeouts(check: Check) -> Iterator[Evidence]:
 
 
 def _obstacle(check: Check, found: Verdict | None) -> Cause | None:
-    """Return whether time, memory or Ctrl-C has ended the search. The alarm of the time limit looks like Ctrl-C."""
+    """Return whether time, memory or Ctrl-C has ended the search."""
     if check.result.interrupted or (found is not None and found.cause is Cause.INTERRUPT):
-        return Cause.TIME if check.request.deadline.remaining == 0 else Cause.INTERRUPT
+        return check.request.deadline.cause_of(Cause.INTERRUPT)
     if found is not None and found.cause is Cause.MEMORY and check.request.options.get("disk"):
         return None  # loops are searched in memory only, so a model that needs the disk would never get a verdict
     return found.cause if found is not None and found.lacked_resources else None

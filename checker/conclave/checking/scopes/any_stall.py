@@ -8,7 +8,7 @@ from conclave.base.errors import ModelMistake
 from conclave.checking import budgets
 from conclave.checking.asking.follow_up import follow_up
 from conclave.checking.asking.log import asking, logged
-from conclave.checking.asking.search import search
+from conclave.checking.asking.search import FoldedSearch, search
 from conclave.checking.engine import engines
 from conclave.checking.evidence import CutShort, Evidence, Ran, Widened
 from conclave.checking.questions import asks_about_rivals, starves_as_given, uses_zones
@@ -24,12 +24,12 @@ from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run, Verdict
 
 
-def any_stall(request: Request, result: Run, max_zones: int | None = None) -> Iterator[Evidence]:
-    """``result`` is about some bounded stall. The budget keeps the folded search, for the scopes that follow."""
+def any_stall(request: Request, result: Run, kept: FoldedSearch, max_zones: int | None = None) -> Iterator[Evidence]:
+    """Extend the proofs of ``result`` from its bounded stall to any. Search only if no search is ``kept``."""
     proofs = [verdict for verdict in result.verdicts if _names_only_stall(verdict)]
     if not proofs or result.interrupted or not _may_fold(request, result):
         return
-    if request.budget.folded is None:
+    if kept.result is None:
         states = 0 if result.figures is None else result.figures.states
         limit = max_zones or min(
             max(budgets.FOLDED_ZONES_PER_STATE * states, budgets.MIN_FOLDED_ZONES), budgets.MAX_FOLDED_ZONES
@@ -38,9 +38,9 @@ def any_stall(request: Request, result: Run, max_zones: int | None = None) -> It
             variant = replace(variant_of(result.model), extra_stall=0, folds_links=True)
             model = copy_model(result.model, variant=variant)
             question = follow_up(request, model, [proof.property for proof in proofs], limit)
-            request.budget.folded = search(_search_folded, replace(question, may_fork=request.may_fork))
+            kept.result = search(_search_folded, replace(question, may_fork=request.may_fork))
 
-    folded = request.budget.folded
+    folded = kept.result
     if folded is not None and folded.interrupted:
         yield CutShort(is_interrupted=True)
     if folded is None or folded.starvation is None:  # time may stop

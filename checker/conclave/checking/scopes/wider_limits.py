@@ -149,9 +149,7 @@ class _Widening:
                 budget=_reductions_of(request.budget),
             )
             with suppress(ModelMistake, UsageError), asking_all(f"limits × {factor}"):
-                found = self._run_check(question, engine)
-                # The alarm of the time limit looks like an interrupt.
-                return replace(found, interrupted=found.interrupted and deadline.remaining != 0)
+                return self._run_check(question, engine)
         return None
 
     def _wider_subject(self, factor: int, deadline: Deadline) -> Iterable[Model]:

@@ -190,7 +190,7 @@ class _SizeSearch:
         try:
             return self._enlarge_until_enough(result)
         except GaveUp as problem:
-            is_interrupted = problem.cause is Cause.INTERRUPT and self._request.deadline.remaining != 0
+            is_interrupted = self._request.deadline.is_ctrl_c(problem)
             result = replace(result, interrupted=result.interrupted or is_interrupted)
             return self._unknown(result, stop_with_remedy(problem.cause, f"{problem}, while sizes were being found"))
 

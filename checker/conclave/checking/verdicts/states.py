@@ -193,7 +193,7 @@ def stop_reason(exploration: Exploration) -> Stop | None:
     from conclave.checking.sizes.growth_text import advice_on
 
     persistent = exploration.persistent
-    cause = Cause.TIME if exploration.is_out_of_time else Cause.INTERRUPT
+    cause = exploration.request.deadline.cause_of(Cause.INTERRUPT)
     again = remedy_for(cause)
     if persistent is not None and persistent.has_checkpoint:
         again = f"the same command goes on from the checkpoint in {persistent.directory}"

@@ -52,7 +52,7 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
     if exploration.has_random_access:
         for state in _in_random_order(exploration):
             audit.check_state(state)
-            exploration.request.deadline.run_scheduler()
+            exploration.request.deadline.attend()
             if not has_time() or exploration.is_out_of_time:
                 break
     else:

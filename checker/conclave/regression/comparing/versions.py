@@ -276,7 +276,7 @@ class _Comparison:
     def _if_states_fit(self, max_states: int) -> VersionChange | None:
         results: list[Run] = []
         for request, entered in ((self._old, self._in_old), (self._new, self._in_new)):
-            if too_many_initial(request.model) or self._deadline.is_interrupted or self._deadline.remaining == 0:
+            if too_many_initial(request.model) or self._deadline.is_interrupted or self._deadline.is_over:
                 return None
             result = self._explore(replace(request, max_states=max_states), entered)
             if not results:
@@ -318,7 +318,7 @@ class _Comparison:
     def _check(self, request: Request, entered: EnterTree, engine: str = AUTO) -> Run:
         with entered():
             result = simplify_traces(run_engine(request, engine))
-        self._deadline.is_interrupted |= result.interrupted and request.deadline.remaining != 0
+        self._deadline.is_interrupted |= result.interrupted
         return result
 
     def _by_states(self, before: Run, after: Run) -> VersionChange:

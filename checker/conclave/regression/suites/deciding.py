@@ -163,12 +163,12 @@ class _Decision:
             request = replace(request, model=Rebinder.of(request.model).fresh())
         deadline = self._deadline(seconds)
         result = run_engine(replace(request, deadline=deadline), engine)
-        if deadline.remaining == 0:  # the alarm of the time limit looks like an interrupt
-            result = replace(result, interrupted=False, is_cut_short=True)
+        if deadline.is_over:
+            result = replace(result, is_cut_short=True)
 
         self._results.append(result)
         self._left_out |= result.left_out
-        is_repeatable = engine != AUTO and deadline.remaining != 0 and not result.interrupted
+        is_repeatable = engine != AUTO and not deadline.is_over and not result.interrupted
         for verdict in result.verdicts:
             if is_unrefuted(verdict) and not is_repeatable:
                 self._take(verdict.as_unknown(Stop(Cause.TIME, Text("stopped early: ", verdict.reason))), names)

@@ -46,5 +46,4 @@ def with_longer_widening(request: Request, result: Run, names: Sequence[str]) ->
     failed = (v for v in found.verdicts if v.property in names and v.outcome in FAILURES)
     wider = {verdict.property: replace(verdict, needs_wider_limits=True) for verdict in failed}
     verdicts = tuple(wider.get(verdict.property, verdict) for verdict in result.verdicts)
-    is_interrupted = found.interrupted and request.deadline.remaining != 0  # the alarm of a time limit looks the same
-    return replace(result, verdicts=verdicts, interrupted=is_interrupted)
+    return replace(result, verdicts=verdicts, interrupted=found.interrupted)

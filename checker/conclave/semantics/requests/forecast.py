@@ -12,7 +12,6 @@ from collections.abc import Hashable
 from dataclasses import dataclass, field, replace
 
 from conclave.semantics.requests.progress import Progress
-from conclave.semantics.results.verdict import Run
 
 _WINDOW = math.log(30)
 """The fit uses the samples since the search had 30 times fewer states."""
@@ -54,8 +53,6 @@ class Budget:
     """What earlier proofs of symmetry have found. With other sizes, it only tells which are worth another proof."""
     has_many_zones: bool = False
     """Whether a search of zones has needed its reductions, so that the next one begins with them."""
-    folded: Run | None = None
-    """The search with folded links, which is the same for each length of a stall."""
     has_many_states: bool = False
     """Whether the model is too large for the interpreter, however long it takes to compile."""
 

@@ -98,7 +98,7 @@ def simulate(request: Request, model: LiveSystem) -> Run:
                     verdicts.confirm(finding)
                 _report_progress(request, simulation.tally, verdicts.found, simulation.leaderless)
     except (GaveUp, KeyboardInterrupt):
-        interrupted = deadline.remaining != 0
+        interrupted = deadline.is_ctrl_c()
 
     cancel_alarm()  # a replay for the report must not cost all results
     if found and not interrupted:  # the alarm may have ended its replay
@@ -199,7 +199,7 @@ class RunThenProve:
         except GaveUp as problem:  # while the model was being bound
             return all_unknown(request, EXPLORER, Stop(problem.cause, f"{problem}; give more with --seconds"))
         except KeyboardInterrupt:
-            if request.deadline.remaining != 0:
+            if request.deadline.is_ctrl_c():
                 return all_unknown(request, EXPLORER, Stop(Cause.INTERRUPT, "interrupted"))
             return all_unknown(request, EXPLORER, Stop(Cause.TIME, "out of time; give more with --seconds"))
         finally:
@@ -246,7 +246,7 @@ class RunThenProve:
         """Wait for the search's turn. Show what the runs have found as soon as the search has had its chance."""
         self._refuted_by_search.update(progress.violated)
         self._give_turns()
-        while not self._explorer.is_running and self._request.deadline.remaining != 0:
+        while not self._explorer.is_running and not self._request.deadline.is_over:
             wait_for_message([self._runs.process])
             self._give_turns()
 
@@ -319,7 +319,7 @@ class RunThenProve:
                     wait_for_message([self._runs.process])
                     self._give_turns()
         except (GaveUp, KeyboardInterrupt):
-            return deadline.remaining != 0
+            return deadline.is_ctrl_c()
         return False
 
     def _confirm_findings(self, unless: Iterable[str]) -> None:
@@ -346,7 +346,7 @@ class RunThenProve:
     def _explained(self, unknown: Verdict, result: Run) -> Verdict:
         """Say why the search was cancelled, or else what the runs have covered."""
         found = self._verdicts.found
-        had_time = self._request.deadline.remaining != 0 and not result.interrupted
+        had_time = not self._request.deadline.is_over and not result.interrupted
         if (found or self._refuted_by_search) and had_time and unknown.cause is Cause.TIME:
             stop = STOPPED_AT_ERROR if _has_model_error(result) else ALL_DECIDED
             unknown = unknown.as_unknown(stop)

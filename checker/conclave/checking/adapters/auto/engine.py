@@ -14,6 +14,7 @@ from conclave.checking.adapters.auto.portfolio import Portfolio, has_endless_sta
 from conclave.checking.adapters.explorer.engine import ExplorerEngine
 from conclave.checking.adapters.symbolic.engine import TRY_PROOFS
 from conclave.checking.asking.search import answer
+from conclave.checking.asking.supervisor import stated_memory
 from conclave.checking.asking.unknown import memory_note, with_skipped_properties
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.dispatch import check_with_open_sizes
@@ -52,7 +53,7 @@ class AutoEngine(Engine):
             return _check_with_solvers(request)
         if request.threads == 1 or uses_zones(request):  # the other engines need ticks
             return _search(request)
-        if request.memory < _MIN_BYTES:
+        if stated_memory(request) < _MIN_BYTES:
             return _search_alone(request)
         return Portfolio(request).check(_search_and_look)
 

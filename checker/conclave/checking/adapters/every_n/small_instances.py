@@ -49,7 +49,7 @@ class SmallInstances:
         found: dict[str, Verdict] = {}
         for n in sizes:
             remaining = [name for name in names if name not in found]
-            if not remaining or self._request.deadline.remaining == 0:
+            if not remaining or self._request.deadline.is_over:
                 break
 
             try:

@@ -324,7 +324,7 @@ def _state_results(exploration: Exploration) -> Run:
         if exploration.is_out_of_time:
             cancel_alarm()
         with uninterrupted():
-            return replace(exploration_result(exploration), interrupted=not exploration.is_out_of_time)
+            return replace(exploration_result(exploration), interrupted=exploration.request.deadline.is_ctrl_c())
 
 
 def _persistence_notes(exploration: Exploration) -> list[str]:

@@ -83,7 +83,7 @@ class _StagedCheck:
             # If a further method fails, the user still wants to know how deep the engine's own has searched.
             if stage.method == self._own_method or verdict.outcome is not Outcome.UNKNOWN or result.interrupted:
                 self._accept(prop, verdict, result)
-            if result.interrupted and request.deadline.remaining != 0:  # by the user, since time is left
+            if result.interrupted and request.deadline.is_ctrl_c():
                 break
 
         engines = self._query.engines
@@ -122,8 +122,7 @@ class _StagedCheck:
         request = self._request
         if result.outcome is Outcome.HOLDS:  # a proof has no run to replay, so random runs test the compiled model
             self._audit.confirm([prop.name], request.deadline.elapsed)
-        # The solver cannot tell the alarm of the deadline from Ctrl-C.
-        if verdict.cause is Cause.TIME or (result.interrupted and request.deadline.remaining == 0):
+        if verdict.cause is Cause.TIME or (result.interrupted and not request.deadline.is_ctrl_c()):
             verdict = verdict.as_unknown(_out_of_time(request, prop, result.depth))
         if self._certificate is not None and isinstance(prop, Property):
             verdict = self._with_certificate(self._certificate, prop, verdict, result)

@@ -2,12 +2,15 @@
 
 from collections.abc import Callable, Iterator
 from contextlib import suppress
-from typing import Generic, TypeVar
+from typing import TYPE_CHECKING, Generic, TypeVar
 
-from conclave.checking.asking.background import Background, Process, key_of
+from conclave.checking.asking.background import Background, key_of
 from conclave.checking.asking.log import asking
 from conclave.language.model import Model
 from conclave.semantics.results.engine_names import EXPLORER
+
+if TYPE_CHECKING:
+    from conclave.checking.asking.task import Task
 
 T = TypeVar("T")
 
@@ -18,7 +21,8 @@ class Ahead(Generic[T]):
     def __init__(self, name: str, work: Callable[[int], T]) -> None:
         self._name = name
         self._work = work
-        self._process: Process | None = None
+        self._task: Task | None = None
+        self._background = Background()
 
     def start(self, background: Background, model: Model, count: int = 1) -> None:
         """Begin the first ``count`` pieces in another process, if one is available."""
@@ -27,15 +31,13 @@ class Ahead(Generic[T]):
             with suppress(Exception):  # the work is then repeated in its turn, and meets the same exception
                 yield from map(self._work, range(count))
 
+        self._background = background
         with asking(self._name):
-            self._process = background.start_process(key_of(EXPLORER, model, self._name), model, attempt)
+            self._task = background.start_task(key_of(EXPLORER, model, self._name), model, attempt)
 
     def collect(self) -> list[T]:
         """Return the results so far. Call it now and then, since a full channel stops the other process."""
-        if self._process is None:
-            return []
-        self._process.collect()
-        return self._process.values
+        return [] if self._task is None else self._task.collect()
 
     def results(self, count: int = 1) -> list[T]:
         """Return the results of the first ``count`` pieces, and compute those that are missing.
@@ -43,10 +45,10 @@ class Ahead(Generic[T]):
         This process works from the last piece down, until it meets the other.
         """
         last: list[T] = []
-        if self._process is not None:
+        if self._task is not None:
             while len(self.collect()) + 1 < count - len(last):
                 last.insert(0, self._work(count - len(last) - 1))
-            self._process.wait(count - len(last))
-            self._process.worker.stop()
+            self._background.wait(self._task, count - len(last))
+            self._task.stop()
         first = self.collect()[: count - len(last)]
         return [*first, *map(self._work, range(len(first), count - len(last))), *last]

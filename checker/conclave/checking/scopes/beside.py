@@ -1,0 +1,254 @@
+"""Runs the ``SIDE_SEARCHES`` beside the user's question, and keeps all that is found, however the check ends.
+
+To add one, describe it as a ``SideSearch`` and put it into the list. The supervisor gives it a core and memory.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from conclave.base.deadline import Cause, GaveUp, interruptible
+from conclave.checking import budgets
+from conclave.checking.asking.attempt import Attempt
+from conclave.checking.asking.follow_up import Ask
+from conclave.checking.asking.log import asking
+from conclave.checking.asking.search import FoldedSearch
+from conclave.checking.asking.serialization import from_bytes, to_bytes
+from conclave.checking.asking.supervisor import Supervisor, detached
+from conclave.checking.asking.unknown import SMALLER, all_unknown, stop_with_remedy
+from conclave.checking.decision import decide
+from conclave.checking.questions import longest_stall
+from conclave.checking.scopes.answers import Answers
+from conclave.checking.scopes.easier import SHORTER_STALLS, SMALLER_SCOPES
+from conclave.checking.scopes.side_search import Need, Report, SideSearch, Situation
+from conclave.language.data.variant import copy_model
+from conclave.language.timeouts.parameters import LONGEST_STALL
+from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import AUTO, EXPLORER
+from conclave.semantics.results.verdict import Run, Stop, Verdict
+from conclave.semantics.results.weaker import describe_delays
+
+if TYPE_CHECKING:
+    from conclave.checking.asking.task import Task
+
+SIDE_SEARCHES = [SHORTER_STALLS, SMALLER_SCOPES]
+"""The more valuable come first."""
+
+Plan = Callable[[Request, Ask, FoldedSearch], Run]
+"""Takes one scope to its final verdicts."""
+
+_ANSWERED = "the easier scopes have answered"
+
+
+class SideSearches:
+    """Those of one check. ``ask`` puts one question to an engine."""
+
+    def __init__(self, request: Request, engine: str, plan: Plan, ask: Ask, supervisor: Supervisor) -> None:
+        self._request = request
+        self._engine = engine
+        self._plan = plan
+        self._ask = ask
+        self._supervisor = supervisor
+        is_plain_search = engine in (AUTO, EXPLORER) and not request.options
+        applies = is_plain_search and Traits.of(request.model).has_editable_rules
+        self._searches = [search for search in SIDE_SEARCHES if applies and search.applies(request)]
+
+        self._tasks: dict[SideSearch, Task] = {}
+        self._found = Answers()
+        self._folded = FoldedSearch()
+        self._shown_lines: set[str] = set()
+        self._replayed: set[bytes] = set()
+        self._attempt = Attempt()
+
+    def check(self) -> Run:
+        try:
+            result = self._search()
+        except (KeyboardInterrupt, GaveUp, MemoryError) as problem:
+            if not self._found.runs and not any(task.collect() for task in self._tasks.values()):
+                raise
+            result = all_unknown(self._request, self._engine, self._stop_for(problem))
+
+        is_unbounded = any(verdict.cause is Cause.UNBOUNDED for verdict in result.verdicts)
+        lacked_room = is_unbounded and any(task.started for task in self._tasks.values())
+        if not result.lacked_resources and not result.interrupted and not lacked_room:
+            return result
+        self._replay_violations()
+        for report in reversed(self._reports().values()):
+            self._found.include(self._read(report.answers))
+        return self._with_next_step(decide(result, self._found.evidence(result)))
+
+    def _search(self) -> Run:
+        with self._attempt:
+            result = self._plan(replace(self._request, on_verdict=self._keep), self._watched, self._folded)
+            return self._go_on(result)
+        return all_unknown(self._request, self._engine, Stop(Cause.TIME, _ANSWERED))
+
+    # Beside the user's question.
+
+    def _keep(self, verdict: Verdict) -> None:
+        self._found.add_run(verdict)
+        if self._request.on_verdict is not None:
+            self._request.on_verdict(verdict)
+
+    def _watched(self, request: Request, engine: str) -> Run:
+        if request.is_follow_up:
+            return self._ask(request, engine)
+        with self._supervisor.listening(self._abandon_if_enough):
+            self._schedule(Progress(request.name))
+            found = self._ask(replace(request, on_progress=self._on_progress) if self._searches else request, engine)
+
+        for verdict in found.verdicts:
+            self._found.add_run(verdict)
+        if not found.lacked_resources:
+            for task in self._tasks.values():
+                task.set_paused(True)
+            for report in self._reports().values():
+                if self._folded.result is None:
+                    self._folded.result = self._read(report.folded)
+        return found
+
+    def _on_progress(self, progress: Progress) -> None:
+        """Do what is safe only here, where no compilation is under way."""
+        self._request.report_progress(progress)
+        self._schedule(progress)
+        self._supervisor.give_turns()
+        self._replay_violations()
+
+    def _schedule(self, progress: Progress) -> None:
+        situation = self._situation(progress)
+        for search in self._searches:
+            need = search.need(situation)
+            if search not in self._tasks and need in (Need.SOON, Need.NOW):
+                self._add_task(search, int(search.memory_share * self._request.memory))
+                self._supervisor.launch(self._tasks[search])
+            if search in self._tasks and need in (Need.NONE, Need.NOW):
+                self._tasks[search].set_paused(need is Need.NONE)
+
+    def _situation(self, progress: Progress | None) -> Situation:
+        reporting = {search.name for search in self._reports()}
+        silent = {search.name for search in self._searches} - reporting
+        time_limit = self._request.deadline.seconds
+        return Situation(self._supervisor.elapsed, time_limit, progress, silent, reporting, bool(self._found.runs))
+
+    def _abandon_if_enough(self) -> None:
+        self._show_lines()
+        if self._has_enough():
+            self._attempt.abandon(_ANSWERED)
+
+    def _has_enough(self) -> bool:
+        request = self._request
+        if request.wider > 1 or request.widening_seconds == 0:  # then no result may depend on the speed
+            return False
+        is_late = self._supervisor.elapsed > budgets.ENOUGH_SECONDS
+        reports = (report for search, report in self._reports().items() if search.may_end_check)
+        return any((report.unanswered if is_late else report.unsettled) <= {*self._found.runs} for report in reports)
+
+    # After it.
+
+    def _go_on(self, result: Run) -> Run:
+        """If the memory has ended before the time, give the rest of that to the side searches."""
+        deadline = self._request.deadline
+        is_open = any(one.lacked_resources and one.property not in self._found.runs for one in result.verdicts)
+        if not is_open or result.interrupted:
+            return result
+        for search in self._searches:
+            if deadline.is_over or search.need(self._situation(None)) is not Need.NOW:
+                continue
+            try:
+                with interruptible(deadline), interruptible(self._supervisor.after(search.seconds_afterwards)):
+                    self._finish(search)
+            except GaveUp as problem:
+                if deadline.is_ctrl_c(problem):
+                    return replace(result, interrupted=True)
+        return result
+
+    def _finish(self, search: SideSearch) -> None:
+        def show_and_test() -> bool:
+            self._show_lines()
+            self._replay_violations()
+            return self._has_enough()
+
+        if search in self._tasks and self._tasks[search].started is None:  # a new task may have all the memory
+            self._supervisor.release(self._tasks.pop(search))
+        if search not in self._tasks:
+            self._add_task(search, self._request.memory)
+        self._supervisor.finish([self._tasks[search]], until=show_and_test)
+        self._show_lines()
+
+    def _stop_for(self, problem: BaseException) -> Stop:
+        cause = self._request.deadline.cause_of(problem)
+        if cause in (Cause.TIME, Cause.MEMORY):
+            return stop_with_remedy(cause, f"out of {cause.value}", SMALLER)
+        return stop_with_remedy(cause, problem if isinstance(problem, GaveUp) else "interrupted")
+
+    def _with_next_step(self, result: Run) -> Run:
+        easier = {proof.bounded_by for proof in self._found.proofs.values()}
+        if not any(verdict.bounded_by in easier for verdict in result.bounded.values()):
+            return result
+        stall = f"{LONGEST_STALL}={longest_stall(self._request.model)}"
+        delays = describe_delays(self._request.model)
+        return decide(result, [f"the search of longer {delays} has not ended; to go on with them, give {stall}"])
+
+    # The tasks. Their values are reports, and serialized violations.
+
+    def _add_task(self, search: SideSearch, memory: int) -> None:
+        with asking(search.name):
+            self._tasks[search] = self._supervisor.task(partial(self._work, search, memory), self._request.model)
+
+    def _work(self, search: SideSearch, memory: int) -> Iterator[Report | bytes]:
+        from conclave.base.coroutine import end_turn
+
+        def on_progress(progress: Progress) -> None:
+            end_turn()
+
+        def ask(question: Request, engine: str) -> Run:
+            return self._ask(replace(question, on_progress=question.on_progress or on_progress), engine)
+
+        def check_scope(scope: Request, folded: FoldedSearch) -> Run:
+            return self._plan(replace(scope, widening_seconds=0), ask, folded)
+
+        request = replace(
+            detached(self._request),
+            model=copy_model(self._request.model),  # the main search may be at work on the original
+            memory=memory,
+            threads=1,
+            may_fork=False,
+            wider=1,
+            budget=Budget(),
+            on_progress=on_progress,
+        )
+        for finding in search.work(request, check_scope):
+            yield finding if isinstance(finding, Report) else to_bytes(finding)
+
+    def _values(self) -> Iterator[tuple[SideSearch, Report | bytes]]:
+        for search in self._searches:
+            if search in self._tasks:
+                yield from ((search, value) for value in self._tasks[search].collect())
+
+    def _reports(self) -> dict[SideSearch, Report]:
+        """Return the latest report of each search that has one."""
+        return {search: value for search, value in self._values() if isinstance(value, Report)}
+
+    def _show_lines(self) -> None:
+        show = self._request.on_easier_answer
+        for _, value in self._values():
+            if show is not None and isinstance(value, Report) and value.line and value.line not in self._shown_lines:
+                self._shown_lines.add(value.line)
+                show(value.line)
+
+    def _replay_violations(self) -> None:
+        for _, value in self._values():
+            if isinstance(value, bytes) and value not in self._replayed:
+                violation = self._read(value)
+                if violation.property not in self._found.runs:
+                    self._keep(violation)
+                self._replayed.add(value)
+
+    def _read(self, data: bytes) -> Any:
+        return from_bytes(data, lambda: copy_model(self._request.model))
