@@ -9,8 +9,9 @@ from unittest.mock import patch
 import pytest
 
 from conclave.base.deadline import Cause, Deadline, check_deadlines, interruptible
+from conclave.base.text import join_clauses
 from conclave.checking.asking.supervisor import Supervisor
-from conclave.checking.asking.unknown import all_unknown
+from conclave.checking.asking.unknown import NO_STALLS, SMALLER, Remedies, all_unknown
 from conclave.checking.dispatch import dispatch
 from conclave.checking.questions import longest_stall
 from conclave.checking.run_engine import run_engine
@@ -66,7 +67,7 @@ def checked(
     model,
     longest: int,
     is_endless: bool = True,
-    remedy: str = "choose smaller parameters",
+    remedies=(SMALLER,),
     now=3,
     threads=2,
     gauge=None,
@@ -85,7 +86,7 @@ def checked(
                 request.on_progress(Progress(""))
                 check_deadlines()
                 time.sleep(0.01)
-        return all_unknown(request, engine, Stop(Cause.MEMORY, f"out of memory; {remedy}"))
+        return all_unknown(request, engine, Stop(Cause.MEMORY, join_clauses("out of memory", Remedies(*remedies))))
 
     request = Request(model, threads=threads, is_single=True, on_easier_answer=lines.append)
     with patch("conclave.checking.run_engine.dispatch", ask), Supervisor(request, lambda: now, gauge).supervising():
@@ -201,6 +202,5 @@ def test_shorter_pauses_are_not_called_stalls() -> None:
 
 
 def test_a_remedy_names_a_parameter_once() -> None:
-    remedy = "add slow_links=0, which stops checking late messages, or choose smaller parameters"
-    result, _ = checked(FOLDS(), longest=0, is_endless=False, remedy=remedy)
+    result, _ = checked(FOLDS(), longest=0, is_endless=False, remedies=(NO_STALLS, SMALLER))
     assert result.verdict("recovery").reason == "out of memory; give slow_links=0, which has an answer"
