@@ -13,7 +13,6 @@ from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from conclave.command.since_last import summarize
 from conclave.regression.comparing import versions
-from conclave.regression.suites import missed_violations
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import WIDENING_SECONDS
 from conclave.semantics.results.covering import shared_cutoffs
@@ -158,7 +157,7 @@ def test_a_recorded_violation_drives_the_widening(conclave: Command, monkeypatch
     assert "✗ as expected" in conclave("check s.toml --record")
     assert '"violated"' in Path("s.toml").read_text() and "counterexamples" not in Path("s.toml").read_text()
 
-    monkeypatch.setattr(missed_violations, "_SECONDS", 0.5)
+    monkeypatch.setattr("conclave.checking.budgets.EXPECTED_VIOLATION_WORK", 0.5)
     Path("fixed.py").write_text(Path(MODEL).read_text().replace("self.missed[i] >= self.limit", "False"))
     edit("s.toml", MODEL, "fixed.py")
     output = conclave("check s.toml", EXIT_FAILED)

@@ -4,8 +4,14 @@ Budgets count work, so that all machines print the same verdicts. Only those of 
 A name that ends in ``_WORK`` gives nominal seconds, for which ``base/work.py`` has the prices.
 """
 
-# Widening, and the search with a silent link. Each gets ``Request.widening_seconds`` nominal seconds.
+# Widening, and the search with a silent link.
 
+WIDENING_WORK = 2.5
+"""For each of the two, unless ``CONCLAVE_WIDENING_SECONDS`` gives another amount. A ◐ may cost 3 s in all."""
+EXPECTED_VIOLATION_WORK = 30.0
+"""If a suite expects a violation that the widening has missed. Once the bug is fixed, all of this may be spent."""
+EXPECTED_VIOLATION_FACTOR = 4
+"""If the user has raised the budget of the widening, such a suite gets so many times that."""
 WIDENED_STATES_PER_SECOND = 40_000
 """After a first search with more states for each second of the budget, four times the limits rarely fit into it."""
 STATES_PER_ZONE = 20
@@ -113,6 +119,11 @@ SHRINKING_SEARCHES = 8
 SHRINKING_STATES = 200_000
 SHRINKING_STATES_OF_ACTORS = 5_000
 SHRINKING_RUNS = 1_000
+SHRINKING_STEPS = 12_000
+"""The steps that one attempt at deleting may execute. With less, long lassos stay long; more delays the output.
+
+It counts steps and not seconds, so that every machine shows the same counterexample. No benchmark measures it.
+"""
 SHRINKING_WORK = 30.0
 """For all these searches. It matters for actors with slow steps, and for models that compile slowly."""
 

@@ -50,6 +50,11 @@ def as_search(request: Request) -> Request:
     return replace(request, deadline=Deadline(None if remaining is None else SEARCH_SHARE * remaining))
 
 
+def widening_work(request: Request) -> float:
+    """Return the nominal seconds for widening the limits unasked."""
+    return budgets.WIDENING_WORK if request.widening_seconds is None else request.widening_seconds
+
+
 def as_sample(request: Request, runs: int = budgets.SAMPLED_RUNS) -> Request:
     memory = max(request.memory, _SAMPLE_MEMORY)
     return replace(request, deadline=with_grace(request.deadline), memory=memory, options={RUNS.name: runs})

@@ -59,7 +59,7 @@ def _may_fold(request: Request, result: Run) -> bool:
     """``can_fold`` has the last word, but it needs a compilation. No question of the plan may add runs."""
     model = result.model
     timing = timing_of(model)
-    may_widen = request.is_single and request.widening_seconds > 0 and not request.is_bounded and not request.options
+    may_widen = request.is_single and request.widening_seconds != 0 and not request.is_bounded and not request.options
     has_one_question = starves_as_given(request) and not asks_about_rivals(request)
     has_numbers = is_saturated(model) or model.counting or result.counted is not None
     is_simple = model.parameters[SLOW_LINKS] == 1 and not timing.pauses and not timing.random_timeouts(model.rules)

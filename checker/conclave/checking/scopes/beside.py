@@ -65,6 +65,7 @@ class SideSearches:
         self._shown_lines: set[str] = set()
         self._replayed: set[bytes] = set()
         self._attempt = Attempt()
+        self._is_abandoned = False
 
     def check(self) -> Run:
         try:
@@ -139,6 +140,7 @@ class SideSearches:
     def _abandon_if_enough(self) -> None:
         self._show_lines()
         if self._has_enough():
+            self._is_abandoned = True
             self._attempt.abandon(_ANSWERED)
 
     def _has_enough(self) -> bool:
@@ -193,7 +195,11 @@ class SideSearches:
             return result
         stall = f"{LONGEST_STALL}={longest_stall(self._request.model)}"
         delays = describe_delays(self._request.model)
-        return decide(result, [f"the search of longer {delays} has not ended; to go on with them, give {stall}"])
+        notes = [f"the search of longer {delays} has not ended; to go on with them, give {stall}"]
+        if self._is_abandoned and self._supervisor.elapsed > budgets.ENOUGH_SECONDS:
+            rule = f"a check settles for shorter {delays} after {budgets.ENOUGH_SECONDS:g} s"
+            notes.append(f"{rule}, so a faster machine may get further")
+        return decide(result, notes)
 
     # The tasks. Their values are reports, and serialized violations.
 

@@ -12,7 +12,7 @@ from functools import partial
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.work import Allowance, spending
-from conclave.checking.asking.follow_up import follow_up, with_limits_of
+from conclave.checking.asking.follow_up import follow_up, widening_work, with_limits_of
 from conclave.checking.asking.search import Check, search
 from conclave.checking.evidence import Answer, Carries, CutShort, Evidence
 from conclave.language.data.variant import AS_WRITTEN, copy_model
@@ -43,7 +43,7 @@ def silent_link(check: Check) -> Iterator[Evidence]:
 def _question(check: Check) -> Request | None:
     request = check.request
     model = request.model
-    if request.is_bounded or not request.widening_seconds or check.result.interrupted:
+    if request.is_bounded or request.widening_seconds == 0 or check.result.interrupted:
         return None
     # No outage counts during a stall.
     invariants = [prop for prop in request.selection.states if prop.scope is Scope.ALWAYS and prop.name != TIME_LIMIT]
@@ -58,7 +58,7 @@ def _question(check: Check) -> Request | None:
 
 
 def _search_within_budget(check: Check, question: Request, engine: str) -> Run:
-    with spending(Allowance(check.request.widening_seconds), question.deadline.remaining) as deadline:
+    with spending(Allowance(widening_work(check.request)), question.deadline.remaining) as deadline:
         return search(check.ask, replace(question, deadline=deadline), engine)
 
 

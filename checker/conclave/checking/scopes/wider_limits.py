@@ -14,7 +14,7 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.text import Text
 from conclave.base.work import Allowance, spending
 from conclave.checking import budgets
-from conclave.checking.asking.follow_up import Ask, follow_up
+from conclave.checking.asking.follow_up import Ask, follow_up, widening_work
 from conclave.checking.asking.log import asking_all
 from conclave.checking.asking.search import Check
 from conclave.checking.asking.unknown import all_unknown, remedy_for, stop_with_remedy
@@ -59,10 +59,10 @@ class _Widening:
         result = self._first
         if request.is_bounded or result.interrupted or result.lacked_resources:
             return
-        if _cost(result) > budgets.WIDENED_STATES_PER_SECOND * request.widening_seconds:
+        if _cost(result) > budgets.WIDENED_STATES_PER_SECOND * widening_work(request):
             return
 
-        allowance = Allowance(request.widening_seconds)
+        allowance = Allowance(widening_work(request))
         names = [verdict.property for verdict in result.verdicts if self._is_open(verdict)]
         stage_seconds = 0.0
         for factor in FACTORS:

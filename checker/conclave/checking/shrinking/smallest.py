@@ -13,6 +13,7 @@ from functools import partial
 
 from conclave.base.numerals import plural
 from conclave.checking.beyond.bad_states import BadStateSearch
+from conclave.checking.budgets import SHRINKING_STEPS
 from conclave.checking.lifted.deletion import Candidate, Shrinker
 from conclave.checking.lifted.stepper import OutOfWork, Stepper, Work
 from conclave.checking.saved.judging import NoViolation, judge
@@ -28,11 +29,6 @@ from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.trace import Trace
 
-_WORK = 12_000
-"""The steps that one attempt at deleting may execute. With less, long lassos stay long; more delays the output.
-
-It counts steps and not seconds, so that every machine shows the same counterexample. No benchmark measures it.
-"""
 _JUDGING_WORK = 30
 """The work of judging a run against a formula, for each of its states."""
 
@@ -112,7 +108,7 @@ def _after_deletions(verdict: Verdict) -> Verdict:
     trace = _trace_of(verdict)
     selection = select_properties(trace.model, [verdict.property])
     with suppress(OutOfWork, NoViolation):
-        stepper = Stepper(trace.model, Work(_WORK), extensible=())
+        stepper = Stepper(trace.model, Work(SHRINKING_STEPS), extensible=())
         run = Candidate(stepper.repeat(trace), trace.loop_start)
         if len(run.walk.edges) < len(trace) or verdict.outcome is not Outcome.VIOLATED:
             return verdict

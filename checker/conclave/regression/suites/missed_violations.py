@@ -1,8 +1,10 @@
-"""Widens the limits of a ◐ for longer if a violation is expected, so that no comparison depends on the machine."""
+"""Widens the limits of a ◐ further if a violation is expected, since a larger budget may have found it."""
 
 from collections.abc import Sequence
 from dataclasses import replace
 
+from conclave.checking import budgets
+from conclave.checking.asking.follow_up import widening_work
 from conclave.checking.run_engine import run_engine
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.interpreter.rebinder import Rebinder
@@ -12,11 +14,6 @@ from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Outcome, Run
 
 FAILURES = (Outcome.VIOLATED, Outcome.MODEL_ERROR)
-
-_SECONDS = 30.0
-"""Twelve times the default, for a slow or busy machine. If the bug is fixed, the widening may take all of it."""
-_TIMES_THE_BUDGET = 4
-"""For a user who has raised the budget."""
 
 
 def missed_violations(configuration: Configuration, result: Run) -> list[str]:
@@ -30,7 +27,7 @@ def missed_violations(configuration: Configuration, result: Run) -> list[str]:
 
 
 def with_longer_widening(request: Request, result: Run, names: Sequence[str]) -> Run:
-    """Add the violations of ``names`` that more time finds."""
+    """Add the violations of ``names`` that a larger budget finds."""
     if not names or result.interrupted:
         return result
     longer = replace(
@@ -40,7 +37,9 @@ def with_longer_widening(request: Request, result: Run, names: Sequence[str]) ->
         options={},
         is_bounded=False,
         wider=1,
-        widening_seconds=max(_SECONDS, _TIMES_THE_BUDGET * request.widening_seconds),
+        widening_seconds=max(
+            budgets.EXPECTED_VIOLATION_WORK, budgets.EXPECTED_VIOLATION_FACTOR * widening_work(request)
+        ),
     )
     found = run_engine(longer, EXPLORER)
     failed = (v for v in found.verdicts if v.property in names and v.outcome in FAILURES)

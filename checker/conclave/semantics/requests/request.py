@@ -90,8 +90,8 @@ class Request:
     """The factor by which the artificial limits must be widened. A proof with narrower ones is *unknown*."""
     least_early_timeouts: int = 1
     """How many a proof must cover if their number is left open. ``wider`` implies it."""
-    widening_seconds: float = field(default_factory=default_widening_seconds)
-    """The time for widening them unasked, and likewise for the search with a silent link."""
+    widening_seconds: float | None = field(default_factory=default_widening_seconds)
+    """The nominal seconds for widening them unasked, and likewise for the silent link; None for the default."""
     tries_rivals: bool = True
     """Whether a synchronous model is checked with competing candidates, too. Only a cross-check leaves them out."""
     may_drop_messages: bool = False

@@ -11,8 +11,6 @@ MAX_WIDER = 10_000
 
 WIDENING_SECONDS = "CONCLAVE_WIDENING_SECONDS"
 """A variable of the environment. It gives nominal seconds of work. With 0, only ``--wider`` widens a limit."""
-_DEFAULT_SECONDS = 2.5
-"""Ending a search takes a moment, too, and a ◐ may cost 3 s in all."""
 
 
 def validate_wider(wider: int) -> None:
@@ -20,8 +18,11 @@ def validate_wider(wider: int) -> None:
         raise UsageError(f"--wider takes a whole number from 1 to {MAX_WIDER}, not {wider!r}")
 
 
-def default_widening_seconds() -> float:
-    text = os.environ.get(WIDENING_SECONDS) or str(_DEFAULT_SECONDS)
+def default_widening_seconds() -> float | None:
+    """Return what the environment sets, if anything."""
+    text = os.environ.get(WIDENING_SECONDS)
+    if not text:
+        return None
     with suppress(ValueError):
         if float(text) >= 0:
             return float(text)
