@@ -20,6 +20,7 @@ from collections.abc import Callable, Sequence
 from importlib import import_module
 from typing import Any
 
+from conclave.base.dataclass_cache import cache_dataclass_methods
 from conclave.base.deadline import GaveUp, handle_sigterm
 from conclave.base.errors import ConclaveError, InternalError, ModelMistake, UsageError
 from conclave.base.parent import end_with_parent
@@ -123,6 +124,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
 
     prepare_streams()
     handle_sigterm()
+    cache_dataclass_methods()
 
     started = time.perf_counter() - time.process_time()  # Python's own start has kept a core busy
     status = _run(sys.argv[1:], started, _ignore_interrupts)
