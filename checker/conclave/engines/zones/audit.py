@@ -6,6 +6,7 @@ the clocks, the reductions and the search together, though only on a sample.
 
 from collections.abc import Iterable
 from contextlib import suppress
+from functools import cache
 from itertools import chain
 from random import Random
 from typing import Any, NamedTuple
@@ -31,7 +32,7 @@ from conclave.language.steps import Step
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.native.successors import Words
 from conclave.semantics.results.outage import TIME_LIMIT
-from conclave.semantics.transitions.evaluate_expr import evaluate
+from conclave.semantics.transitions.evaluate_expr import evaluator
 from conclave.semantics.transitions.system import CellState
 
 _FAULT_CHANCE = 0.1
@@ -85,14 +86,16 @@ class _Walk:
         self._location = search.space.record(Location, start)
         self._valuation = first_valuation(search.space, start)
         self._is_renamed = False
+        of_clock = search.space.automaton.timing.variables
+        self._own_cells = [cell for cell in search.space.system.cells if cell.variable not in of_clock]
+        self._evaluator = cache(evaluator)
         self.visits: list[Visit] = []
 
     def advance(self) -> None:
         """Take one random step or delay in both the model and the automaton, and compare them."""
         run = self._run
         rules = self._rules
-        steps = self._shuffled_steps()
-        outcome = next(filter(None, (run.interpreter.perform(run.state, step) for step in steps)), None)
+        outcome = run.first_outcome(self._shuffled_steps())
         if outcome is None:
             return
         if outcome.fault is not None:
@@ -183,18 +186,16 @@ class _Walk:
         state = space.array(self._location.state, space.fields.words, np.uint64)
         self.visits.append(Visit(state, self._valuation.copy()))
 
-        stored = self._stored()
         cells = run.cells
         if not self._is_renamed and not system.ignored:
-            own = (cell for cell in system.cells if cell.variable not in space.automaton.timing.variables)
-            for cell in own:
-                self._require(
-                    self._agrees(cell.number, stored[cell.number], cells[cell.number]), f"{cell.name} has this value"
-                )
+            stored = self._stored()
+            for cell in self._own_cells:
+                if not self._agrees(cell.number, stored[cell.number], cells[cell.number]):
+                    self._require(False, f"{cell.name} has this value")
 
         predicates = [one for one in (*system.predicates, *system.later_predicates) if one.name != TIME_LIMIT]
         for predicate in self._random.sample(predicates, min(len(predicates), 2)):
-            value, fails = evaluate([predicate.value, predicate.error], cells)
+            value, fails = self._evaluator(predicate.value, predicate.error)(cells)
             if predicate.python is not None and not fails:
                 actual = bool(run.interpreter.evaluate(predicate.python, run.state))
                 self._require(actual == bool(value), f"{predicate.name} is {actual}")
@@ -214,7 +215,7 @@ class _FoldedWalk(_Walk):
         timing = timing_of(self._model)
         steps = super()._shuffled_steps()
         clocks = self._space.automaton.clocks
-        is_stalled, stalls_left = evaluate([clocks.is_stalled, clocks.stalls_left], self._stored())
+        is_stalled, stalls_left = self._evaluator(clocks.is_stalled, clocks.stalls_left)(self._stored())
         has_marks = bool(self.visits) and self.visits[-1].state[self._space.native.words :].any()
         may_go_free = self._random.random() < _FAULT_CHANCE and (has_marks or not is_stalled)
         if may_go_free or not (stalls_left or is_stalled):

@@ -1,6 +1,6 @@
 """Has the model's own Python take the edges of an automaton, with their delays."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Hashable, Iterable, Iterator
 
 import numpy as np
 
@@ -20,7 +20,7 @@ from conclave.language.timeouts.clock import SLOW_LINKS_LEFT
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import ticks_of, wait
 from conclave.semantics.interpreter.clocked_steps import Moment
-from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.transitions.system import CellState
@@ -48,6 +48,7 @@ class ConcreteRun:
     """A run of the interpreter that follows edges of the automaton.
 
     ``model`` is the user's. An obsolete message, which no location has, is received as soon as it is at the head.
+    Runs with heartbeats keep returning to the same states, so what is computed from a whole state is kept.
     """
 
     def __init__(self, space: ZoneSpace, model: Model, start: int) -> None:
@@ -61,6 +62,9 @@ class ConcreteRun:
         self._loop_start: int | None = None
         self._tick = wait(model, 1).rule
         self._states = [self._initial]
+        self._moments: dict[State, Moment] = {}
+        self._cells: dict[State, CellState] = {}
+        self._outcomes: dict[State, dict[Hashable, StepOutcome | None]] = {}
         self.labels = np.arange(len(space.automaton.moves))
         """For each label of the present representative, the one that it is in this run."""
 
@@ -71,13 +75,29 @@ class ConcreteRun:
     @property
     def moment(self) -> Moment:
         assert self.interpreter.clocked is not None
-        return self.interpreter.clocked.moment(self.state)
+        if self.state not in self._moments:
+            self._moments[self.state] = self.interpreter.clocked.moment(self.state)
+        return self._moments[self.state]
 
     @property
     def cells(self) -> CellState:
         """The last state, as cells of the control copy."""
         system = self._space.system
-        return system.encode(self._to_control(system.gaps.saturated(self.state) if system.gaps else self.state))
+        if self.state not in self._cells:
+            saturated = system.gaps.saturated(self.state) if system.gaps else self.state
+            self._cells[self.state] = system.encode(self._to_control(saturated))
+        return self._cells[self.state]
+
+    def first_outcome(self, steps: Iterable[Step]) -> StepOutcome | None:
+        """Return the outcome of the first of the steps that is enabled in the last state, without taking it."""
+        outcomes = self._outcomes.setdefault(self.state, {})
+        for step in steps:
+            key = step.rule, *[argument.value for argument in step.arguments]
+            if key not in outcomes:
+                outcomes[key] = self.interpreter.perform(self.state, step)
+            if outcomes[key] is not None:
+                return outcomes[key]
+        return None
 
     def trace(self, *last: Step) -> Trace:
         """Replay the run, followed by the steps ``last``, and return its trace."""
@@ -142,7 +162,7 @@ class ConcreteRun:
 
     def _take(self, steps: Iterable[Step | None]) -> None:
         """Take the first of the steps that is enabled."""
-        outcome = next(filter(None, (self.interpreter.perform(self.state, step) for step in steps if step)), None)
+        outcome = self.first_outcome(filter(None, steps))
         if outcome is None and self._space.system.gaps and self._space.system.gaps.has_choice:
             raise NoConcreteRun("a step of the path is disabled with the real numbers")
         if outcome is None:  # an obsolete message holds a counter back, or more links stall at once than may

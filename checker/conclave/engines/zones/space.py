@@ -12,6 +12,7 @@ import numpy as np
 from numpy.typing import DTypeLike, NDArray
 
 from conclave.base.stopwatch import COMPILATION, activity
+from conclave.base.thresholds import threshold
 from conclave.engines.liveness.graph.csr import BoolArray, Int64Array
 from conclave.engines.liveness.graph.labels import choice_of, queues_with_unstable_head
 from conclave.engines.search.memory.allocation import reserve
@@ -30,14 +31,17 @@ from conclave.semantics.native.jit import JitModule
 from conclave.semantics.native.kernels.fields import Struct
 from conclave.semantics.native.kernels.load_kernels import load_kernels
 from conclave.semantics.native.kernels.structs import PER_CHECK
-from conclave.semantics.transitions.expr import Expr
-from conclave.semantics.transitions.system import Predicate
+from conclave.semantics.transitions.evaluate_expr import evaluator
+from conclave.semantics.transitions.expr import Expr, subterms
+from conclave.semantics.transitions.system import CellState, Predicate
 
 S = TypeVar("S", bound=Struct)
 
 _MATRIX_BYTES = 4 * MAX_CLOCKS**2
 _MARGIN = 1 << 24
 """Room beyond the limit for the edges and locations of one zone."""
+_WORTH_COMPILING = 15_000
+"""Python evaluates so many cells and operators while LLVM compiles even the smallest function."""
 _MAX_GROUPS = 64
 """Further fairness groups are not assumed, which can only leave a property undecided."""
 
@@ -65,6 +69,7 @@ class ZoneSpace:
         self._folded = FoldedLinks(automaton, native) if automaton.is_folded else None
         mark_words = len(automaton.clocks.links) if automaton.is_folded else 0
         self._words = native.words + mark_words
+        self._unpacked: dict[int, CellState] = {}
         self.kernels = load_kernels()
         self.groups = np.array([*self._fairness_groups()], np.uint64)
 
@@ -136,6 +141,20 @@ class ZoneSpace:
 
     def evaluate(self, conditions: Sequence[Expr], locations: Int64Array) -> Iterator[BoolArray]:
         """Yield for each condition the mask of the locations that satisfy it."""
+        operations = locations.size * (len(subterms(conditions)) + len(self.system.cells))
+        if operations < threshold(_WORTH_COMPILING, low=0):
+            return self._evaluate_in_python(conditions, locations)
+        return self._evaluate_compiled(conditions, locations)
+
+    def _evaluate_in_python(self, conditions: Sequence[Expr], locations: Int64Array) -> Iterator[BoolArray]:
+        states = self.column(Location.state, locations).tolist()
+        for state in set(states) - self._unpacked.keys():
+            self._unpacked[state] = self.native.layout.unpack(self.array(state, self.native.words, np.uint64))
+        for evaluate_in in map(evaluator, conditions):
+            values = {state: evaluate_in(self._unpacked[state])[0] for state in set(states)}
+            yield np.array([values[state] for state in states], np.bool_)
+
+    def _evaluate_compiled(self, conditions: Sequence[Expr], locations: Int64Array) -> Iterator[BoolArray]:
         states = self.column(Location.state, locations)
         masks = np.empty(states.size, np.uint64)
         predicates = [Predicate("", condition, (), self.system.terms.false) for condition in conditions]
@@ -211,11 +230,10 @@ class ZoneSpace:
     def _move_tables(self, description: list[Expr]) -> dict[str, NDArray[Any]]:
         """Return the fields of ``Space`` that describe the moves and their clock guards."""
         moves = self.automaton.moves
-        slots = self.automaton.clocks.slots
+        slot_numbers = {slot: k for k, slot in enumerate(self.automaton.clocks.slots)}
+        places = {value: k for k, value in reversed([*enumerate(description)])}
         bounds = [
-            (slots.index(bound.slot), description.index(bound.ticks), bound.is_upper)
-            for move in moves
-            for bound in move.bounds
+            (slot_numbers[bound.slot], places[bound.ticks], bound.is_upper) for move in moves for bound in move.bounds
         ]
         ends_of_guards = accumulate(len(move.bounds) for move in moves)
         behind = [move.block.arguments[2].value if move.rule.at_head else MAX_CLOCKS for move in moves]

@@ -9,10 +9,10 @@ from conclave.base.stopwatch import REDUCTIONS, activity
 from conclave.engines.liveness.graph.csr import Int64Array
 from conclave.engines.search.symmetry.group import Permutation, find_group
 from conclave.engines.search.symmetry.proof import SampledStates, SymmetryProver
-from conclave.engines.search.symmetry.renaming import Renaming
+from conclave.engines.search.symmetry.renaming import Renaming, UnsupportedType
 from conclave.engines.search.symmetry.symmetry_reduction import node_domain
 from conclave.engines.zones.automaton import Automaton
-from conclave.semantics.transitions.expr import Expr, cell_of, cells_in
+from conclave.semantics.transitions.expr import Expr, TooLarge, cell_of, cells_in
 from conclave.semantics.transitions.system import Predicate
 
 _MAX_INTERCHANGEABLE = 6
@@ -46,15 +46,16 @@ def find_renamings(
     nodes = node.resolve(model.parameters, model).size
 
     def is_refuted(permutation: Permutation) -> bool:
-        renaming = Renaming(automaton.system.terms, node, permutation)
-        return _changes_durations(automaton, renaming) or (samples is not None and samples.refutes(permutation))
+        return samples is not None and samples.refutes(permutation)
 
     prover = SymmetryProver(automaton.system, node, is_refuted)
     generators: list[Renamed] = []
 
     def is_symmetry(permutation: Permutation) -> bool:
         has_room = len(generators) + 1 < _MAX_INTERCHANGEABLE
-        found = _proved(prover, automaton, conditions, permutation) if has_room else None
+        if not has_room or _changes_durations(automaton, Renaming(automaton.system.terms, node, permutation)):
+            return False
+        found = _proved(prover, automaton, conditions, permutation)
         if found is not None:
             generators.append(found)
         return found is not None
@@ -77,14 +78,17 @@ def _generated_group(neutral: Renamed, generators: Sequence[Renamed]) -> list[Re
 
 
 def _changes_durations(automaton: Automaton, renaming: Renaming) -> bool:
-    """Return whether a renaming maps a timer to one with other durations.
+    """Return whether a renaming may map a timer to one with other durations.
 
     Many elections rank their nodes by their timeouts, which neither a sample nor the proof of the steps sees.
     """
     system = automaton.system
     timers = automaton.clocks.timer_states.values()
     durations = {timer.cell: (timer.shortest.low, timer.longest.high) for timer in timers}
-    renamed = renaming.state(system, automaton.clocks.cells, {system.cells[cell].variable for cell in durations})
+    try:
+        renamed = renaming.state(system, automaton.clocks.cells, {system.cells[cell].variable for cell in durations})
+    except (UnsupportedType, TooLarge):
+        return True
     return any(durations.get(old) != durations[cell] for cell in durations for old in cells_in([renamed[cell]]))
 
 

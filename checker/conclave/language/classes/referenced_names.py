@@ -29,12 +29,13 @@ def reachable(cls: type, methods: Iterable[str | FunctionType]) -> tuple[set[str
     seen_names: set[str] = set()
     visited: set[FunctionType] = set()
     stack: list[str | FunctionType] = list(methods)
+    namespaces = [vars(base) for base in cls.__mro__]
 
     while stack:
         item = stack.pop()
         if isinstance(item, str) and item not in seen_names:
             seen_names.add(item)
-            members = (_unwrapped(vars(base).get(item)) for base in cls.__mro__)
+            members = (_unwrapped(namespace[item]) for namespace in namespaces if item in namespace)
             stack += [member for member in members if isinstance(member, FunctionType)]
         elif isinstance(item, FunctionType) and item not in visited:  # functions can recurse
             visited.add(item)

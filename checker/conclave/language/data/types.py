@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
 from functools import cached_property
-from itertools import accumulate, islice, product
+from itertools import accumulate, groupby, islice, product
 from typing import Any
 
 from conclave.base.errors import ModelFault, Position
@@ -551,7 +551,10 @@ class MapType(Type):
         return self.element_type.leaves * len(self.keys)
 
     def split(self, value: Plain) -> tuple[Any, ...]:
-        return tuple(leaf for part in value for leaf in self.element_type.split(part))
+        leaves: list[Any] = []
+        for part, copies in groupby(value):  # most links of a network are empty
+            leaves += self.element_type.split(part) * len([*copies])
+        return tuple(leaves)
 
     def join(self, leaves: Sequence[Any]) -> Plain:
         width = len(self.element_type.leaves)

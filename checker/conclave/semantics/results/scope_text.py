@@ -180,6 +180,7 @@ def effective_faults(model: Model) -> list[str]:
     cls = type(model)
     rules = {rule.name: rule for rule in model.rules if rule.function is not None}
     lost = {override.name: override for override in suppressed_steps(cls)}
+    budgets = {step: budget_parameter(step, model.declared_parameters) for step in {*rules, *lost}}
 
     names = []
     for name in filter(model.parameters.__contains__, _FAULTS):
@@ -191,7 +192,7 @@ def effective_faults(model: Model) -> list[str]:
             if timing_of(model).links:
                 names.append(name)
             continue
-        steps = [step for step in {*rules, *lost} if budget_parameter(step, model.declared_parameters) == name]
+        steps = [step for step, budget in budgets.items() if budget == name]
         steps = [step for step in steps if step in lost or rules[step].kind is RuleKind.FAULT]
         obeys = [
             step in rules and _obeys(rules[step], name) and (step not in lost or lost[step].is_intentional)

@@ -331,8 +331,10 @@ class Verdict:
 def _assuming(proof: Verdict, further: Iterable[Assumption]) -> Verdict:
     assumptions = tuple(dict.fromkeys([*proof.assumptions, *further]))
     others = [limit for limit in proof.limits if limit.kind is not LimitKind.TIMING]
-    extent = replace(proof.extent, limits=(*others, *timing_limits(assumptions)))
-    return replace(proof, assumptions=assumptions, extent=extent)
+    limits = (*others, *timing_limits(assumptions))
+    if assumptions == proof.assumptions and limits == proof.extent.limits:  # the usual case, and copying is slow
+        return proof
+    return replace(proof, assumptions=assumptions, extent=replace(proof.extent, limits=limits))
 
 
 def with_preamble(unknown: Verdict, finding: str) -> Verdict:

@@ -37,8 +37,18 @@ _OPERATORS: dict[Op, Callable[..., Any]] = {
 
 def evaluate(roots: Sequence[Expr], cells: Sequence[Any]) -> list[Any]:
     """Evaluate expressions in the state ``cells``. Booleans may be returned as 0 and 1."""
-    values = _values(list(postorder(roots)), cells)
-    return [values[root] for root in roots]
+    return evaluator(*roots)(cells)
+
+
+def evaluator(*roots: Expr) -> Callable[[Sequence[Any]], list[Any]]:
+    """Return a function that evaluates the expressions in a state. It sorts their subexpressions only once."""
+    order = list(postorder(roots))
+
+    def evaluate_in(cells: Sequence[Any]) -> list[Any]:
+        values = _values(order, cells)
+        return [values[root] for root in roots]
+
+    return evaluate_in
 
 
 def _values(order: Sequence[Expr], cells: Sequence[Any]) -> dict[Expr, Any]:
