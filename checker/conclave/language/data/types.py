@@ -552,8 +552,9 @@ class MapType(Type):
 
     def split(self, value: Plain) -> tuple[Any, ...]:
         leaves: list[Any] = []
-        for part, copies in groupby(value):  # most links of a network are empty
-            leaves += self.element_type.split(part) * len([*copies])
+        for _, group in groupby(value, id):  # most links of a network are the same empty tuple
+            copies = [*group]
+            leaves += self.element_type.split(copies[0]) * len(copies)
         return tuple(leaves)
 
     def join(self, leaves: Sequence[Any]) -> Plain:
