@@ -21,6 +21,10 @@ def check_with_open_sizes(request: Request, name: str) -> Run:
     """The ``EngineCall`` that subjects get."""
     if name == AUTO:  # each of its engines finds sizes for itself
         return engines()[name].check(request)
+    return engines()[name].answer(request, lambda question: _sized_check(question, name))
+
+
+def _sized_check(request: Request, name: str) -> Run:
     if not open_sizes(request.model):
         return call_engine(request, name)
     from conclave.checking.sizes.sizing import check_with_sizing

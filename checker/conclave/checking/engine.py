@@ -5,7 +5,7 @@ cross-checks discover them through ``engines()``.
 """
 
 from abc import ABC, abstractmethod
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cache
 from importlib import import_module
@@ -60,6 +60,10 @@ class Engine(ABC):
         """Return the requested properties that it may decide beside the explorer."""
         chosen = request.selection
         return chosen.names - {prop.name for prop, formula in chosen.temporal if not self.supports(formula)}
+
+    def answer(self, request: Request, sized_check: Callable[[Request], Run]) -> Run:
+        """Answer a request whose sizes may be open. ``sized_check`` repeats ``check`` until they suffice."""
+        return sized_check(request)
 
     @abstractmethod
     def check(self, request: Request) -> Run:

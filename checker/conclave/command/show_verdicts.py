@@ -9,6 +9,7 @@ from conclave.base.numerals import plural
 from conclave.base.text import Context, Text, render
 from conclave.command.terminal import colorize, for_terminal, labeled, wrap_text
 from conclave.language.diagnostics.warnings import EMPTY_MODEL, ModelWarning
+from conclave.language.parameter_text import format_title
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.election_properties import (
@@ -20,7 +21,7 @@ from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.model_properties import state_properties
 from conclave.semantics.results.outage import WITHOUT_TIES
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
-from conclave.semantics.results.weaker import describe_delays, describe_weaker
+from conclave.semantics.results.weaker import WeakerAnswer, describe_delays, describe_weaker
 from conclave.semantics.traces.trace_text import format_length, printable
 
 _PLACES = {Outcome.MODEL_ERROR: -1, Outcome.VIOLATED: 1, Outcome.UNKNOWN: 2, Outcome.HOLDS: 3}
@@ -80,6 +81,8 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
         lines.append(
             wrap_text(status, f"  {colorize(verdict.sign, verdict.outcome)} {verdict.property:<{width}}  ", width + 6)
         )
+        if refuted := next((answer for answer in verdict.weaker if not answer.holds), None):
+            lines.append(" " * (width + 6) + _command_for(result, refuted))
         if (failover := verdict.failover) is not None and verdict.is_proof:
             note = for_terminal(failover.note) if failover.is_exact else failover.note  # a lower bound is no worst case
             lines.append(wrap_text(note, " " * (width + 6), width + 6))
@@ -96,6 +99,12 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
         ]
         lines += ["", labeled("unknown", *map(for_terminal, reasons))]
     return "\n".join(lines)
+
+
+def _command_for(result: Run, answer: WeakerAnswer) -> str:
+    """Return the command that checks an easier scope."""
+    changes = {name: str(value) for name, value in answer.parameters.items()}
+    return f"conclave run {format_title(result.name, {**result.parameters, **changes})}"
 
 
 def is_shipped(result: Run) -> bool:

@@ -15,6 +15,8 @@ from conclave.checking.asking.unknown import NO_STALLS, SMALLER, Remedies, all_u
 from conclave.checking.dispatch import dispatch
 from conclave.checking.questions import longest_stall
 from conclave.checking.run_engine import run_engine
+from conclave.checking.scopes import beside
+from conclave.checking.scopes.random_runs import RANDOM_RUNS
 from conclave.command.show_verdicts import verdicts_text
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -71,15 +73,18 @@ def checked(
     now=3,
     threads=2,
     gauge=None,
+    has_runs=False,
+    fits=lambda model: False,
 ):
     """Check on a machine on which stalls above ``longest`` take forever, or more than its memory.
 
-    Its clock stands at ``now`` seconds.
+    Its clock stands at ``now`` seconds. Only with ``has_runs`` do random runs help the scopes.
     """
     lines = []
 
     def ask(request, engine):
-        if not (request.model.slow_links or request.model.pauses) or longest_stall(request.model) <= longest:
+        has_delays = request.model.slow_links or request.model.pauses
+        if not has_delays or fits(request.model) or longest_stall(request.model) <= longest:
             return dispatch(request, engine)
         with interruptible(request.deadline):
             while is_endless:
@@ -89,7 +94,12 @@ def checked(
         return all_unknown(request, engine, Stop(Cause.MEMORY, join_clauses("out of memory", Remedies(*remedies))))
 
     request = Request(model, threads=threads, is_single=True, on_easier_answer=lines.append)
-    with patch("conclave.checking.run_engine.dispatch", ask), Supervisor(request, lambda: now, gauge).supervising():
+    searches = [search for search in beside.SIDE_SEARCHES if has_runs or search is not RANDOM_RUNS]
+    with (
+        patch.object(beside, "SIDE_SEARCHES", searches),
+        patch("conclave.checking.run_engine.dispatch", ask),
+        Supervisor(request, lambda: now, gauge).supervising(),
+    ):
         return run_engine(request, "explorer"), lines
 
 
@@ -205,3 +215,26 @@ def test_shorter_pauses_are_not_called_stalls() -> None:
 def test_a_remedy_names_a_parameter_once() -> None:
     result, _ = checked(FOLDS(), longest=0, is_endless=False, remedies=(NO_STALLS, SMALLER))
     assert result.verdict("recovery").reason == "out of memory; give slow_links=0, which has an answer"
+
+
+def test_a_short_stall_is_no_remedy() -> None:
+    result, _ = checked(DOES_NOT_FOLD(), longest=101, is_endless=False)
+    assert "longest_stall" not in result.verdict("uniqueness").reason
+
+
+@pytest.mark.parametrize("threads", [1, 2])
+def test_a_random_run_refutes_what_no_search_reaches(threads: int) -> None:
+    result, lines = checked(DOES_NOT_FOLD(), longest=0, is_endless=False, has_runs=True, threads=threads)
+    assert signs(result) == "✗??" and "in a random run: ✗ uniqueness is violated" in lines
+
+
+def test_a_violation_with_fewer_nodes_and_the_stall_leads_the_line() -> None:
+    """The run of two nodes is none of three, since these send other heartbeats."""
+    to_all = "for j in range(i + 1, self.n): self.net.send(i, j, self.n == 2)"
+    source = SOURCE.format(guard="True").replace("self.net.send(i, 1 - i, True)", to_all)
+    model = define(source.replace("250 * i", "250 * i * (m.n - 1)"))["Beats"](n=3)
+    result, _ = checked(model, longest=0, is_endless=False, fits=lambda model: model.n == 2)
+    first, second, *_ = verdicts_text(result).splitlines()
+    assert first.endswith("unknown; violated with n=2; holds without stalls")
+    assert second.strip() == "conclave run model n=2"
+    assert result.verdict("uniqueness").reason.endswith("give n=2, which has a counterexample")

@@ -16,7 +16,7 @@ from conclave.checking.evidence import Answer, Carries, CoveredBy, Evidence, Wea
 from conclave.checking.scopes.sequence import EasierScope, is_within
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
-from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.language.timeouts.parameters import LONGEST_STALL, SLOW_LINKS
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import AssumptionKind
@@ -93,21 +93,32 @@ class Answers:
         yield from (Answer(self.runs[one.property], Carries.RUNS) for one in unknown if one.property in self.runs)
         yield from (Widened(proof, 1, is_demanded=True) for proof in proofs)
 
-        tried = max((some[0] for some in self.weaker.values()), key=lambda answer: answer.holds, default=None)
+        tried = self._best_remedy({verdict.property for verdict in unknown} - self.answered)
         for verdict in unknown:
             answers = self.weaker.get(verdict.property, [])
             strongest = tuple(one for k, one in enumerate(answers) if _is_strongest(one, answers[:k], answers))
             reason = verdict.reason if tried is None else map_parts(partial(_with_tried_remedy, tried), verdict.reason)
             yield Weaker(verdict.property, strongest, reason)
 
+    def _best_remedy(self, unknown: set[str]) -> WeakerAnswer | None:
+        """Return the answer to recommend: if possible, a violation of an unknown property.
+
+        A shorter stall is never recommended. It would give a ✓ only because the timeouts outlast it.
+        """
+        answers = [(name, one) for name, some in self.weaker.items() for one in some]
+        answers = [(name, one) for name, one in answers if LONGEST_STALL not in one.parameters]
+        violations = [one for name, one in answers if name in unknown and not one.holds]
+        return next(iter(violations or [one for _, one in answers if one.holds]), None)
+
 
 def _with_tried_remedy(tried: WeakerAnswer, part: str) -> str:
     """Give the parameters that are known to have an answer, if this part of a reason has the general remedies."""
     if not isinstance(part, Remedies) or SMALLER not in part.options:
         return part
-    general = {SMALLER, NO_STALLS} if SLOW_LINKS in tried.parameters else {SMALLER}
+    general = {SMALLER, NO_STALLS} if SLOW_LINKS in tried.parameters or not tried.holds else {SMALLER}
     others = (option for option in part.options if option not in general)
-    return Remedies(*others, f"give {tried.assignments}, which has an answer")
+    finding = "an answer" if tried.holds else "a counterexample"
+    return Remedies(*others, f"give {tried.assignments}, which has {finding}")
 
 
 def describe_answers(title: str, verdicts: Sequence[Verdict]) -> str:

@@ -20,9 +20,11 @@ from conclave.checking.asking.serialization import from_bytes, to_bytes
 from conclave.checking.asking.supervisor import Supervisor, detached
 from conclave.checking.asking.unknown import SMALLER, all_unknown, stop_with_remedy
 from conclave.checking.decision import decide
+from conclave.checking.evidence import Answer, Carries
 from conclave.checking.questions import longest_stall
 from conclave.checking.scopes.answers import Answers
-from conclave.checking.scopes.easier import SHORTER_STALLS, SMALLER_SCOPES
+from conclave.checking.scopes.easier import FEWER_NODES, SHORTER_STALLS, SMALLER_SCOPES
+from conclave.checking.scopes.random_runs import RANDOM_RUNS
 from conclave.checking.scopes.side_search import Need, Report, SideSearch, Situation
 from conclave.language.data.variant import copy_model
 from conclave.language.timeouts.parameters import LONGEST_STALL
@@ -31,13 +33,13 @@ from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
-from conclave.semantics.results.verdict import Run, Stop, Verdict
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.semantics.results.weaker import describe_delays
 
 if TYPE_CHECKING:
     from conclave.checking.asking.task import Task
 
-SIDE_SEARCHES = [SHORTER_STALLS, SMALLER_SCOPES]
+SIDE_SEARCHES = [SHORTER_STALLS, RANDOM_RUNS, FEWER_NODES, SMALLER_SCOPES]
 """The more valuable come first."""
 
 Plan = Callable[[Request, Ask, FoldedSearch], Run]
@@ -64,6 +66,8 @@ class SideSearches:
         self._folded = FoldedSearch()
         self._shown_lines: set[str] = set()
         self._replayed: set[bytes] = set()
+        self._side_runs: list[Answer] = []
+        """What the user has seen stands, even if the search ends without it, as within a bound of its own."""
         self._attempt = Attempt()
         self._is_abandoned = False
 
@@ -75,14 +79,14 @@ class SideSearches:
                 raise
             result = all_unknown(self._request, self._engine, self._stop_for(problem))
 
+        self._replay_violations()
         is_unbounded = any(verdict.cause is Cause.UNBOUNDED for verdict in result.verdicts)
         lacked_room = is_unbounded and any(task.started for task in self._tasks.values())
         if not result.lacked_resources and not result.interrupted and not lacked_room:
-            return result
-        self._replay_violations()
+            return decide(result, self._side_runs)
         for report in reversed(self._reports().values()):
             self._found.include(self._read(report.answers))
-        return self._with_next_step(decide(result, self._found.evidence(result)))
+        return self._with_next_step(decide(result, [*self._found.evidence(result), *self._side_runs]))
 
     def _search(self) -> Run:
         with self._attempt:
@@ -116,7 +120,8 @@ class SideSearches:
 
     def _on_progress(self, progress: Progress) -> None:
         """Do what is safe only here, where no compilation is under way."""
-        self._request.report_progress(progress)
+        violated = (verdict.property for verdict, _ in self._side_runs if verdict.outcome is Outcome.VIOLATED)
+        self._request.report_progress(replace(progress, violated=tuple(dict.fromkeys([*progress.violated, *violated]))))
         self._schedule(progress)
         self._supervisor.give_turns()
         self._replay_violations()
@@ -135,7 +140,8 @@ class SideSearches:
         reporting = {search.name for search in self._reports()}
         silent = {search.name for search in self._searches} - reporting
         time_limit = self._request.deadline.seconds
-        return Situation(self._supervisor.elapsed, time_limit, progress, silent, reporting, bool(self._found.runs))
+        has_violation = any(not verdict.has_witness for verdict in self._found.runs.values())
+        return Situation(self._supervisor.elapsed, time_limit, progress, silent, reporting, has_violation)
 
     def _abandon_if_enough(self) -> None:
         self._show_lines()
@@ -253,6 +259,7 @@ class SideSearches:
             if isinstance(value, bytes) and value not in self._replayed:
                 violation = self._read(value)
                 if violation.property not in self._found.runs:
+                    self._side_runs.append(Answer(violation, Carries.RUNS))
                     self._keep(violation)
                 self._replayed.add(value)
 

@@ -1,4 +1,4 @@
-"""The side searches that ask the easier scopes: one has the shorter stalls, and another the smaller configurations.
+"""The side searches that ask the easier scopes: shorter stalls, fewer nodes, and the other smaller configurations.
 
 Their answers have to be there when the time ends, and must not delay a search that ends in time.
 """
@@ -16,7 +16,7 @@ from conclave.checking.asking.search import FoldedSearch
 from conclave.checking.asking.serialization import to_bytes
 from conclave.checking.decision import decide
 from conclave.checking.scopes.answers import Answers, describe_answers
-from conclave.checking.scopes.sequence import EasierScope, is_within, shorter_stalls, smaller_scopes
+from conclave.checking.scopes.sequence import EasierScope, fewer_nodes, is_within, shorter_stalls, smaller_scopes
 from conclave.checking.scopes.side_search import CheckScope, Need, Report, SideSearch, Situation
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -42,6 +42,17 @@ def _need_of_smaller(situation: Situation) -> Need:
     return Need.SOON if limit is not None and _is_long(situation) else Need.NOT_YET
 
 
+def _need_of_fewer_nodes(situation: Situation) -> Need:
+    if situation.progress is None:
+        return Need.NONE if situation.has_violation else Need.NOW
+    limit = situation.time_limit
+    if limit is not None and is_unlikely_to_end(situation.progress, situation.elapsed, limit):
+        return Need.NOW
+    if FEWER_NODES.name in situation.reporting:  # the next scope may take as long as the user's
+        return Need.NONE
+    return Need.NOW if situation.elapsed > budgets.SECONDS_WITHOUT_ANSWER else Need.NOT_YET
+
+
 def _is_long(situation: Situation) -> bool:
     return situation.elapsed > threshold(budgets.SECONDS_ALONE, low=0.0)
 
@@ -57,6 +68,14 @@ SHORTER_STALLS = SideSearch(
     work=lambda request, check: _answer(request, shorter_stalls(request.model), check),
     applies=lambda request: bool(shorter_stalls(request.model)),
     may_end_check=True,
+)
+FEWER_NODES = SideSearch(
+    "fewer nodes",
+    need=_need_of_fewer_nodes,
+    work=lambda request, check: _answer(request, fewer_nodes(request.model), check),
+    applies=lambda request: bool(fewer_nodes(request.model)),
+    memory_share=budgets.SMALLER_SCOPES_MEMORY_SHARE,
+    seconds_afterwards=budgets.SECONDS_AFTERWARDS,
 )
 SMALLER_SCOPES = SideSearch(
     "smaller scopes",

@@ -1,6 +1,7 @@
 """The scopes of a check, from easy to hard.
 
 1. ``smaller_scopes``: fewer nodes or faults. They are asked only if the next scope seems out of reach.
+   ``fewer_nodes`` keep the stall, and are asked even if a shorter stall has an answer.
 2. ``shorter_stalls``: no stall, a short one, and one that outlasts the longest timeout.
 3. The user's question.
 4. A stall of any length. It is asked after the first scope with a stall, since folded links are often the cheaper.
@@ -57,12 +58,20 @@ def shorter_stalls(model: Model) -> list[EasierScope]:
     return scopes
 
 
+def fewer_nodes(model: Model) -> list[EasierScope]:
+    """Return the smallest scopes that keep the stall, which many bugs need."""
+    nodes = model.parameters.get("n")
+    if type(nodes) is not int or not shorter_stalls(model):
+        return []
+    return [EasierScope({"n": n}) for n in (_FEWEST_NODES - 1, _FEWEST_NODES) if n < nodes]
+
+
 def smaller_scopes(model: Model) -> list[EasierScope]:
     """Return them roughly from the cheapest up, since the time may end after any of them."""
     # More early timeouts would take longer than the next configuration.
     timing: Changes = {EARLY_TIMEOUTS: FIRST_BUDGET} if has_unstated_budget(model) else {}
     scopes = (EasierScope(timing | changes) for changes in _smaller_configurations(model))
-    return [scope for scope in scopes if scope not in shorter_stalls(model)]
+    return [scope for scope in scopes if scope not in (*shorter_stalls(model), *fewer_nodes(model))]
 
 
 def _smaller_configurations(model: Model) -> list[Changes]:

@@ -3,6 +3,8 @@
 from conclave.semantics.requests.request import Option
 
 DEFAULT_RUNS = 10_000
+TIMED_STEPS = 5_000
+"""The default length of a run that jumps from deadline to deadline. Heartbeats take most of its steps."""
 RUNS = Option[int | None](
     name="runs",
     default=None,
@@ -14,7 +16,7 @@ RUNS = Option[int | None](
 STEPS = Option(
     name="steps",
     default=200,
-    help="maximum length of a random run (default: 200; for a Program, 30 000)",
+    help="maximum length of a random run (default: 200; for a timed run, 5 000; for a Program, 30 000)",
     metavar="K",
     parse=int,
     least=0,

@@ -33,9 +33,9 @@ def describe_delays(model: Model) -> str:
 
 
 def describe_weaker(answers: Sequence[WeakerAnswer], delays: str = _STALLS) -> str:
-    """Return text such as "holds with crashes=1, and with n=4 (up to term 12)"."""
+    """Return text such as "holds with crashes=1, and with n=4 (up to term 12)". Violations come first."""
     groups: dict[tuple[bool, str], list[str]] = {}
-    for answer in answers:
+    for answer in sorted(answers, key=lambda answer: answer.holds):
         scopes = groups.setdefault((answer.holds, answer.qualifier), [])
         if answer.holds and LONGEST_STALL in answer.parameters and delays == _STALLS:
             scopes.append(describe_scope({SLOW_LINKS: 0}))

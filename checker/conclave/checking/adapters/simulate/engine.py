@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from dataclasses import replace
+
 from conclave.base.deadline import GaveUp, interruptible
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
 from conclave.checking.asking.unknown import compilation_stopped
 from conclave.checking.engine import Engine, PortfolioRole
+from conclave.checking.questions import uses_zones
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.parameter_text import shown_parameters
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import BRIEF_RUNS, DEFAULT_RUNS, RUNS, SEED, STEPS
 from conclave.semantics.results.engine_names import SIMULATE
@@ -28,6 +33,16 @@ class SimulateEngine(Engine):
     def supports(self, formula: Formula | None) -> bool:
         return formula is None or not is_ctl(formula)
 
+    def answer(self, request: Request, sized_check: Callable[[Request], Run]) -> Run:
+        # A further question of a check can afford only a brief sample.
+        is_sample = request.is_follow_up or request.max_states is not None
+        if is_sample or not Traits.of(request.model).has_editable_rules or not uses_zones(replace(request, options={})):
+            return sized_check(request)
+        from conclave.checking.adapters.simulate.timed import simulate_with_durations
+
+        _validate_options(request)
+        return simulate_with_durations(request, sized_check)
+
     def check(self, request: Request) -> Run:
         from conclave.checking.adapters.simulate.simulation import Simulation
         from conclave.semantics.compiler.compile import compile_model
@@ -36,11 +51,7 @@ class SimulateEngine(Engine):
 
         model = request.model
         chosen = request.selection
-        steps = request.option(STEPS)
-        if request.option(BRIEF_RUNS):
-            raise UsageError(f"{BRIEF_RUNS.flag} works only with the live runs of a Program; use --steps")
-        if _BYTES_PER_STEP * steps > request.memory:
-            raise UsageError(f"runs of {plural(steps, 'step')} take more memory than there is: choose fewer --steps")
+        _validate_options(request)
 
         try:
             with interruptible(request.deadline):
@@ -70,3 +81,11 @@ class SimulateEngine(Engine):
             interrupted=interrupted,
             left_out={**chosen.left_out, **simulation.left_out},
         )
+
+
+def _validate_options(request: Request) -> None:
+    steps = request.option(STEPS)
+    if request.option(BRIEF_RUNS):
+        raise UsageError(f"{BRIEF_RUNS.flag} works only with the live runs of a Program; use --steps")
+    if _BYTES_PER_STEP * steps > request.memory:
+        raise UsageError(f"runs of {plural(steps, 'step')} take more memory than there is: choose fewer --steps")

@@ -108,7 +108,7 @@ class Simulation:
         for number, rule in enumerate(rules):
             is_expected = number in instantiated or not belongs_to_environment(rule)
             if not taken[number] and is_expected and rule.name == rule.method:
-                yield f"{rule.name} was never taken: nothing was checked about it"
+                yield never_taken(rule.name)
 
     def _run_once(self) -> None:
         start = random_initial_state(self.request.model, self._random)
@@ -179,6 +179,10 @@ class Simulation:
                 violated=tuple(prop.name for prop in self.violations if prop not in witnesses),
             )
         )
+
+
+def never_taken(rule: str) -> str:
+    return f"{rule} was never taken: nothing was checked about it"
 
 
 def _lasso_finders(request: Request, native: NativeSystem) -> dict[TemporalProperty, LassoFinder]:

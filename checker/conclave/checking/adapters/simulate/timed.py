@@ -1,0 +1,92 @@
+"""Joins two kinds of random runs for a model with long durations.
+
+Timed runs jump from deadline to deadline, and check the invariants. Runs of single ticks seldom get far, but check the
+other properties, too.
+"""
+
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from dataclasses import replace
+from math import inf
+
+from conclave.base.deadline import Deadline, GaveUp, interruptible
+from conclave.base.errors import ModelMistake
+from conclave.base.numerals import format_count, plural
+from conclave.base.text import Text
+from conclave.checking.adapters.simulate.simulation import never_taken
+from conclave.checking.asking.unknown import all_unknown, stopped_by
+from conclave.checking.decision import decide
+from conclave.checking.evidence import Answer, Carries
+from conclave.checking.scopes.timed_runs import TIMED_RUN_STEPS, TimedRuns
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.simulation_options import DEFAULT_RUNS, RUNS
+from conclave.semantics.results.engine_names import SIMULATE
+from conclave.semantics.results.notes import DetailNote
+from conclave.semantics.results.verdict import NO_VIOLATION, Outcome, Run, Verdict
+
+_TIME_SHARE = 0.5
+
+
+def simulate_with_durations(request: Request, with_ticks: Callable[[Request], Run]) -> Run:
+    """Take the timed runs, and then let ``with_ticks`` take its own."""
+    runs = TimedRuns(request)
+    found: dict[str, Verdict] = {}
+    result = None
+    try:
+        # The runs of ticks report an invalid model, and may well get along with their own sizes and memory.
+        with suppress(ModelMistake, MemoryError):
+            _take_runs(request, runs, found)
+    except GaveUp as problem:
+        if request.deadline.is_ctrl_c(problem):
+            result = all_unknown(request, SIMULATE, stopped_by(problem, request.deadline))
+
+    if result is None:
+        result = with_ticks(_rest(request, found))
+    result = decide(result, (Answer(verdict, Carries.RUNS) for verdict in found.values()))
+    if not runs.runs:
+        return result
+    verdicts = (_with_count(verdict, runs) for verdict in result.verdicts)
+    return replace(result, verdicts=tuple(verdicts), notes=tuple(_notes(result, runs)))
+
+
+def _take_runs(request: Request, runs: TimedRuns, found: dict[str, Verdict]) -> None:
+    remaining = request.deadline.remaining
+    count = request.option(RUNS)
+    steps = TIMED_RUN_STEPS if count is None and remaining is None else inf
+    share = Deadline(None if remaining is None else _TIME_SHARE * remaining)
+    with interruptible(request.deadline), interruptible(share):
+        for verdict in runs.verdicts(inf if count is None else count, steps):
+            found[verdict.property] = verdict
+            if request.on_verdict is not None:
+                request.on_verdict(verdict)
+
+
+def _rest(request: Request, found: dict[str, Verdict]) -> Request:
+    """Return the request for the runs of ticks. If all is decided, they do not use up the time."""
+
+    def report(verdict: Verdict) -> None:
+        if request.on_verdict is not None and verdict.property not in found:
+            request.on_verdict(verdict)
+
+    if request.selection.names <= found.keys() and request.option(RUNS) is None:
+        return replace(request, on_verdict=report, options={**request.options, RUNS.name: DEFAULT_RUNS})
+    return replace(request, on_verdict=report)
+
+
+def _with_count(verdict: Verdict, runs: TimedRuns) -> Verdict:
+    if verdict.outcome is not Outcome.UNKNOWN or verdict.property not in runs.checked:
+        return verdict
+    count = f" in {plural(runs.runs, 'timed run')} of up to {plural(runs.max_steps, 'step')}"
+    if verdict.cause is None:
+        return replace(verdict, reason=Text(verdict.reason, ", or", count))
+    return replace(verdict, reason=Text(NO_VIOLATION, count, "; ", verdict.reason))
+
+
+def _notes(result: Run, runs: TimedRuns) -> Iterator[str]:
+    taken = +runs.taken
+    refuted = {*map(never_taken, taken)}
+    yield from (note for note in result.notes if note not in refuted)
+    yield f"{plural(runs.runs, 'timed run')}, {plural(runs.steps, 'step')}, {plural(runs.rate, 'step')} per second"
+    if taken:
+        counts = (f"{rule} {format_count(count)}" for rule, count in taken.items())
+        yield DetailNote(f"steps of timed runs by rule: {', '.join(counts)}")

@@ -1,0 +1,49 @@
+"""The side search that takes random runs (``timed_runs.py``) beside a long search of zones."""
+
+from collections.abc import Iterator
+from contextlib import suppress
+from math import inf
+
+from conclave.base.deadline import interruptible
+from conclave.base.errors import ModelMistake
+from conclave.checking import budgets
+from conclave.checking.asking.serialization import to_bytes
+from conclave.checking.questions import uses_zones
+from conclave.checking.scopes.answers import Answers
+from conclave.checking.scopes.side_search import CheckScope, Need, Report, SideSearch, Situation
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Verdict
+
+
+def _need(situation: Situation) -> Need:
+    elapsed = inf if situation.progress is None else situation.elapsed
+    if RANDOM_RUNS.name in situation.reporting:  # the first runs are over, so a search that ends soon gets the core
+        return Need.NOW if situation.has_violation or elapsed > budgets.ENOUGH_SECONDS else Need.NONE
+    return Need.NOW if elapsed > budgets.SECONDS_ALONE and not situation.has_violation else Need.NOT_YET
+
+
+def _work(request: Request, check: CheckScope) -> Iterator[Report | Verdict]:
+    from conclave.checking.scopes.timed_runs import FIRST_TIMED_RUN_STEPS, TIMED_RUN_STEPS, TimedRuns
+
+    runs = TimedRuns(request)
+    # The user's question reports an invalid model, and may well get along with its own sizes and memory.
+    with suppress(ModelMistake, MemoryError), interruptible(request.deadline):
+        for steps in (FIRST_TIMED_RUN_STEPS, TIMED_RUN_STEPS - FIRST_TIMED_RUN_STEPS):
+            has_refuted = False
+            for verdict in runs.verdicts(steps=steps):
+                has_refuted |= not verdict.has_witness
+                yield verdict
+                if verdict.outcome is Outcome.VIOLATED:
+                    yield _report(f"in a random run: {verdict.sign} {verdict.property} is violated")
+            yield _report("")
+            if has_refuted:
+                return
+
+
+def _report(line: str) -> Report:
+    return Report(line, set(), set(), to_bytes(Answers()), to_bytes(None))
+
+
+RANDOM_RUNS = SideSearch(
+    "in a random run", need=_need, work=_work, applies=uses_zones, seconds_afterwards=budgets.SECONDS_AFTERWARDS
+)
