@@ -118,11 +118,15 @@ class _TerminalDisplay(ProgressDisplay):
         """Print the first counterexample, or all with ``everything``. The rest appear in the final report."""
         from conclave.checking.shrinking.simplification import simplify_traces
         from conclave.command.show import violations_text
+        from conclave.language.timeouts.waits import has_fine_ticks
+        from conclave.semantics.results.engine_names import SIMULATE
 
         for verdict in self._pending:
             if verdict.trace is not None and not verdict.has_witness and (self._everything or not self.printed):
                 self.end()
-                result = simplify_traces(Run(verdict.trace.model, "", {}, (verdict,)))
+                # Timed runs have tried fewer faults, and a search of such a model would hold the output back.
+                is_timed_run = verdict.engine == SIMULATE and has_fine_ticks(verdict.trace.model)
+                result = simplify_traces(Run(verdict.trace.model, "", {}, (verdict,)), may_search=not is_timed_run)
                 shown = with_choice(result, self._choice).verdicts
                 print(f"{violations_text(shown, self._everything, self._diagram)}\n", flush=True)
                 print("The search goes on; Ctrl-C ends it.\n", flush=True)

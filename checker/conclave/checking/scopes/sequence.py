@@ -71,7 +71,7 @@ def smaller_scopes(model: Model) -> list[EasierScope]:
     # More early timeouts would take longer than the next configuration.
     timing: Changes = {EARLY_TIMEOUTS: FIRST_BUDGET} if has_unstated_budget(model) else {}
     scopes = (EasierScope(timing | changes) for changes in _smaller_configurations(model))
-    return [scope for scope in scopes if scope not in (*shorter_stalls(model), *fewer_nodes(model))]
+    return [scope for scope in scopes if scope not in shorter_stalls(model)]
 
 
 def _smaller_configurations(model: Model) -> list[Changes]:

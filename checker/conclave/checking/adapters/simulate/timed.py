@@ -22,7 +22,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import DEFAULT_RUNS, RUNS
 from conclave.semantics.results.engine_names import SIMULATE
 from conclave.semantics.results.notes import DetailNote
-from conclave.semantics.results.verdict import NO_VIOLATION, Outcome, Run, Verdict
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 _TIME_SHARE = 0.5
 
@@ -77,9 +77,7 @@ def _with_count(verdict: Verdict, runs: TimedRuns) -> Verdict:
     if verdict.outcome is not Outcome.UNKNOWN or verdict.property not in runs.checked:
         return verdict
     count = f" in {plural(runs.runs, 'timed run')} of up to {plural(runs.max_steps, 'step')}"
-    if verdict.cause is None:
-        return replace(verdict, reason=Text(verdict.reason, ", or", count))
-    return replace(verdict, reason=Text(NO_VIOLATION, count, "; ", verdict.reason))
+    return replace(verdict, reason=Text(verdict.reason, "; nothing found", count))
 
 
 def _notes(result: Run, runs: TimedRuns) -> Iterator[str]:
