@@ -31,6 +31,8 @@ from conclave.language.data.counters import with_dead_counters_of
 from conclave.language.data.sizes import INT_SIZE, Overflow, open_sizes, resized
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Scope
+from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import control_copy
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -54,7 +56,7 @@ TIMED_SHRINKING_STEPS = 30_000
 TIMED_RUNS_BYTES = 64 << 20
 """For their locations. Half of it holds the longest run of five nodes."""
 _FIRST_CAPACITY = 16
-"""Of a link. Each step copies the whole state, so spare room slows the runs down."""
+"""Of a link without a backlog. Each step copies the whole state, so spare room slows the runs down."""
 _FIRST_INT_SIZES = (16, 8)
 _MIN_OVERFLOWS = 4
 _RUNS_PER_OVERFLOW = 8
@@ -131,7 +133,7 @@ class TimedRuns:
         reject_open_iteration(self._request.model)
         model = with_room_for_nodes(self._request.model)
         sizes = {size.name: value for size, value in open_sizes(model).items()}
-        links = {name: max(value, _FIRST_CAPACITY) for name, value in sizes.items() if name in model.networks}
+        links = {name: max(value, _first_capacity(model)) for name, value in sizes.items() if name in model.networks}
         for values in _FIRST_INT_SIZES:
             if sizes.get(INT_SIZE, values) < values:
                 with suppress(ModelMistake):  # a message has only so many bits
@@ -229,6 +231,15 @@ class TimedRuns:
                 Progress(title, self.steps, self.steps, limit=request.memory, rate=self.rate, seconds=seconds)
             )
             self._reported_at = time.perf_counter()
+
+
+def _first_capacity(model: Model) -> int:
+    """Guess the room that a link needs, from how often the shortest timeout expires during a stall."""
+    timing = timing_of(model)
+    period = min(filter(None, timing.waits.values()), default=0)
+    if not period or not (model.parameters[SLOW_LINKS] or timing.pauses):
+        return _FIRST_CAPACITY
+    return min(_FIRST_CAPACITY + 2 * timing.longest_stall // period, MAX_CAPACITY // 2)
 
 
 def _open_overflow(trace: Trace) -> Overflow | None:
