@@ -46,7 +46,7 @@ from conclave.semantics.traces.pumping import MAX_VALUE
 from conclave.semantics.traces.trace import Trace
 
 TIMED_RUN_STEPS = 2_000_000
-"""For the runs that jump from deadline to deadline: 10 s with three nodes, and up to 30 s with five."""
+"""For the runs that jump from deadline to deadline: 10 s with three nodes, and up to a minute with five."""
 FIRST_TIMED_RUN_STEPS = 300_000
 """Beside a search, the rest waits for ``ENOUGH_SECONDS``. Most bugs of drafts show in a tenth of these."""
 TIMED_STEPS_AFTER_VIOLATION = 30_000
