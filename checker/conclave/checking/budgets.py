@@ -76,6 +76,21 @@ MAX_FOLDED_ZONES = 150_000
 MIN_FOLDED_ZONES = 20_000
 FOLDED_ZONES_PER_STATE = 4
 
+# Hulls, which take turns with the exact search of zones.
+
+WORK_BEFORE_HULLS = 0.15
+"""A shorter search is over before the tests of the hulls would be."""
+ZONES_PER_HULL = 4.0
+"""With so many zones for each location, the hulls get as much work as the exact search, and with more in proportion."""
+MAX_HULL_SHARE = 8.0
+HULL_SHARE_IF_SPURIOUS = 0.1
+HULL_QUESTION_WORK = 3.0
+HULL_QUESTION_FACTOR = 3
+"""A question about the graph gets that work, and so many times that of its search."""
+ONE_ORDER_WORK = 1.0
+WORK_AFTER_HULLS = 3.0
+"""For the exact search, if the hulls have reached a bound, or have only an upper bound on the failover time."""
+
 # Seeded random runs.
 
 SAMPLED_RUNS = 2_000

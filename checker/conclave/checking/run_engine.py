@@ -32,6 +32,8 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     Raise ``UsageError`` for an unknown engine or option. Exceptions of ``Engine.check`` propagate.
     """
     _validate_options(request, name)
+    if name == AUTO and request.is_single:  # suites and comparisons record exact failover times
+        request = replace(request, may_use_hulls=True)
     if name in (AUTO, POR):
         request = replace(request, may_drop_messages=True)
     elif request.is_single:  # the user has chosen this engine, perhaps for a second opinion

@@ -74,7 +74,8 @@ def compare_protocol(seed):
     return compare(case_of(seed).made.model(), seed // 2)
 
 
-def compare_election(seed, folder):
+def generated_election(seed, folder):
+    """Return a model with some faults, and the properties to check."""
     random = Random(seed)
     question = subject(f"{TIMED_FAMILIES[seed % len(TIMED_FAMILIES)]}-{seed}")
     path = folder / f"model_{seed}.py"
@@ -88,7 +89,12 @@ def compare_election(seed, folder):
     except UsageError:  # the family has no such fault
         model = cls(**parameters)
     is_about_stability = "def leader_of" in question.source and random.random() < 0.3
-    return compare(model, seed, ["stability"] if is_about_stability else ())
+    return model, ["stability"] if is_about_stability else ()
+
+
+def compare_election(seed, folder):
+    model, properties = generated_election(seed, folder)
+    return compare(model, seed, properties)
 
 
 @batches(1, middle=12, full=300)

@@ -19,8 +19,10 @@ from conclave.engines.zones.kernels_matrix import (
     intersect,
     is_included,
     is_lu_simulated,
+    join_hull,
     merge_zones,
     summary_of,
+    widen_hull,
 )
 from conclave.semantics.native.kernels.kernel_compiler import compile_kernels
 from conclave.semantics.native.kernels.kernel_language import Bytes, Ints, Kernel, kernels
@@ -70,6 +72,12 @@ def call_has_higher_summary(small: Ints, large: Ints, location: Location) -> int
 
 def call_merge(dbm: Ints, other: Ints, location: Location) -> int:
     return int(merge_zones(dbm, other, location))
+
+
+def call_widen(dbm: Ints, earlier: Ints, location: Location) -> int:
+    join_hull(dbm, earlier, location.clocks)
+    widen_hull(dbm, earlier, location)
+    return 0
 
 
 @pytest.fixture(scope="module")
@@ -175,6 +183,16 @@ def test_subsumption_is_the_simulation_of_each_valuation(native: Kernels) -> Non
 
             assert native.call_is_simulated(small, large, case.location) == is_subsumed
             assert not (is_subsumed and native.call_has_higher_summary(small, large, case.location))
+
+
+def test_a_widened_hull_includes_both_zones_and_keeps_the_invariant(native: Kernels) -> None:
+    for case in random_cases():
+        dbm, earlier = case.normal_dbm(native), case.normal_dbm(native)
+        union = valuations(dbm) | valuations(earlier)
+        native.call_widen(dbm, earlier, case.location)
+
+        assert union <= valuations(dbm) and is_canonical(dbm)
+        assert all((v <= case.invariant).all() for v in valuations(dbm))
 
 
 def test_zones_merge_if_their_hull_adds_no_behaviour(native: Kernels) -> None:

@@ -39,6 +39,7 @@ def follow_up(request: Request, model: Model, names: Iterable[str], max_states: 
         has_company=request.has_company,
         prefers_zones=request.prefers_zones,
         may_drop_messages=request.may_drop_messages,
+        may_use_hulls=request.may_use_hulls,
         zones_may_drop_messages=request.zones_may_drop_messages,
     )
 

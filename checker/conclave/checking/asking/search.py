@@ -54,7 +54,8 @@ class Check:
         if self.result.interrupted and self.request.deadline.is_ctrl_c():
             return all_unknown(question, EXPLORER, stop_with_remedy(Cause.INTERRUPT, "interrupted"))
         budget = Budget(has_many_states=self.request.budget.has_many_states or not may_interpret)
-        if is_widened(model):  # it needs at least the reductions of the user's question
+        # It needs at least the reductions of the user's question.
+        if is_widened(model) or (self.request.may_use_hulls and self.request.budget.has_many_zones):
             budget.drops_messages = self.request.budget.drops_messages
             budget.has_many_zones = self.request.budget.has_many_zones
         question = replace(question, budget=budget, on_progress=self.request.on_progress)

@@ -80,7 +80,12 @@ def _for_any_stall(result: Run, proof: Verdict, folded: Verdict) -> Verdict:
     """The folded search only bounds the failover time. It is exact if a run with a bounded stall attains it."""
     failover = proof.failover
     if failover is not None and folded.failover is not None and failover.time not in (None, folded.failover.time):
-        failover = replace(failover, is_exact=False)
+        if not failover.is_upper_bound:
+            failover = replace(failover, is_exact=False)
+        elif folded.failover.time is not None:
+            failover = replace(failover, time=folded.failover.time)
+        else:  # its upper bound is only about the shorter stalls
+            failover = None
     on_links = {one.kind: one for one in assumptions_on_links(result.model, has_any_stall=True)}
     return replace(
         proof,

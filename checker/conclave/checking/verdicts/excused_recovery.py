@@ -19,30 +19,33 @@ def is_always_excused(runs: LabeledGraph, witness: Formula, valuation: Valuation
 
     witness: that of recovery, with its ``valuation``. If it speaks of steps, these are the crashes of leaders.
     """
+    return not _values(runs, CAN_ELECT).all() and can_elect_after_loss(runs, witness, valuation) is False
+
+
+def can_elect_after_loss(runs: LabeledGraph, witness: Formula, valuation: Valuation) -> bool | None:
+    """Return whether some run that loses its leader can elect again; None if no run loses its leader."""
     graph = runs.graph
-    can_elect = _values(runs, CAN_ELECT)
-    if can_elect.all():
-        return False
-    may_recover = exists_until(graph, can_elect)
+    may_recover = exists_until(graph, _values(runs, CAN_ELECT))
 
     faults = np.flatnonzero(runs.labels.faults()[graph.labels])
     sources = np.searchsorted(graph.offsets, faults, side="right") - 1
     targets = graph.targets[faults]
     is_crash = evaluate_at(witness, valuation, sources, graph.labels[faults]) & bool(steps_of(witness))
     if may_recover[targets[is_crash]].any():
-        return False
+        return True
 
     has_leader = _values(runs, atom(elected))
     is_loss = is_crash | (has_leader[sources] & ~has_leader[targets])
     if may_recover[targets[is_loss]].any():
-        return False
+        return True
 
     # A leader that yields before any fault, as during the first election, shows nothing about faults.
     roots = np.unique(targets).astype(np.int64) if faults.size else graph.initial
     at_risk = has_leader & (paths_from(graph, roots).depth >= 0)
     if (at_risk & exists_next(graph, ~has_leader & may_recover)).any():
-        return False
-    return bool(is_loss.any() or (at_risk & exists_next(graph, ~has_leader)).any())
+        return True
+    has_loss = is_loss.any() or (at_risk & exists_next(graph, ~has_leader)).any()
+    return False if has_loss else None
 
 
 def _values(runs: LabeledGraph, predicate: Formula) -> BoolArray:

@@ -54,6 +54,11 @@ class ZoneGraph:
         return np.asarray(self.space.column(Location.is_urgent, self.locations) != 0)
 
     @cached_property
+    def is_expanded(self) -> BoolArray:
+        """The mask of the vertices that have their transitions. These are all, once the search has finished."""
+        return np.asarray(self.space.column(Zone.covers, self.zones) != 0)
+
+    @cached_property
     def initial(self) -> Int64Array:
         """The vertices whose locations are initial."""
         return np.flatnonzero(np.isin(self.locations, initial_locations(self.space)))
@@ -67,6 +72,10 @@ class ZoneGraph:
         missing = [condition for condition in dict.fromkeys(conditions) if condition not in self._values]
         self._values.update(zip(missing, self.space.evaluate(missing, self.locations), strict=True))
         return [self._values[condition] for condition in conditions]
+
+    def search_again(self, labels: BoolArray | bool = True, **options: Any) -> ZoneSearch:
+        """Return a new search with the same approximation. The arguments are those of ``ZoneSearch``."""
+        return ZoneSearch(self.space, labels, approximation=self.search.approximation, **options)
 
     def region(self, vertices: BoolArray) -> Int64Array:
         """Return the numbers of the vertices' locations. In a search that is not plain, these are representatives."""

@@ -297,7 +297,37 @@ def merge_zones(dbm: Ints, other: Ints, location: Location) -> bool:
             if other[i * size + j] > bound and (has_gap or not simulates_beyond(dbm, other, location, i, j)):
                 return False
 
+    join_hull(dbm, other, size)
+    return True
+
+
+@inline
+def join_hull(dbm: Ints, other: Ints, size: int) -> None:
+    """Replace a DBM by its convex hull with another.
+
+    Formula: D'[i,j] = max(D[i,j], other[i,j]).
+    Requires: both are normal.
+    Ensures: D' is normal.
+    """
     for k in range(0, size * size, LANES):
         count = size * size - k
         store_lanes(int(dbm) + 4 * k, count, max_lanes(entries(dbm, k, count), entries(other, k, count)))
-    return True
+
+
+@kernel
+def widen_hull(dbm: Ints, earlier: Ints, location: Location) -> None:
+    """Drop each bound that has grown since an earlier hull, as far as the invariant allows.
+
+    Formula: D'[i,j] = U[i] if D[i,j] > earlier[i,j] and neither clock is free; then canonical form and delay.
+    Requires: both are normal.
+    Ensures: D' is normal, and [D'] includes [D].
+    """
+    size = location.clocks
+    invariant = location.invariant
+    for i in range(size):
+        for j in range(size):
+            is_free = invariant[i] == UNBOUNDED or invariant[j] == UNBOUNDED
+            if not is_free and dbm[i * size + j] > earlier[i * size + j]:
+                dbm[i * size + j] = invariant[i]
+    canonicalize_dbm(dbm, size)
+    apply_delay(dbm, location)

@@ -13,6 +13,7 @@ from __future__ import annotations
 from conclave.engines.zones.kernels_locations import (
     FAILED,
     FULL,
+    TOO_MANY_CLOCKS,
     Edge,
     Space,
     allocate,
@@ -22,14 +23,17 @@ from conclave.engines.zones.kernels_locations import (
     scratch_dbm,
 )
 from conclave.engines.zones.kernels_matrix import (
+    MAX_CLOCKS,
     Location,
     apply_delay,
     assign_clocks,
     copy_dbm,
     intersect,
     is_lu_simulated,
+    join_hull,
     merge_zones,
     summary_of,
+    widen_hull,
 )
 from conclave.semantics.native.kernels.fields import Struct
 from conclave.semantics.native.kernels.kernel_language import (
@@ -50,6 +54,8 @@ RECENT_ZONES = 32
 NEAR_COLUMNS = 3
 """A zone tries to merge with the most recent ones of its location, and those whose summaries differ in so few lanes. In
 the README's heartbeat model with eight nodes, trying all saves 4 % of the zones, and takes four times as many tests."""
+JOINS_BEFORE_WIDENING = 1000
+"""Two timers with nearly equal periods enlarge a hull by one tick in each round."""
 
 # What a search does with a label.
 SKIP = 0
@@ -81,6 +87,7 @@ class PassedList(Struct):
 
     count: int
     capacity: int
+    joins: int  # how often its hull has grown
 
 
 class ZoneSet(Struct):
@@ -89,9 +96,11 @@ class ZoneSet(Struct):
     space: Space
     action: Bytes  # by label
     cost: Longs  # by label: the levels that it adds
+    is_in_order: Bytes  # by label: of these moves, a location takes only its first
     is_excluded: Bytes  # by the number of a representative
     is_symmetric: int
     is_exact: int  # whether only an equivalent zone covers another
+    has_hulls: int  # whether each location keeps one zone, the convex hull of all that reach it
     outage_limit: int  # where the clock of an outage stops
 
     newest: Longs  # by location: the head of the chain of all its zones, covered ones included
@@ -101,6 +110,7 @@ class ZoneSet(Struct):
     level: int  # no zone waits at a lower one
     deepest: int
     stored: int  # the number of zones in the passed lists
+    reached: int  # the number of their locations
     transitions: int
     work: int
 
@@ -221,11 +231,33 @@ def remove_subsumed(zones: ZoneSet, passed: PassedList, new: Zone) -> bool:
                 continue
             has_grown = True
             summary = summary_of(dbm, location)
-        new.level = min(new.level, old.level)
-        old.level = -1
-        old.number = int(new)
-        zones.stored -= 1
+        replace_zone(zones, old, new)
     return has_grown
+
+
+@kernel
+def replace_hull(zones: ZoneSet, passed: PassedList, new: Zone) -> None:
+    """Let a new zone take the place of the only passed one, and enlarge it until it subsumes that."""
+    location = new.location
+    dbm = dbm_of(int(new))
+    old = passed_zones(passed)[0]
+    passed.count = 0
+    passed.joins += 1
+    is_slow = passed.joins > JOINS_BEFORE_WIDENING
+    if is_slow or not is_lu_simulated(dbm_of(old), dbm, location):
+        join_hull(dbm, dbm_of(old), location.clocks)
+    if is_slow:
+        widen_hull(dbm, dbm_of(old), location)
+    replace_zone(zones, Zone(old), new)
+
+
+@inline
+def replace_zone(zones: ZoneSet, old: Zone, new: Zone) -> None:
+    """Note that a new zone covers an old one, which has left its passed list."""
+    new.level = min(new.level, old.level)
+    old.level = -1
+    old.number = int(new)
+    zones.stored -= 1
 
 
 @inline
@@ -256,9 +288,14 @@ def add_zone(zones: ZoneSet, location: Location, dbm: Ints, edge: int, level: in
     zone = Zone(new_zone(zones, location, dbm))
     zone.edge = edge
     zone.level = min(level, LEVELS - 1)
-    may_grow = zones.is_exact == 0 and zone.older != 0
-    while may_grow:
-        may_grow = remove_subsumed(zones, PassedList(zones.passed[location.number]), zone)
+    if zone.older == 0:
+        zones.reached += 1
+    elif zones.has_hulls != 0:
+        replace_hull(zones, PassedList(zones.passed[location.number]), zone)
+    else:
+        may_grow = zones.is_exact == 0
+        while may_grow:
+            may_grow = remove_subsumed(zones, PassedList(zones.passed[location.number]), zone)
     passed = passed_list_with_room(zones, location)
     if zones.space.obstacle != FULL:
         append_zone(passed, int(zone), summary_of(dbm_of(int(zone)), location))
@@ -271,8 +308,8 @@ def add_zone(zones: ZoneSet, location: Location, dbm: Ints, edge: int, level: in
     zones.level = min(zones.level, zone.level)
     zones.deepest = max(zones.deepest, zone.level)
 
-    if location.first_clock[1] > 1 and dbm[size] > zones.longest_outage:
-        zones.longest_outage = dbm[size]
+    if location.first_clock[1] > 1 and dbm_of(int(zone))[size] > zones.longest_outage:
+        zones.longest_outage = dbm_of(int(zone))[size]
         zones.worst = int(location)
     return int(zone)
 
@@ -306,8 +343,12 @@ def expand_zone(zones: ZoneSet, zone: Zone) -> None:
         return
 
     zone.covers = Longs(allocate(space, 8 * location.fanout))
+    has_taken_first = 0
     for k in range(location.fanout):
         label = location.labels[k]
+        if has_taken_first & zones.is_in_order[label] != 0:
+            continue
+        has_taken_first |= zones.is_in_order[label]
         action = zones.action[label]
         zones.work += location.clocks
         if action == FAIL and restrict_to_guard(zones, zone, label):
@@ -317,6 +358,8 @@ def expand_zone(zones: ZoneSet, zone: Zone) -> None:
             zone.covers[k] = int(zone)
         if action == FOLLOW and restrict_to_guard(zones, zone, label):
             edge = Edge(edge_of(space, location, k, zones.is_symmetric))
+            if edge.target.clocks == MAX_CLOCKS:  # another search may have made this location, and given up
+                space.obstacle = TOO_MANY_CLOCKS
             if zones.is_excluded[edge.orbit] == 0 and space.obstacle == 0:
                 zones.transitions += 1
                 dbm = dbm_after(space, edge)
@@ -369,7 +412,7 @@ def number_zones(zones: ZoneSet, stored: Longs) -> int:
             zone.number = count
             stored[count] = int(zone)
             count += 1
-            fanout += zone.location.fanout
+            fanout += max(zone.location.fanout, 0)
     return fanout
 
 
@@ -382,7 +425,8 @@ def link_zones(
     for number in range(count):
         zone = Zone(stored[number])
         location = zone.location
-        for k in range(location.fanout):
+        fanout = 0 if int(zone.covers) == 0 else location.fanout  # a zone may still wait
+        for k in range(fanout):
             cover = zone.covers[k]
             if cover == 0:
                 continue
@@ -402,7 +446,7 @@ def link_zones(
 def first_zone_in(zones: ZoneSet, location: Location, wanted: Ints) -> int:
     """Return the oldest zone of a location that intersects ``wanted``, or 0. Covered zones count.
 
-    All zones that were merged into it are older, so its own edge leads to a wanted valuation.
+    All zones that were merged into it are older, so its own edge leads to a wanted valuation, unless it is a hull.
     """
     common = scratch_dbm(zones.space, 0)
     found = 0

@@ -18,7 +18,6 @@ from conclave.engines.zones.graph import Components, ZoneGraph
 from conclave.engines.zones.kernels_locations import Edge
 from conclave.engines.zones.kernels_matrix import Location
 from conclave.engines.zones.schedule import Schedule, schedule_loop
-from conclave.engines.zones.search import ZoneSearch
 from conclave.engines.zones.space import Undecided
 from conclave.language.timeouts.expansion import fairness_for_starvation
 from conclave.semantics.transitions.expr import Expr
@@ -96,7 +95,7 @@ class LoopQuery:
     def _searched_again(self, roots: Components, region: Int64Array, is_exact: bool) -> ZoneGraph:
         """Return the graph of a search from the components without symmetry; if exact, also without subsumption."""
         zones = roots.zones
-        search = ZoneSearch(zones.space, self.labels, region, is_plain=True, is_exact=is_exact)
+        search = zones.search_again(self.labels, region=region, is_plain=True, is_exact=is_exact)
         search.from_zones(zones.search, zones.zones[roots.vertices])
         return ZoneGraph(search.finished(_MAX_EXACT_WORK if is_exact else np.inf))
 

@@ -5,6 +5,7 @@ until it has one of them. A loop goes back until these sets stay the same, and f
 """
 
 from collections.abc import Iterator, Sequence
+from math import inf
 from typing import NamedTuple
 
 import numpy as np
@@ -14,8 +15,15 @@ from conclave.engines.liveness.graph.csr import Int32Array, Int64Array
 from conclave.engines.zones.kernels_locations import Edge
 from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
 from conclave.engines.zones.kernels_search import Zone
-from conclave.engines.zones.search import ZoneSearch, first_valuation, has_outage, invariant_of
-from conclave.engines.zones.space import ZoneSpace
+from conclave.engines.zones.search import (
+    Approximation,
+    ZoneSearch,
+    first_valuation,
+    has_outage,
+    invariant_of,
+    point_dbm,
+)
+from conclave.engines.zones.space import Undecided, ZoneSpace
 
 _MAX_ROUNDS = 40
 """A loop that takes longer to settle is not confirmed."""
@@ -58,8 +66,13 @@ def stay_in(space: ZoneSpace, location: int, outage: int = 0, label: int = -1) -
 
 
 def schedule_to(search: ZoneSearch, end: Stay) -> Schedule:
-    """Return a timed run to one of the valuations of ``end``, which the search must have reached."""
+    """Return a timed run to one of the valuations of ``end``, which the search must have reached.
+
+    Raise ``Undecided`` if hulls have reached it, and their path is no run.
+    """
     stays = _path_to(search, end)
+    if stays is None and search.approximation is Approximation.HULLS:
+        raise Undecided("a path of the hulls is no run")
     assert stays is not None, "the search has reached it"
     start = stays[0].location
     return Schedule(start, [*_DelayChooser(search.space, start).follow(stays)])
@@ -103,20 +116,37 @@ def _before(space: ZoneSpace, edge: Edge, later: Stay) -> Stay | None:
 
 
 def _path_to(search: ZoneSearch, end: Stay) -> list[Stay] | None:
-    """Return the stays from an initial location to ``end``, or None if the search has not reached it."""
+    """Return the stays from an initial location to ``end``, or None if the search has no run to it.
+
+    Each zone leads back to an older one. Only a hull may have a valuation that neither its edge nor an older zone has.
+    """
     space = search.space
     stays = [end]
+    has_hulls = search.approximation is Approximation.HULLS
+    later = inf
     while address := space.kernels.first_zone_in(search.fields, stays[-1].location, stays[-1].valuations):
         check_deadlines()
+        if has_hulls and address >= later:
+            return None
+        later = address
         if edge := space.record(Zone, address).edge:
             earlier = _before(space, space.record(Edge, edge), stays[-1])
-            assert earlier is not None, "the edge has led to such a valuation"
+            if earlier is None:
+                return None
             stays.append(earlier)
         if search.base is not None and address < search.end_of_roots:
             search = search.base
         elif not edge:
-            return stays[::-1]
+            return stays[::-1] if not has_hulls or _is_reached_by_waiting(space, stays[-1]) else None
     return None
+
+
+def _is_reached_by_waiting(space: ZoneSpace, stay: Stay) -> bool:
+    """Return whether a delay takes the initial valuation into a stay."""
+    valuation = first_valuation(space, stay.location)
+    if not space.record(Location, stay.location).is_urgent:
+        valuation[1:] += (-stay.valuations[0] - valuation).max()
+    return bool((point_dbm(valuation) <= stay.valuations).all())
 
 
 def _repeatable(space: ZoneSpace, cycle: Sequence[Edge]) -> list[Stay] | None:

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from enum import Enum, auto
 from typing import Self
 
 import numpy as np
 
 from conclave.base.deadline import check_deadlines
+from conclave.base.thresholds import threshold
 from conclave.base.work import STORED_ZONE, ZONE_COMPARISON, spend
 from conclave.engines.liveness.graph.csr import BoolArray, Int64Array
 from conclave.engines.search.memory.allocation import reserve
@@ -16,6 +18,7 @@ from conclave.engines.zones.kernels_locations import FAILED, FULL, TOO_MANY_CLOC
 from conclave.engines.zones.kernels_matrix import MAX_CLOCKS, UNBOUNDED, Location
 from conclave.engines.zones.kernels_search import FAIL, FOLLOW, LEVELS, NOTE, SKIP, ZoneSet
 from conclave.engines.zones.space import Undecided, ZoneSpace
+from conclave.language.rules import RuleKind
 from conclave.semantics.transitions.evaluate_expr import evaluate
 
 _SLICE = 1 << 19
@@ -26,6 +29,16 @@ BATCH = 1 << 10
 _FAULT_LEVELS = 1 << 10
 """Faults wait until the zones before them have stopped growing, or all that follows would be searched for each size."""
 _ACTIONS = {Kind.CUT_OFF: NOTE, Kind.ERROR: FAIL}
+
+
+class Approximation(Enum):
+    """How the zones of a search relate to the runs of the model."""
+
+    NONE = auto()
+    HULLS = auto()
+    """Each location has one zone, the convex hull of all that reach it. That has every run, and perhaps more."""
+    ONE_ORDER = auto()
+    """Each location receives only from its first link that has a message. That has only real runs, but not all."""
 
 
 class ZoneSearch:
@@ -47,8 +60,10 @@ class ZoneSearch:
         is_plain: bool = False,
         is_exact: bool = False,
         outage_limit: int = 0,
+        approximation: Approximation = Approximation.NONE,
     ) -> None:
         self.space = space
+        self.approximation = approximation
         self.base: ZoneSearch | None = None
         """The search whose zones are the roots of this one."""
         self.end_of_roots = 0
@@ -59,9 +74,13 @@ class ZoneSearch:
         if region is not None:
             is_excluded[: space.fields.count] = True
             is_excluded[region] = False
+        # One order serves to find examples, and may be cut short, so its faults must not wait.
+        has_one_order = approximation is Approximation.ONE_ORDER
+        fault_levels = 0 if has_one_order else _FAULT_LEVELS
         self._arrays = {
+            "is_in_order": space.labels_of(lambda move: has_one_order and move.rule.kind is RuleKind.RECEIVE),
             "action": np.where(labels, actions, SKIP).astype(np.uint8),
-            "cost": 1 + _FAULT_LEVELS * space.labels_of(lambda move: move.is_fault and move.rule.is_bounded),
+            "cost": 1 + fault_levels * space.labels_of(lambda move: move.is_fault and move.rule.is_bounded),
             "is_excluded": is_excluded,
             "newest": reserve(space.max_locations, np.int64),
             "passed": reserve(space.max_locations, np.int64),
@@ -70,11 +89,22 @@ class ZoneSearch:
         }
         self.fields = ZoneSet.new(space=space.fields, is_exact=is_exact, outage_limit=outage_limit, **self._arrays)
         self.fields.is_symmetric = len(space.renamings) > 1 and not is_plain
+        self.fields.has_hulls = approximation is Approximation.HULLS and not is_exact
+
+    @property
+    def seconds(self) -> float:
+        """Its work so far, in nominal seconds."""
+        return ZONE_COMPARISON.seconds(self.fields.work) + STORED_ZONE.seconds(self.fields.stored)
 
     @property
     def has_failed(self) -> bool:
         """Whether a step is a model error."""
         return self.space.fields.obstacle == FAILED
+
+    @property
+    def is_finished(self) -> bool:
+        """Whether no zone waits."""
+        return self.fields.level > self.fields.deepest
 
     @property
     def depth(self) -> int:
@@ -110,7 +140,7 @@ class ZoneSearch:
             check_deadlines()
             work_before = self.fields.work
             stored_before = self.fields.stored
-            goes_on = bool(self.space.kernels.expand_zones(self.fields, _SLICE))
+            goes_on = bool(self.space.kernels.expand_zones(self.fields, threshold(_SLICE, low=100)))
             spend(ZONE_COMPARISON, self.fields.work - work_before)
             spend(STORED_ZONE, max(self.fields.stored - stored_before, 0))
             if self.space.fields.obstacle == FULL:
@@ -118,6 +148,11 @@ class ZoneSearch:
             if self.space.fields.obstacle == TOO_MANY_CLOCKS:
                 raise Undecided(f"more than {MAX_CLOCKS - 2} timers and messages are under way at once")
             yield self.fields.work
+
+    def abandon(self) -> None:
+        """Let the other searches of the space go on, after a model error or too many clocks have stopped this one."""
+        if self.space.fields.obstacle != FULL:
+            self.space.fields.obstacle = 0
 
     def finished(self, max_work: float = np.inf) -> Self:
         """Run the search to its end, and return it. Raise ``Undecided`` if that takes more than ``max_work``."""

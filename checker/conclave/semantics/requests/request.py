@@ -98,6 +98,8 @@ class Request:
     """Whether a long search of the explorer may skip the messages that nodes ignore, and so count fewer states."""
     zones_may_drop_messages: bool = True
     """The same for a search of zones. Suites and comparisons record no numbers of zones, so they allow it, too."""
+    may_use_hulls: bool = False
+    """Whether hulls may answer in place of exact zones. Their failover time may be an upper bound."""
     is_follow_up: bool = False
     """Whether it is a further question of a check, which knows already what is vacuous."""
     ends_growth: bool = True
@@ -169,6 +171,6 @@ class Request:
         nothing = Progress(self.title, limit=self.memory, seconds=self.deadline.elapsed)
         self.on_progress(replace(nothing, activity=activity, is_promising=is_promising, **figures))
 
-    @property
+    @cached_property
     def title(self) -> str:
         return title_of(self.name, self.model)

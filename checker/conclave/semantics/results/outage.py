@@ -70,11 +70,12 @@ class Failover:
     """The longest time without a leader in all runs of a model with durations, in their unit.
 
     time: None if it is unbounded.
-    is_exact: False if runs beyond the horizon may take longer.
+    is_exact: False if runs beyond the horizon may take longer, or if it ``is_upper_bound``.
     trace: a run that attains it.
     excludes_ties: ties can prolong an outage without end, so the time is about the outages that have none.
     has_forced_ties: they can, and there is no such time, since an outage cannot avoid them.
     explanation: the waits of which the time consists, or the step that may wait forever.
+    is_upper_bound: no run within the limits of the proof takes longer, but none is known to take that long.
     """
 
     time: float | None
@@ -83,6 +84,7 @@ class Failover:
     excludes_ties: bool = False
     has_forced_ties: bool = False
     explanation: str = field(default="", compare=False)
+    is_upper_bound: bool = False
 
     def __str__(self) -> str:
         return self.length + self.caveat
@@ -97,6 +99,8 @@ class Failover:
             return Text("not bounded, since ", _FORCED_TIES)
         if self.time is None:
             return "unbounded"
+        if self.is_upper_bound:
+            return f"at most {self.time}"
         return str(self.time) if self.is_exact else f"at least {self.time}"
 
     @property
@@ -114,4 +118,5 @@ class Failover:
         return Phrase(f"{definition}; {hint}", {Context.TERMINAL: hint})
 
     def as_dict(self) -> dict[str, Any]:
-        return {"time": self.time, "exact": self.is_exact} | ({"without_ties": True} if self.excludes_ties else {})
+        caveats = {"without_ties": self.excludes_ties, "at_most": self.is_upper_bound}
+        return {"time": self.time, "exact": self.is_exact} | {key: True for key, applies in caveats.items() if applies}

@@ -1,6 +1,7 @@
 """The explorer's verdicts from zones (``engines/zones/``). What they leave undecided goes to the ticks.
 
-Start with ``check.py``, which searches and decides the properties of states. ``temporal.py`` decides those of runs,
-with the tests of ``horizon.py``, and ``outages.py`` finds the time without a leader.
+Start with ``check.py``, which runs the search. ``findings.py`` decides the properties of states, and ``temporal.py``
+those of runs, with the tests of ``horizon.py``. ``outages.py`` finds the time without a leader.
+``hulls.py`` does the same with an over-approximation, and says why its proofs are sound.
 ``ahead.py`` lets a second core help. ``checking/questions.py`` says when zones are used.
 """

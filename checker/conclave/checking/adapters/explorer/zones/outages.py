@@ -3,6 +3,8 @@
 ``docs/time.md`` defines the figure, and ``verdicts/failover.py`` computes it from ticks.
 """
 
+from collections.abc import Callable, Iterable
+from contextlib import suppress
 from dataclasses import replace
 
 import numpy as np
@@ -18,7 +20,7 @@ from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
 from conclave.engines.zones.kernels_search import Zone
 from conclave.engines.zones.loops import LoopQuery
 from conclave.engines.zones.schedule import schedule_to, stay_in
-from conclave.engines.zones.search import BATCH, ZoneSearch, has_outage, initial_locations
+from conclave.engines.zones.search import BATCH, Approximation, ZoneSearch, has_outage, initial_locations
 from conclave.engines.zones.space import Undecided
 from conclave.language.data.variant import variant_of
 from conclave.language.model import Model
@@ -37,6 +39,9 @@ class Outages:
         space = self._space = zones.space
         self._zones = zones
         self._model = model
+        self._has_hulls = zones.search.approximation is Approximation.HULLS
+        self.real_graphs: Callable[[], Iterable[ZoneGraph]] = tuple
+        """Returns graphs with only real runs, in which one may attain the longest outage of the hulls."""
         self._goes_on = space.labels_of(lambda move: not move.is_fault)
         self._ties = space.labels_of(lambda move: move.rule.is_clocked_tie)
         self.untied = self._goes_on & ~self._ties
@@ -67,9 +72,30 @@ class Outages:
         if longest == _MAX_OUTAGE:
             raise Undecided(f"an outage lasts for more than {_MAX_OUTAGE} ticks")
         if excludes_ties and not variant_of(self._model).asks_only_untied and self.have_forced_ties(longest):
+            if self._has_hulls:
+                raise Undecided("the hulls may have valuations that cannot avoid ties, although all runs can")
             return Failover(None, is_exact, has_forced_ties=True)
-        worst = self._longest_run(search) if longest else None
-        return Failover(longest * timing.resolution, is_exact, worst, excludes_ties)
+
+        time = longest * timing.resolution
+        worst = self._attaining_run(search, excludes_ties) if longest else None
+        if worst is not None or not longest:
+            return Failover(time, is_exact, worst, excludes_ties)
+        if self._ties.any():  # the questions about ties need the time of a run
+            raise Undecided("no run is known to attain the longest outage of the hulls")
+        return Failover(time, is_exact=False, is_upper_bound=True)
+
+    def _attaining_run(self, search: ZoneSearch, excludes_ties: bool) -> Trace | None:
+        """Return a run with the longest outage of a search. Only for hulls may there be none."""
+        if not self._has_hulls:
+            return self._longest_run(search)
+        with suppress(Undecided):
+            return self._longest_run(search)
+        longest = search.fields.longest_outage
+        for zones in self.real_graphs():
+            real = Outages(zones, self._model)._search(self.untied if excludes_ties else self._goes_on, longest)
+            if real.fields.longest_outage == longest:
+                return self._longest_run(real)
+        return None
 
     def upper_bound(self) -> Failover:
         """Return an upper bound on the outages without ties, if the search finds one.
@@ -151,7 +177,7 @@ class Outages:
         begins = np.flatnonzero(may_begin & self.is_leaderless[graph.targets] & (zones.edges != 0))
         starts = initial_locations(self._space)
 
-        search = ZoneSearch(self._space, labels, zones.region(self.is_leaderless), outage_limit=limit)
+        search = zones.search_again(labels, region=zones.region(self.is_leaderless), outage_limit=limit)
         search.from_zones(zones.search, zones.zones[zones.sources[begins]], zones.edges[begins])
         for _ in search.from_start(starts[has_outage(self._space, starts)]).slices():
             if search.fields.longest_outage == limit > 0:

@@ -16,7 +16,14 @@ from conclave.base.stopwatch import activity
 from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.horizon import Horizon
 from conclave.checking.adapters.explorer.zones.outages import Outages
-from conclave.checking.verdicts.temporal import confirm_violation, formula_errors, valuation_of, with_vacuity
+from conclave.checking.verdicts.excused_recovery import can_elect_after_loss
+from conclave.checking.verdicts.temporal import (
+    confirm_violation,
+    formula_errors,
+    valuation_of,
+    with_vacuity,
+    witness_of,
+)
 from conclave.engines.counterexamples.confirm import premise_of, reachability_goal
 from conclave.engines.liveness.ctl import exists_until
 from conclave.engines.liveness.decide import TemporalChecker, find_vacuity
@@ -33,7 +40,7 @@ from conclave.engines.zones.concrete import run_of
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.loops import LoopQuery, may_stop_time
 from conclave.engines.zones.schedule import Schedule, schedule_to, stay_in
-from conclave.engines.zones.search import ZoneSearch, initial_locations
+from conclave.engines.zones.search import initial_locations
 from conclave.engines.zones.space import Undecided
 from conclave.language.data.lifted_bounds import has_known_progress
 from conclave.language.election import has_leaders
@@ -43,6 +50,7 @@ from conclave.language.model import Model
 from conclave.language.properties import Property, TemporalProperty
 from conclave.language.rules import RuleKind
 from conclave.semantics.results import refutation
+from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.outage import Failover
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder
@@ -116,7 +124,7 @@ class ZoneRuns:
         self._conditions = conditions
         self._faults = self.labels.faults()
         self._ties = space.labels_of(lambda move: move.rule.is_clocked_tie)
-        outages = self._outages = Outages(zones, model)
+        outages = self.outages = Outages(zones, model)
         is_exact = not self.at_horizon.any() and not space.system.may_miss_horizon
         is_folded = space.automaton.is_folded
         self.figure = Ahead(_FAILOVER, lambda _: outages.upper_bound() if is_folded else outages.failover(is_exact))
@@ -160,11 +168,11 @@ class ZoneRuns:
         """Decide whether each outage without ties ends within ``leader_within``."""
         limit = self._space.automaton.timing.leader_within
         assert limit is not None
-        if (trace := self._outages.lasting(limit + 1)) is not None:
+        if (trace := self.outages.lasting(limit + 1)) is not None:
             return refutation.confirm_violation(builder, prop, trace)
         verdict = builder.build(prop, Outcome.HOLDS)
         try:
-            self._require_room(self.zones, self._outages.is_leaderless, LoopQuery(self._outages.untied))
+            self._require_room(self.zones, self.outages.is_leaderless, LoopQuery(self.outages.untied))
         except _AtHorizon as doubt:
             return doubt.doubted(verdict)
         return verdict
@@ -194,11 +202,25 @@ class ZoneRuns:
                 raise Undecided("zones find a loop that strong fairness or chance may end") from None
 
         self._require_passing_time()
+        verdict = self._with_vacuity(prop, formula, verdict)
+        return replace(verdict, failover=self._failover) if prop.function is recovery else verdict
+
+    def occasions(self, prop: TemporalProperty, formula: Formula) -> tuple[bool, bool]:
+        """Return whether a proof is not vacuous in this graph; for recovery, also whether a lost leader has an heir."""
+        if prop is NO_STARVED_TIMEOUT:
+            return True, True
+        proof = VerdictBuilder(EXPLORER, self.model).build(prop, Outcome.HOLDS)
+        is_tested = not self._with_vacuity(prop, resolve_atoms(self.model, formula), proof).vacuous
+        witness = witness_of(self, prop)
+        if prop.function is not recovery or witness is None:
+            return is_tested, True
+        return is_tested, bool(can_elect_after_loss(self, witness, valuation_of(self, witness)))
+
+    def _with_vacuity(self, prop: TemporalProperty, formula: Formula, verdict: Verdict) -> Verdict:
         if not steps_of(formula):
             checker = TemporalChecker(self.graph, valuation_of(self, formula), FairnessGroups.none(self.labels.count))
             verdict = replace(verdict, vacuous=find_vacuity(formula, checker.holds))
-        verdict = verdict if verdict.vacuous else with_vacuity(self, prop, formula, verdict)
-        return replace(verdict, failover=self._failover) if prop.function is recovery else verdict
+        return verdict if verdict.vacuous else with_vacuity(self, prop, formula, verdict)
 
     @cached_property
     def _failover(self) -> Failover:
@@ -271,7 +293,7 @@ class ZoneRuns:
     def _from_trigger(self, shape: FormulaShape) -> ZoneGraph:
         """Return the graph of the zones that are reachable within ``shape.hold``, from the trigger or the start."""
         zones = self.zones
-        search = ZoneSearch(self._space, region=zones.region(self._where(shape.hold)))
+        search = zones.search_again(region=zones.region(self._where(shape.hold)))
         if shape.trigger is None:
             may_start = zones.locations[self._where(shape.first) & self._where(shape.hold)]
             search.from_start(np.intersect1d(initial_locations(self._space), may_start))
@@ -286,10 +308,10 @@ class ZoneRuns:
         """
         model = self.model
         assert has_leaders(model)
-        start = ZoneGraph(ZoneSearch(self._space, ~self._faults).from_start(initial_locations(self._space)).finished())
+        start = ZoneGraph(self.zones.search_again(~self._faults).from_start(initial_locations(self._space)).finished())
         for node in model.Node:
             followed = start.zones[self._where(atom(goals_of_recovery(model)[0], arguments=(node,)), start)]
-            later = ZoneGraph(ZoneSearch(self._space, ~self._faults).from_zones(start.search, followed).finished())
+            later = ZoneGraph(self.zones.search_again(~self._faults).from_zones(start.search, followed).finished())
             yield self._schedule_to(later, ~self._where(atom(stays_in_office, arguments=(node,)), later))
 
     def _dead_end(self, formula: Formula) -> Schedule | None:

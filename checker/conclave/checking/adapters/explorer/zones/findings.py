@@ -1,0 +1,231 @@
+"""Turns one search of zones into verdicts: violated invariants as it finds them, and the rest from its graph."""
+
+from collections.abc import Callable
+from contextlib import AbstractContextManager, nullcontext, suppress
+from dataclasses import replace
+from functools import partial
+
+import numpy as np
+
+from conclave.base.deadline import Cause
+from conclave.base.stopwatch import AUDIT, activity
+from conclave.base.thresholds import threshold
+from conclave.checking.adapters.explorer.zones.ahead import Ahead
+from conclave.checking.adapters.explorer.zones.temporal import Conditions, ZoneRuns
+from conclave.checking.asking.background import Background
+from conclave.checking.asking.spurious import unless_spurious
+from conclave.checking.further.changing_leaders import lasting_recovery
+from conclave.engines.liveness.graph.csr import BoolArray
+from conclave.engines.zones.audit import Visit, audit_zones
+from conclave.engines.zones.automaton import Kind
+from conclave.engines.zones.concrete import run_of
+from conclave.engines.zones.graph import ZoneGraph
+from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
+from conclave.engines.zones.schedule import Event, schedule_to, stay_in
+from conclave.engines.zones.search import Approximation, ZoneSearch, initial_locations
+from conclave.engines.zones.space import Undecided
+from conclave.language.model import Model
+from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty, is_checked_if_enabled
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.refutation import confirm_violation
+from conclave.semantics.results.scope_text import SKIPS_IGNORED, Extent, Method
+from conclave.semantics.results.verdict import (
+    STOPPED_AT_ERROR,
+    Outcome,
+    Stop,
+    Verdict,
+    VerdictBuilder,
+)
+from conclave.semantics.traces.replay import ReplayError
+from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
+from conclave.semantics.traces.trace import Trace
+from conclave.specs.election import recovery
+from conclave.specs.operation import leader_within
+
+MANY_ZONES = 30_000
+"""Finding so many takes about as long as the proofs of symmetry and of obsolete messages."""
+_ZONES_PER_AUDIT = 10_000
+AUDITS = range(2, 20)
+"""The number of random runs. Each takes about as long as a few thousand zones."""
+
+
+class ZoneFindings:
+    """A search from the initial states, and the verdicts that follow from it.
+
+    The findings are attributes, so that they survive the end of the time. ``model`` replays the runs.
+    """
+
+    def __init__(self, request: Request, model: Model, conditions: Conditions, search: ZoneSearch) -> None:
+        self._request = request
+        self._model = model
+        self._conditions = conditions
+        self._states = request.selection.states
+        self._space = search.space
+        self.search = search.from_start(initial_locations(search.space))
+        self.verdicts: dict[str, Verdict] = {}
+        self.undecided: list[str] = []
+        self.lasting_leader: Verdict | None = None
+        self.runs: ZoneRuns | None = None
+        """The graph, once the search is complete and audited."""
+        self._tested = 0
+        self._unreached = np.empty(0, np.int64)
+        """The violating locations that only another search of the same space has reached."""
+
+    # During the search.
+
+    def find_violations(self) -> None:
+        """Record a counterexample for each invariant of the model that a newly reached location violates."""
+        invariants = {k: prop for k, prop in enumerate(self._states) if prop.scope is Scope.ALWAYS}
+        open_bits = sum(1 << k for k, prop in invariants.items() if prop.name not in self.verdicts)
+        locations = np.append(self._unreached, self._space.locations[self._tested :])
+        self._tested = self._space.fields.count
+        locations = locations[self._space.column(Location.violated, locations) & open_bits != 0]
+        is_reached = self.search.has_reached(locations)
+        self._unreached = locations[~is_reached]
+
+        violated = self._space.column(Location.violated, locations) & open_bits
+        for k, prop in invariants.items():
+            found = locations[is_reached & (violated >> k & 1 == 1)]
+            if found.size:
+                self._record_violation(prop, int(found[0]))
+
+    def _record_violation(self, prop: Property, location: int) -> None:
+        confirm = partial(self._violation, prop, location)
+        self._report(unless_spurious(self._space.system, self.builder, prop, confirm))
+
+    def _report(self, verdict: Verdict) -> None:
+        self.verdicts[verdict.property] = verdict
+        if self._request.on_verdict is not None:
+            self._request.on_verdict(verdict)
+
+    def _violation(self, prop: Property, location: int) -> Verdict:
+        """Return the verdict for a location that violates a state property, with a replayed run to it."""
+        if self._space.automaton.is_folded:
+            return self.builder.unknown(prop, Stop(Cause.INCONCLUSIVE, "a path over folded links violates it"))
+        run = run_of(self._space, self._model, schedule_to(self.search, stay_in(self._space, location)))
+        if prop.scope is not Scope.ALWAYS:  # until nothing waits
+            run.follow([Event(UNBOUNDED, None)])
+        return confirm_violation(self.builder, prop, run.trace())
+
+    def failing_run(self) -> Trace:
+        """Return a run that ends with the model error that stopped the search."""
+        fields = self.search.fields
+        end = stay_in(self._space, fields.failed, label=fields.failed_label)
+        run = run_of(self._space, self._model, schedule_to(self.search, end))
+        for outcome in run.interpreter.outcomes(run.state):
+            if outcome.fault is not None:
+                return run.trace(outcome.step)
+        raise ReplayError("the zones have a model error in a state where the interpreter finds none")
+
+    def fail(self, trace: Trace) -> Stop:
+        """Record a model error, and withdraw all proofs."""
+        assert trace.fault is not None
+        self.verdicts = {name: verdict for name, verdict in self.verdicts.items() if not verdict.is_proof}
+        self.verdicts[NO_MODEL_ERROR.name] = self.builder.model_error(NO_MODEL_ERROR, trace.fault, trace)
+        return STOPPED_AT_ERROR
+
+    # After it.
+
+    def decide(self, walks: Ahead[list[Visit]], background: Background) -> None:
+        """Audit a complete search with the walks, and decide the remaining properties on its graph."""
+        runs = ZoneRuns(ZoneGraph(self.search), self._model, self._conditions)
+        self._prepare_figure(runs, background)
+        self._audit(walks)
+        self.runs = runs
+        builder = self.builder
+        for name, early in self.verdicts.items():  # these were found while the search was under way
+            self.verdicts[name] = replace(early, scope=builder.scope, extent=builder.extent)
+        self.verdicts[NO_MODEL_ERROR.name] = builder.build(NO_MODEL_ERROR, Outcome.HOLDS)
+
+        request = self._request
+        if request.asks_about_starvation and NO_STARVED_TIMEOUT.name not in request.properties:
+            with suppress(Undecided), self._limited():
+                self.verdicts[NO_STARVED_TIMEOUT.name] = runs.passing_of_time(builder)
+        for prop in self._states:
+            self._record(prop, partial(self._state_verdict, runs, prop))
+        for temporal, formula in request.selection.temporal:
+            self._record(temporal, partial(runs.verdict, temporal, formula, builder))
+        for temporal, formula in lasting_recovery(request):
+            with suppress(Undecided), self._limited():
+                if temporal.name in self.verdicts and self.verdicts[temporal.name].is_proof:
+                    decide = partial(runs.verdict, temporal, formula, builder)
+                    self.lasting_leader = unless_spurious(self._space.system, builder, temporal, decide)
+
+    def _prepare_figure(self, runs: ZoneRuns, background: Background) -> None:
+        """Let another process find the failover time of a large graph."""
+        is_large = self.search.fields.stored > threshold(MANY_ZONES, low=0)
+        if is_large and any(prop.function is recovery for prop, _ in self._request.selection.temporal):
+            runs.figure.start(background, self._model)
+
+    def _limited(self) -> AbstractContextManager[None]:
+        """Return the context in which one question is put to the graph."""
+        return nullcontext()
+
+    def _audit(self, walks: Ahead[list[Visit]]) -> None:
+        with activity(AUDIT):
+            is_folded = self._space.automaton.is_folded
+            zones_per_run = _ZONES_PER_AUDIT * (4 if is_folded else 1)  # its runs are longer, and have long links
+            count = AUDITS[min(self.search.fields.stored // zones_per_run, len(AUDITS) - 1)]
+            audit_zones(self.search, walks.results(count))
+        if self._request.gaps is not None:
+            from conclave.engines.audit.gaps import audit_gaps
+
+            audit_gaps(self._space.native, self._request.gaps)
+
+    def _record(self, prop: Property | TemporalProperty, decide: Callable[[], Verdict]) -> None:
+        """Record the verdict of a property that has none yet. If zones do not decide it, add it to ``undecided``."""
+        if prop.name in self.verdicts:
+            return
+        try:
+            self.verdicts[prop.name] = unless_spurious(self._space.system, self.builder, prop, decide)
+        except Undecided as problem:
+            self.undecided.append(prop.name)
+            reason = f"{problem}, and ticks have too many states; resolution= searches them all"
+            self.verdicts[prop.name] = self.builder.unknown(prop, Stop(Cause.INCONCLUSIVE, reason))
+
+    def _state_verdict(self, runs: ZoneRuns, prop: Property) -> Verdict:
+        """Decide a state property in the locations to which it applies."""
+        if prop.function is leader_within:
+            return runs.time_limit(prop, self.builder)
+        k = self._states.index(prop)
+        locations = runs.zones.locations[in_scope(runs.zones, prop.scope)]
+        violating = locations[self._space.column(Location.violated, locations) >> k & 1 == 1]
+        if violating.size:
+            return self._violation(prop, int(violating[0]))
+
+        vacuous = None
+        if not locations.size:
+            vacuous = f"no {'quiescent' if prop.scope is Scope.QUIESCENT else 'terminal'} state is reachable"
+            vacuous += " before the horizon" if self.builder.extent.horizon else ""
+        elif prop.lacking is not None and self._space.system.predicates[k].is_always_true:
+            vacuous = prop.lacking.missing
+        return self.builder.build(prop, Outcome.HOLDS, vacuous=vacuous)
+
+    @property
+    def builder(self) -> VerdictBuilder:
+        system = self._space.system
+        details = [SKIPS_IGNORED] if system.ignored else []
+        if self.search.approximation is Approximation.HULLS:
+            details.append("by convex hulls")
+        extent = Extent(Method.PARTIAL, self.search.fields.stored, details=tuple(details), unit="zone")
+        if self.runs is not None:
+            reached = int(self.runs.at_horizon.sum())
+            limits = system.horizon if reached or system.may_miss_horizon else ()
+            extent = replace(extent, method=Method.EXHAUSTIVE, limits=limits, states_at_horizon=reached or None)
+        return VerdictBuilder(EXPLORER, self._model, extent, finds_shortest=False)
+
+
+def in_scope(zones: ZoneGraph, scope: Scope) -> BoolArray:
+    """Return the mask of the vertices in which a state property of this scope is checked.
+
+    While a timer runs, a tick is enabled.
+    """
+    if scope is Scope.ALWAYS:
+        return np.ones_like(zones.is_urgent)
+    space = zones.space
+    (has_timer,) = zones.values(
+        [space.system.terms.or_(*(s.runs for s in space.automaton.clocks.timer_states.values()))]
+    )
+    busy = space.labels_of(lambda move: move.kind is not Kind.IDLING and not is_checked_if_enabled(move.rule, scope))
+    return zones.is_expanded & ~has_timer & ~zones.enabling(busy)

@@ -1,0 +1,185 @@
+"""Proves properties by one convex hull for each location, if the exact search has far more zones than locations.
+
+The hull of a location subsumes the successor of every hull by every edge into it. By induction, each run therefore
+follows a path of their graph, with its own locations and edges. That is all that ``temporal.py`` and ``outages.py``
+assume of a graph, since one with subsumption also has paths that no run follows. So these proofs carry over:
+
+* A state property, and the absence of model errors and of cut-off steps, are read from locations and edges.
+* Liveness. The edges that a run takes infinitely often lie in one component. A component is dismissed only for what
+  *all* its edges do: they keep one clock with a deadline, or neglect one fair step, or miss a recurring condition.
+  Then the run does so, too. A fair step has no clock guard, so the location alone tells whether it is enabled.
+* Stopped time and lasting ties are ruled out by such tests, too. That chance can avoid ties depends on locations alone.
+* *No dead end* follows from two such claims: time can pass, and each run without faults and ties reaches the goal.
+* A further search begins in hulls, which include all real beginnings. Its longest outage is thus an upper bound.
+
+A claim that some run exists does not carry over. A counterexample, a model error or a failover time counts once the
+interpreter has replayed it. A proof is not vacuous only if a search with one order of deliveries shows that.
+The exact search goes on with whatever the hulls leave open.
+"""
+
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from functools import cached_property
+
+from conclave.base.deadline import OutOfTime, deadline_scope
+from conclave.base.thresholds import threshold
+from conclave.base.work import Allowance, spending
+from conclave.checking import budgets
+from conclave.checking.adapters.explorer.zones.ahead import Ahead
+from conclave.checking.adapters.explorer.zones.findings import ZoneFindings, in_scope
+from conclave.checking.adapters.explorer.zones.temporal import Conditions, ZoneRuns
+from conclave.checking.asking.background import Background
+from conclave.engines.search.restored_runs import FullLink
+from conclave.engines.search.search import NoConcreteRun
+from conclave.engines.zones.audit import Visit
+from conclave.engines.zones.graph import ZoneGraph
+from conclave.engines.zones.search import Approximation, ZoneSearch, initial_locations
+from conclave.engines.zones.space import Undecided
+from conclave.language.model import Model
+from conclave.language.properties import Property, TemporalProperty
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.traces.replay import ReplayError
+from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
+from conclave.specs.election import uniqueness
+
+_NO_RUN = (Undecided, NoConcreteRun, ReplayError)
+
+
+def are_hulls_promising(exact: ZoneSearch) -> bool:
+    return exact.seconds > threshold(budgets.WORK_BEFORE_HULLS, low=0.0) and _gain(exact) >= 1
+
+
+def _gain(exact: ZoneSearch) -> float:
+    """Return the zones for each location, as a multiple of the number at which hulls begin to pay."""
+    return exact.fields.stored / exact.fields.reached / threshold(budgets.ZONES_PER_HULL, low=0.01)
+
+
+class HullFindings(ZoneFindings):
+    """The search of hulls on the locations of an exact search. Its ``verdicts`` lack what it leaves open."""
+
+    def __init__(self, request: Request, model: Model, conditions: Conditions, exact: ZoneFindings) -> None:
+        super().__init__(request, model, conditions, ZoneSearch(exact.search.space, approximation=Approximation.HULLS))
+        self._exact = exact
+        self.is_over = False
+        self._spurious: set[str] = set()
+        """The invariants that a hull violates, but not yet a run."""
+        self._exact_work_at_end = 0.0
+        self._real: ZoneRuns | None = None
+
+    def are_behind(self) -> bool:
+        """Return whether the hulls have had less than their share of the work."""
+        space = self._space
+        if self.is_over or space.memory > space.fields.limit - space.fields.free:
+            return False
+        exact = self._exact.search
+        share = min(_gain(exact), threshold(budgets.MAX_HULL_SHARE, low=100.0))
+        if self._spurious - self._exact.verdicts.keys():  # the exact search is needed in any case
+            share = budgets.HULL_SHARE_IF_SPURIOUS
+        return self.search.seconds < share * exact.seconds
+
+    def are_enough(self) -> bool:
+        """Return whether the exact search may end. It gets some more work if it may have a sharper answer."""
+        needed = {*self._request.selection.names}
+        if self._request.asks_about_starvation:
+            needed.add(NO_STARVED_TIMEOUT.name)
+        if self.runs is None or not needed <= self.verdicts.keys() | self._exact.verdicts.keys():
+            return False
+        return self._are_sharp or self._exact.search.seconds > self._exact_work_at_end + budgets.WORK_AFTER_HULLS
+
+    @cached_property
+    def _are_sharp(self) -> bool:
+        """Whether the verdicts have no doubt, no mere upper bound, and no horizon that only the hulls may reach."""
+        assert self.runs is not None
+        for verdict in self.verdicts.values():
+            if verdict.outcome is Outcome.UNKNOWN or (verdict.failover and verdict.failover.is_upper_bound):
+                return False
+        return not self.runs.at_horizon.any() or any(real.at_horizon.any() for real in self._real_runs())
+
+    def advance(self, walks: Ahead[list[Visit]], background: Background) -> None:
+        """Search for a slice, and decide if that was the last. Raise ``FullLink`` with a real run to a model error."""
+        self.verdicts |= self._exact.verdicts
+        try:
+            next(self.search.slices())
+            self.find_violations()
+            if self.search.has_failed:
+                raise FullLink(self.failing_run())
+        except _NO_RUN:
+            self.search.abandon()
+            self.is_over = True
+            return
+        if self.search.is_finished:
+            self.is_over = True
+            self._exact_work_at_end = self._exact.search.seconds
+            self.decide(walks, background)
+
+    def _record_violation(self, prop: Property, location: int) -> None:
+        try:
+            violation = self._violation(prop, location)
+        except _NO_RUN:
+            self._spurious.add(prop.name)
+        else:
+            self._exact.verdicts[prop.name] = violation
+            self._report(violation)
+
+    def _record(self, prop: Property | TemporalProperty, decide: Callable[[], Verdict]) -> None:
+        if prop.name in self.verdicts:
+            return
+        with suppress(Undecided), self._limited():
+            verdict = decide()
+            if verdict.is_proof and not verdict.vacuous:
+                self._require_real_occasions(prop)
+            self.verdicts[prop.name] = verdict
+
+    def _prepare_figure(self, runs: ZoneRuns, background: Background) -> None:
+        """Keep the work in this process, where its budget counts it."""
+        runs.outages.real_graphs = lambda: (real.zones for real in self._real_runs())
+
+    @contextmanager
+    def _limited(self) -> Iterator[None]:
+        """Raise ``Undecided`` if a question takes much more work than the search, or meets a path that is no run."""
+        allowance = Allowance(budgets.HULL_QUESTION_WORK + budgets.HULL_QUESTION_FACTOR * self.search.seconds)
+        try:
+            with spending(allowance) as deadline, deadline_scope(deadline):
+                yield
+        except (NoConcreteRun, ReplayError):
+            raise Undecided("a path of the hulls is no run") from None
+        except OutOfTime:
+            if not allowance.is_spent():
+                raise
+            raise Undecided("the hulls have spent their work") from None
+        finally:
+            self.search.abandon()
+
+    # Real runs.
+
+    def _require_real_occasions(self, prop: Property | TemporalProperty) -> None:
+        """Raise ``Undecided`` unless real runs put a property to the test in each way in which the hulls do."""
+        assert self.runs is not None
+        expected = self._occasions(self.runs, prop)
+        if all(self._occasions(real, prop) != expected for real in self._real_runs()):
+            raise Undecided("the property may hold only vacuously")
+
+    def _occasions(self, runs: ZoneRuns, prop: Property | TemporalProperty) -> object:
+        """Return all that the tests for vacuity read from a graph."""
+        if isinstance(prop, TemporalProperty):
+            formula = next(formula for other, formula in self._request.selection.temporal if other is prop)
+            return runs.occasions(prop, formula)
+        return runs.unreached if prop.function is uniqueness else in_scope(runs.zones, prop.scope).any()
+
+    def _real_runs(self) -> Iterator[ZoneRuns]:
+        """Yield ever larger parts of the graph with one order of deliveries, up to a budget."""
+        search = self._one_order
+        if self._real is not None:
+            yield self._real
+        while not search.is_finished and search.seconds < budgets.ONE_ORDER_WORK:
+            end = 3 * search.fields.work
+            for work in search.slices():
+                if work > end:
+                    break
+            self._real = ZoneRuns(ZoneGraph(search), self._model, self._conditions)
+            yield self._real
+
+    @cached_property
+    def _one_order(self) -> ZoneSearch:
+        return ZoneSearch(self._space, approximation=Approximation.ONE_ORDER).from_start(initial_locations(self._space))
