@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from conclave import UNLIMITED, assert_holds, check
+from conclave import UNLIMITED, Election, Map, assert_holds, check, timeout
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking import run_engine
 from conclave.models.chang_roberts import ChangRoberts
@@ -147,3 +147,22 @@ def test_choosing_the_explorer_runs_it_alone(monkeypatch: pytest.MonkeyPatch) ->
     check(ChangRoberts, n=2)
     check(ChangRoberts, n=2, engine="explorer")
     assert asked == ["auto", "explorer"]
+
+
+def test_results_have_plain_strings() -> None:
+    """``yaml.safe_dump`` refuses subclasses."""
+
+    class Timed(Election):
+        leads = Map(Election.Node, bool)
+
+        @timeout(i=Election.Node, after=(2, 3), random=True)
+        def claim(self, i):
+            self.leads[i] = True
+
+        def is_leader(self, i):
+            return self.leads[i]
+
+    result = check(Timed, n=1)
+    texts = [text for verdict in result.verdicts for text in (verdict.scope, verdict.reason)]
+    assert result.assumptions
+    assert {type(text) for text in (*texts, *result.assumptions)} == {str}

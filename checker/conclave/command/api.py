@@ -88,11 +88,13 @@ def check(
     from conclave.checking.run_engine import run_engine
     from conclave.checking.shrinking.simplification import simplify_traces
     from conclave.checking.sizes.sizing import suggest_sizes
+    from conclave.command.plain_results import with_plain_strings
     from conclave.command.reports import notebook  # noqa: F401  # registers the notebook display
     from conclave.language.diagnostics.warnings import emit_warnings
     from conclave.semantics.native.kernels.load_kernels import load_kernels
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
     from conclave.semantics.requests.request import Request
+    from conclave.semantics.results.verdict import Run, Verdict
 
     deadline = Deadline(seconds)
     if deadline.seconds is not None:
@@ -124,7 +126,7 @@ def check(
 
         with supervisor.supervising():
             notes += advise(request, result)
-    return replace(result, notes=tuple(notes))
+    return with_plain_strings(replace(result, notes=tuple(notes)), Run, Verdict)
 
 
 def _take_setting(cls: type[Model], keywords: dict[str, Any], name: str, default: Any) -> Any:
@@ -166,10 +168,12 @@ def check_faults(
     """
     from conclave.base.deadline import Deadline
     from conclave.base.errors import UsageError
+    from conclave.command.plain_results import with_plain_strings
     from conclave.language.diagnostics.warnings import emit_warnings
     from conclave.language.model import Model
     from conclave.language.parameter_text import parameters_from_keywords, parse_parameters
     from conclave.regression.faults.job import Question
+    from conclave.regression.faults.rows import FaultRow, FaultTable, Violation
     from conclave.regression.faults.schedule import FaultSchedule, default_seconds
     from conclave.semantics.native.kernels.load_kernels import load_kernels
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
@@ -193,7 +197,7 @@ def check_faults(
 
     table = schedule.run(deadline)
     emit_warnings(table.warnings)
-    return table
+    return with_plain_strings(table, FaultTable, FaultRow, Violation)
 
 
 def _command_line_name(cls: type) -> str:
