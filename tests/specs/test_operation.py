@@ -7,7 +7,10 @@ import pytest
 from conclave import Coordination, Election, Map, Optional, Party, check, override, rule, timeout, when
 from tests.random_cases import cases
 
-pytestmark = pytest.mark.soundness
+pytestmark = [
+    pytest.mark.soundness,
+    pytest.mark.filterwarnings("ignore:Python draws the duration:conclave.errors.ConclaveWarning"),  # one for each seed
+]
 
 
 @pytest.mark.parametrize("seed", range(cases(32)))
