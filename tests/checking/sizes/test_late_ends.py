@@ -76,6 +76,16 @@ def test_an_affordable_end_is_searched(successor, owners, states):
     assert result.figures.states == states
 
 
+@pytest.mark.parametrize(
+    ("successor", "owners", "values"),
+    [("min(2 * x + 1, 30000)", 5, 16), ("min(max(2 * x, 100), 60000)", 5, 12), ("min(3 * x + 1, 10**6)", 4, 15)],
+)
+def test_capped_back_offs_have_few_values_and_are_searched(successor, owners, values):
+    result = checked(successor, owners)
+    assert result.verdict("fine").sign == "✓"
+    assert result.figures.states == values**owners
+
+
 @pytest.mark.parametrize("condition", ["not (x > 1e19)", "x != 1e19", "1e300 >= x", "self.count[1] - x > -1e19"])
 def test_a_growing_number_passes_any_finite_float(condition):
     assert checked("x + 1", 2, condition).verdict("fine").sign == "◐"
