@@ -19,7 +19,7 @@ def plan_table(entries: Sequence[Entry], activities: Mapping[str, float], total:
     formats = [f"{alignment}{width}" for alignment, width in zip(_ALIGNMENTS, widths, strict=True)]
     lines = ["  ".join(map(format, row, formats)).rstrip() for row in rows]
     if any(entry.is_in_background for entry in entries):
-        lines.append(f"{_BACKGROUND} in another process, beside other rows")
+        lines.append(f"{_BACKGROUND} in the background, beside other rows")
     return "\n".join(lines)
 
 
