@@ -62,9 +62,11 @@ class FaultDisplay:
 
     def _row_text(self, row: FaultRow) -> str:
         if isinstance(row.outage, Failover):
-            time, without_ties = row.outage.length, row.outage.caveat
+            time = row.outage.length
+            without_ties = row.outage.caveat
         else:
-            time, without_ties = str(row.outage or ""), ""
+            time = str(row.outage or "")
+            without_ties = ""
         names = self._columns(row.fault, row.switch_text, time)
         vacuous = [name for name in row.vacuous if name in MAIN_PROPERTIES]
         caveat = f" {describe_cutoffs(row.bounded_by)}" if row.bounded_by else ""  # the assumptions follow the table

@@ -70,15 +70,14 @@ def check_unbounded(request: Request, bounded: Run, names: Collection[str]) -> U
     is_needed = any(v.property in names and v.outcome is Outcome.UNKNOWN for v in bounded.verdicts)
     states = bounded.figures.states if bounded.figures is not None and bounded.is_complete else None
     has_loops = any(prop.name in names for prop, _ in request.selection.temporal) and not bounded.model.counting
-    may_prove = (
-        states is not None and states <= budgets.MAX_STATES_BEFORE_COPY and not early_timeouts_suffix(bounded.model)
-    )
+    is_small = states is not None and states <= budgets.MAX_STATES_BEFORE_COPY
+    may_prove = is_small and not early_timeouts_suffix(bounded.model)
     if not (is_needed or has_loops or may_prove):
         return Unbounded()
 
-    limit = max(budgets.UNBOUNDED_COPY_STATES, int(budgets.UNBOUNDED_COPY_SHARE * (states or 0))) * (
-        budgets.UNBOUNDED_COPY_FACTOR_IF_UNKNOWN if is_needed else 1
-    )
+    limit = max(budgets.UNBOUNDED_COPY_STATES, int(budgets.UNBOUNDED_COPY_SHARE * (states or 0)))
+    if is_needed:
+        limit *= budgets.UNBOUNDED_COPY_FACTOR_IF_UNKNOWN
     question = follow_up(request, bounded.model, names, limit)
     known = request.budget
     budget = Budget(has_many_states=True, drops_messages=known.drops_messages, has_many_zones=known.has_many_zones)

@@ -80,11 +80,8 @@ def _witnesses(request: Request) -> set[str]:
 
 
 def _has_few_states(result: Run) -> bool:
-    return (
-        result.figures is not None
-        and result.figures.complete
-        and result.figures.states <= budgets.EARLY_TIMEOUTS_GRAPH_STATES
-    )
+    figures = result.figures
+    return figures is not None and figures.complete and figures.states <= budgets.EARLY_TIMEOUTS_GRAPH_STATES
 
 
 def _is_about_states(request: Request, name: str) -> bool:
@@ -109,9 +106,10 @@ def _needs_sample(request: Request, verdict: Verdict) -> bool:
 def _may_fit(first: Run, budget: int) -> bool:
     """Return whether a search with this many early timeouts may end, to judge by the one with 1."""
     figures = first.figures
-    return figures is None or (
-        figures.complete and _MIN_GROWTH * (budget - 1) * figures.states <= budgets.EARLY_TIMEOUTS_STATES
-    )
+    if figures is None:
+        return True
+    fewest_states = _MIN_GROWTH * (budget - 1) * figures.states
+    return figures.complete and fewest_states <= budgets.EARLY_TIMEOUTS_STATES
 
 
 class _Search:

@@ -31,9 +31,8 @@ def any_stall(request: Request, result: Run, kept: FoldedSearch, max_zones: int 
         return
     if kept.result is None:
         states = 0 if result.figures is None else result.figures.states
-        limit = max_zones or min(
-            max(budgets.FOLDED_ZONES_PER_STATE * states, budgets.MIN_FOLDED_ZONES), budgets.MAX_FOLDED_ZONES
-        )
+        scaled_limit = max(budgets.FOLDED_ZONES_PER_STATE * states, budgets.MIN_FOLDED_ZONES)
+        limit = max_zones or min(scaled_limit, budgets.MAX_FOLDED_ZONES)
         with suppress(ModelMistake), asking("any stall"):
             variant = replace(variant_of(result.model), extra_stall=0, folds_links=True)
             model = copy_model(result.model, variant=variant)

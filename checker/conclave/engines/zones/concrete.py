@@ -1,4 +1,8 @@
-"""Has the model's own Python take the edges of an automaton, with their delays."""
+"""Has the model's own Python take the edges of an automaton, with their delays.
+
+For each event of a schedule, the interpreter waits for the delay and takes the step that the edge stands for. A loop is
+followed until the model's state repeats, which gives a lasso.
+"""
 
 from collections.abc import Hashable, Iterable, Iterator
 

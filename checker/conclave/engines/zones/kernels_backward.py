@@ -83,9 +83,8 @@ def add_predecessor_zone(zones: ZoneSet, edge: Edge, slot: int, later: int, stac
         dbm[i * size + i] = 0
     constrain(dbm, size, 1, 0, zones.outage_limit)
     apply_guard(zones.space, location, edge.label, dbm)
-    for clock in range(
-        max(location.first_clock[slot], 2), location.first_clock[slot + 1]
-    ):  # the outage has no deadline
+    first_timer = max(location.first_clock[slot], 2)  # the outage has no deadline
+    for clock in range(first_timer, location.first_clock[slot + 1]):
         constrain(dbm, size, 0, clock, -location.invariant[clock])
     if later != 0 and step_back(zones.space, edge, dbm_of(later), dbm, 0) == 0:
         return

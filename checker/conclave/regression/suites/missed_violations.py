@@ -30,6 +30,7 @@ def with_longer_widening(request: Request, result: Run, names: Sequence[str]) ->
     """Add the violations of ``names`` that a larger budget finds."""
     if not names or result.interrupted:
         return result
+    scaled_work = budgets.EXPECTED_VIOLATION_FACTOR * widening_work(request)
     longer = replace(
         request,
         model=Rebinder.of(request.model).fresh(),
@@ -37,9 +38,7 @@ def with_longer_widening(request: Request, result: Run, names: Sequence[str]) ->
         options={},
         is_bounded=False,
         wider=1,
-        widening_seconds=max(
-            budgets.EXPECTED_VIOLATION_WORK, budgets.EXPECTED_VIOLATION_FACTOR * widening_work(request)
-        ),
+        widening_seconds=max(budgets.EXPECTED_VIOLATION_WORK, scaled_work),
     )
     found = run_engine(longer, EXPLORER)
     failed = (v for v in found.verdicts if v.property in names and v.outcome in FAILURES)

@@ -1,4 +1,8 @@
-"""Turns one search of zones into verdicts: violated invariants as it finds them, and the rest from its graph."""
+"""Turns one search of zones into verdicts: violated invariants as it finds them, and the rest from its graph.
+
+Each counterexample is replayed. A complete search is audited with random walks before its graph proves anything, and a
+model error withdraws all proofs.
+"""
 
 from collections.abc import Callable
 from contextlib import AbstractContextManager, nullcontext, suppress
