@@ -17,7 +17,6 @@ from conclave.semantics.results.cutoffs import Cutoff
 from conclave.semantics.results.election_properties import unclaimed_among
 from conclave.semantics.results.verdict import Bound, Cost, Run, Statistics, Verdict
 from conclave.semantics.traces.shown_variables import hidden_names
-from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace
 
 if TYPE_CHECKING:
@@ -122,6 +121,8 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
     }
 
     if verdict.trace is not None:
+        from conclave.semantics.traces.time_axis import TimeAxis
+
         if verdict.trace.loop_start is not None:
             data["loop_start"] = verdict.trace.loop_start
         data["initial"] = initial_as_dict(verdict.trace)

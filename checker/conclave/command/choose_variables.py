@@ -11,7 +11,6 @@ from conclave.language.model import Model
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Bound, Run, Verdict
 from conclave.semantics.traces.shown_variables import hidden_names
-from conclave.semantics.traces.state_wording import StateWording
 from conclave.semantics.traces.variable_choice import VariableChoice, names_in_path
 
 Traced = TypeVar("Traced", Verdict, Bound)
@@ -39,6 +38,8 @@ def check_attributes(choice: VariableChoice, result: Run) -> None:
     """Raise ``UsageError`` for a name that no trace has. Actors and programs do not declare their variables."""
     traces = [verdict.trace for verdict in result.verdicts if verdict.trace is not None]
     if choice and traces and Traits.of(result.model).holds_objects:
+        from conclave.semantics.traces.state_wording import StateWording
+
         paths = {path for trace in traces for path in StateWording.of(trace.model).variables_in(trace)}
         _check_names(choice, sorted({name for path in paths for name in names_in_path(path)}), "the run")
 

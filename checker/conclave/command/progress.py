@@ -18,7 +18,6 @@ from types import TracebackType
 from conclave.base.deadline import check_deadlines
 from conclave.base.numerals import format_count, plural
 from conclave.command.choose_variables import with_choice
-from conclave.command.terminal import wrap_text
 from conclave.semantics.requests.progress import Progress, ProgressCallback
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.semantics.traces.variable_choice import ALL_VARIABLES, VariableChoice
@@ -69,6 +68,8 @@ class ProgressDisplay:
         """Receive a verdict as soon as it is known."""
 
     def on_easier_answer(self, line: str) -> None:
+        from conclave.command.terminal import wrap_text
+
         if self.watch is not None:
             self.end()
             print(wrap_text(line, "so far, ", 8), file=sys.stderr, flush=True)

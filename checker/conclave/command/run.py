@@ -26,7 +26,6 @@ from conclave.checking.run_engine import run_engine
 from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
 from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration, add_verbose
 from conclave.command.since_last import PreviousCheck, add_watch, summarize
-from conclave.command.terminal import labeled
 from conclave.command.write_reports import add_outputs, announce_report, check_targets, write_file, write_run
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.formulas.formula import is_ltl
@@ -38,7 +37,6 @@ from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.requests.widening import FACTORS
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER
 from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, Run
-from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_or
 
@@ -173,7 +171,11 @@ def _check(args: argparse.Namespace) -> int:
 
         return run_grid(args, model, grid, options)
     choice = parse_choice(args, bound)
-    debugger = Replayer.of(bound).debugger() if args.debug else None
+    debugger = None
+    if args.debug:
+        from conclave.semantics.traces.replayer import Replayer
+
+        debugger = Replayer.of(bound).debugger()
 
     # Loading the kernels may mean compiling them, which does not count against --seconds.
     with deadline.paused(), activity("loading"):
@@ -320,6 +322,8 @@ def _print_with_advice(args: argparse.Namespace, request: Request, result: Run, 
     if args.json:
         _print(args, result, printed)
     elif advice:
+        from conclave.command.terminal import labeled
+
         print(labeled("advice", *advice))
     return result
 
@@ -343,6 +347,8 @@ def _print(args: argparse.Namespace, result: Run, printed: Collection[str]) -> N
 
 
 def _remark_on_limits(args: argparse.Namespace, result: Run) -> None:
+    from conclave.command.terminal import labeled
+
     if args.require_proof:
         print(labeled("failed", f"--require-proof: no proof without limits for {', '.join(result.bounded)}"))
     cutoffs = (cutoff for verdict in result.bounded.values() for cutoff in verdict.bounded_by)
@@ -354,6 +360,7 @@ def _remark_on_limits(args: argparse.Namespace, result: Run) -> None:
 
 def _suggest_faults(args: argparse.Namespace, result: Run) -> None:
     """Say that a model which holds was checked without any of its faults."""
+    from conclave.command.terminal import labeled
     from conclave.regression.faults.faults import has_no_fault
 
     if has_no_fault(result.model):

@@ -21,16 +21,6 @@ from typing import Any
 
 from conclave.base.deadline import GaveUp
 from conclave.base.errors import ConclaveError, InternalError, ModelMistake, Position, UsageError
-from conclave.base.is_file import is_file
-from conclave.base.sent_files import local_path
-from conclave.checking.loading.sibling_modules import (
-    NoBytecodeLoader,
-    package_of,
-    resolve_lazy_imports,
-    sibling_files,
-    sibling_imports,
-    unload_siblings,
-)
 from conclave.language.classes.declarations import MODEL_BUILDERS
 from conclave.language.classes.marks import describe_mark
 from conclave.language.diagnostics.mistakes import did_you_mean
@@ -143,6 +133,9 @@ def _models_in(module: ModuleType) -> list[type[Model]]:
 
 
 def models_in_file(path: Path) -> list[type[Model]]:
+    from conclave.base.is_file import is_file
+    from conclave.base.sent_files import local_path
+
     path = local_path(path)
     if not is_file(path):
         close = difflib.get_close_matches(path.name, [file.name for file in path.parent.glob("*.py")], n=1)
@@ -159,6 +152,8 @@ def files_read() -> dict[Path, bytes]:
 
 
 def _select_model(path: Path, class_name: str) -> type[Model]:
+    from conclave.base.sent_files import local_path
+
     models = models_in_file(path)
     if class_name:
         chosen = [model for model in models if class_name in (model.__name__, name_of(model))]
@@ -191,6 +186,14 @@ def _check_bases(module: ModuleType) -> None:
 
 
 def _load(path: Path) -> ModuleType:
+    from conclave.checking.loading.sibling_modules import (
+        NoBytecodeLoader,
+        package_of,
+        resolve_lazy_imports,
+        sibling_files,
+        sibling_imports,
+    )
+
     package, home = package_of(path)
     # Files of the same name in different folders must become different modules.
     digest = hashlib.blake2b(bytes(path), digest_size=8).hexdigest()
@@ -225,6 +228,8 @@ def _load(path: Path) -> ModuleType:
 
 def unload_edited() -> None:
     """Unload each model whose file or imported siblings have been edited, so that the next use reloads it."""
+    from conclave.checking.loading.sibling_modules import unload_siblings
+
     for name, texts in list(_sources.items()):
         if any(_read_or_none(file) != text for file, text in texts.items()):
             del _sources[name]

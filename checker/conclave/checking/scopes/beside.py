@@ -16,7 +16,6 @@ from conclave.checking.asking.attempt import Attempt
 from conclave.checking.asking.follow_up import Ask
 from conclave.checking.asking.log import asking
 from conclave.checking.asking.search import FoldedSearch
-from conclave.checking.asking.serialization import from_bytes, to_bytes
 from conclave.checking.asking.supervisor import Supervisor, detached
 from conclave.checking.asking.unknown import SMALLER, all_unknown, stop_with_remedy
 from conclave.checking.decision import decide
@@ -215,6 +214,7 @@ class SideSearches:
 
     def _work(self, search: SideSearch, memory: int) -> Iterator[Report | bytes]:
         from conclave.base.coroutine import end_turn
+        from conclave.checking.asking.serialization import to_bytes
 
         def on_progress(progress: Progress) -> None:
             end_turn()
@@ -264,4 +264,6 @@ class SideSearches:
                 self._replayed.add(value)
 
     def _read(self, data: bytes) -> Any:
+        from conclave.checking.asking.serialization import from_bytes
+
         return from_bytes(data, lambda: copy_model(self._request.model))

@@ -13,7 +13,6 @@ from conclave.checking import budgets
 from conclave.checking.asking.follow_up import as_search
 from conclave.checking.asking.log import asking_all
 from conclave.checking.asking.search import FoldedSearch
-from conclave.checking.asking.serialization import to_bytes
 from conclave.checking.decision import decide
 from conclave.checking.scopes.answers import Answers, describe_answers
 from conclave.checking.scopes.sequence import EasierScope, fewer_nodes, is_within, shorter_stalls, smaller_scopes
@@ -87,6 +86,7 @@ SMALLER_SCOPES = SideSearch(
 
 
 def _answer(request: Request, scopes: list[EasierScope], check: CheckScope) -> Iterator[Report]:
+    from conclave.checking.asking.serialization import to_bytes
     from conclave.checking.scopes.any_stall import any_stall
 
     answers = Answers()

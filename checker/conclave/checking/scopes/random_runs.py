@@ -7,7 +7,6 @@ from math import inf
 from conclave.base.deadline import interruptible
 from conclave.base.errors import ModelMistake
 from conclave.checking import budgets
-from conclave.checking.asking.serialization import to_bytes
 from conclave.checking.questions import uses_zones
 from conclave.checking.scopes.answers import Answers
 from conclave.checking.scopes.side_search import CheckScope, Need, Report, SideSearch, Situation
@@ -41,6 +40,8 @@ def _work(request: Request, check: CheckScope) -> Iterator[Report | Verdict]:
 
 
 def _report(line: str) -> Report:
+    from conclave.checking.asking.serialization import to_bytes
+
     return Report(line, set(), set(), to_bytes(Answers()), to_bytes(None))
 
 

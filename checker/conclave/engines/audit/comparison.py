@@ -5,7 +5,6 @@ from collections.abc import Callable, Iterable, Mapping
 
 from conclave.base.errors import Beyond, ModelFault
 from conclave.base.thresholds import threshold
-from conclave.engines.audit.discrepancy import horizon_discrepancy, property_discrepancy, step_discrepancy
 from conclave.language.model import State
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
@@ -57,6 +56,8 @@ class StateComparison:
             cells = compiled.get(step)
             after = None if cells is None else self._decode(cells, state, before)
             if outcome is None or step not in compiled or outcome.state != after:
+                from conclave.engines.audit.discrepancy import step_discrepancy
+
                 raise step_discrepancy(self.system, state, step, outcome, compiled)
         return list(outcomes.values())
 
@@ -64,10 +65,14 @@ class StateComparison:
         """Confirm that no bound cuts off these steps, which the compiled model disables."""
         for step in disabled:
             if isinstance(self.interpreter.obstacle(state, step), Beyond):
+                from conclave.engines.audit.discrepancy import step_discrepancy
+
                 raise step_discrepancy(self.system, state, step, outcome=None, compiled={})
 
     def check_at_horizon(self, state: State, cells: CellState, steps: Iterable[Step]) -> None:
         """Confirm that a bound cuts off one of these steps, as it does in the compiled model."""
+        from conclave.engines.audit.discrepancy import horizon_discrepancy
+
         if not any(isinstance(self.interpreter.obstacle(state, step), Beyond) for step in steps):
             cut_off = next(beyond for beyond in self.system.cut_off if evaluate([beyond.condition], cells)[0])
             raise horizon_discrepancy(self.system.model, state, self.system.rules[cut_off.block.rule])
@@ -82,6 +87,8 @@ class StateComparison:
 
         expected = None if isinstance(python, ModelFault) else python
         if expected is not compiled:
+            from conclave.engines.audit.discrepancy import property_discrepancy
+
             result = "model error" if compiled is None else str(compiled)
             raise property_discrepancy(self.system.model, state, predicate.name, predicate.python, python, result)
 

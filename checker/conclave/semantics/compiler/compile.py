@@ -16,7 +16,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cache, partial
 from itertools import compress, count, groupby, islice
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import Disabled, ModelMistake, UsageError
@@ -60,7 +60,6 @@ from conclave.semantics.compiler.packing import unpack
 from conclave.semantics.compiler.pruning import Pruner
 from conclave.semantics.compiler.symbolic_execution import SymbolicExecution
 from conclave.semantics.compiler.symbolic_values import NOTHING, SelfReference, Value
-from conclave.semantics.compiler.timed_steps import TimedSteps, UntimedCutOff
 from conclave.semantics.compiler.truth_tests import check_result
 from conclave.semantics.compiler.typed_values import (
     as_rule_value,
@@ -79,6 +78,9 @@ from conclave.semantics.traces.step_properties import EveryStep
 from conclave.semantics.transitions.execution_log import RuleExecution
 from conclave.semantics.transitions.expr import Expr, Sort, Terms
 from conclave.semantics.transitions.system import CutOffStep, Instance, LabelBlock, Predicate, TransitionSystem
+
+if TYPE_CHECKING:
+    from conclave.semantics.compiler.timed_steps import TimedSteps
 
 _MAX_POSSIBLE_ELEMENTS = 12
 """A set in which more elements than this can occur is assumed to contain any element."""
@@ -315,6 +317,8 @@ class Compiler:
 
     def _with_timing(self, live: list[tuple[Candidate, Instance]]) -> list[tuple[Candidate, Instance]]:
         """Let the timeouts wait for the other steps, whose guards are final by now."""
+        from conclave.semantics.compiler.timed_steps import TimedSteps, UntimedCutOff
+
         cut_off = [
             UntimedCutOff(candidate.rule, candidate.arguments, self.terms.or_(*by_bound.values()))
             for candidate, (by_bound, _) in self.horizons.items()

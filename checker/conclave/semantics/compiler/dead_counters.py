@@ -16,7 +16,6 @@ from conclave.semantics.compiler.symbolic_execution import SymbolicExecution
 from conclave.semantics.compiler.typed_values import constant
 from conclave.semantics.results.model_properties import state_properties, temporal_properties
 from conclave.semantics.transitions.expr import Expr, Op, Sort, cell_of, postorder
-from conclave.semantics.transitions.substitution import substitute
 
 _NO_CELLS: frozenset[int] = frozenset()
 
@@ -107,6 +106,8 @@ class DeadCounters:
         return cache[root]
 
     def _substitute(self, expr: Expr, literals: Mapping[int, Expr]) -> Expr:
+        from conclave.semantics.transitions.substitution import substitute
+
         cache = self._substituted.setdefault(tuple(sorted(literals.items(), key=lambda item: item[0])), {})
         with self._terms.quantifying():  # this rebuilds the model's reads of slots, and adds none
             return substitute(self._terms, expr, literals, cache)

@@ -24,7 +24,6 @@ from conclave.semantics.compiler.iteration import Visitor, WantsMore, reject_map
 from conclave.semantics.compiler.kinds import describe, has_type, is_dict, is_mapping, is_none, is_sequence
 from conclave.semantics.compiler.lists import constant_key
 from conclave.semantics.compiler.sequences import select_entries, sliced
-from conclave.semantics.compiler.sorting import sort_elements
 from conclave.semantics.compiler.special_methods import (
     AS_KEY,
     SEQUENCE,
@@ -283,6 +282,8 @@ def _update(evaluator: Evaluator, receiver: Any, node: Node, other: Any, /) -> A
 
 
 def _most_common(evaluator: Evaluator, receiver: Any, node: Node, count: Any = None, /) -> Any:
+    from conclave.semantics.compiler.sorting import sort_elements
+
     pairs = to_list(evaluator, _items(evaluator, receiver, node), node)
     ranked = sort_elements(evaluator, pairs, lambda pair: pair.items[1], evaluator.terms.true, node)
     if count is None or is_none(count):

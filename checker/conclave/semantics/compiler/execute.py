@@ -29,7 +29,6 @@ from conclave.semantics.compiler.kinds import has_type, is_iterator, is_none
 from conclave.semantics.compiler.local_variables import Jumps, Names, merge_names
 from conclave.semantics.compiler.loop_limits import RunningStates
 from conclave.semantics.compiler.sequences import require_order
-from conclave.semantics.compiler.set_order import OrderCheck
 from conclave.semantics.compiler.symbolic_values import (
     BOX_NUMBERS,
     NONE,
@@ -311,6 +310,8 @@ class Executor:
         content = evaluator.rvalue(collection, node) if isinstance(collection, Cases) else collection
         order_check = None
         if not is_ordered(evaluator, content, node):
+            from conclave.semantics.compiler.set_order import OrderCheck
+
             order_check = OrderCheck(evaluator, node, frame, has_python_order(evaluator, content, node))
 
         def body(item: Any) -> None:

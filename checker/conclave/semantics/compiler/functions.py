@@ -20,7 +20,6 @@ from conclave.semantics.compiler import dicts, iterators, records
 from conclave.semantics.compiler.attributes import attribute
 from conclave.semantics.compiler.conversion import ConversionError, as_set
 from conclave.semantics.compiler.evaluator import Evaluator
-from conclave.semantics.compiler.formatting import format_values
 from conclave.semantics.compiler.iteration import to_list, visit
 from conclave.semantics.compiler.kinds import (
     describe,
@@ -190,6 +189,12 @@ def _copy(evaluator: Evaluator, node: Builtin, obj: Any) -> Any:
     return evaluator.map_objects(obj, lambda case: records.copy_object(evaluator, case, node, is_deep), node)
 
 
+def _text(evaluator: Evaluator, node: Builtin, values: Any, template: Any) -> Text:
+    from conclave.semantics.compiler.formatting import format_values
+
+    return format_values(evaluator, template.value.format, values.items, node) if template.value else Text()
+
+
 BUILTINS: dict[str, Callable[..., Any]] = iterators.BUILTINS | {
     "when": _when,
     "within": _within,
@@ -209,8 +214,6 @@ BUILTINS: dict[str, Callable[..., Any]] = iterators.BUILTINS | {
     ),
     "deque": lambda evaluator, node, items: evaluator.box(replace(to_list(evaluator, items, node), kind="deque")),
     "defaultdict": lambda evaluator, node, factory: evaluator.box(replace(DICT, missing=factory)),
-    "text": lambda evaluator, node, values, template: (
-        format_values(evaluator, template.value.format, values.items, node) if template.value else Text()
-    ),
+    "text": _text,
     "print": lambda evaluator, node, values: NONE,
 }

@@ -59,7 +59,6 @@ from conclave.semantics.compiler.typed_values import from_plain, truth
 from conclave.semantics.frontend import core
 from conclave.semantics.frontend.core import Node
 from conclave.semantics.transitions.expr import Expr, Sort
-from conclave.semantics.transitions.substitution import substitute_each
 
 MIN_GENERIC_SCAN = 4
 """A queue or bag with fewer slots is scanned element by element."""
@@ -495,6 +494,8 @@ class _GeneratorUnroller:
 
         Links can be long, so the predicate is executed once for a generic element and instantiated for each slot.
         """
+        from conclave.semantics.transitions.substitution import substitute_each
+
         evaluator = self.evaluator
         predicate = self.node.element
         if not has_type(collection, (types.BagType, types.FifoType)) or not _is_call_free(predicate):

@@ -19,7 +19,6 @@ from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.iteration import to_list
 from conclave.semantics.compiler.kinds import has_type, is_deque
 from conclave.semantics.compiler.sequences import SliceBounds, checked_index, dense, ranks, select_entries, sliced
-from conclave.semantics.compiler.sorting import sort_elements
 from conclave.semantics.compiler.symbolic_values import LIST, NONE, Aggregate, Box, Place
 from conclave.semantics.compiler.typed_values import integer, truth
 from conclave.semantics.frontend.core import Node
@@ -178,6 +177,8 @@ def _reverse(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
 
 
 def _sort(evaluator: Evaluator, receiver: Any, node: Node, *, key: Any = None, reverse: Any = None) -> Any:
+    from conclave.semantics.compiler.sorting import sort_elements
+
     target, old = _read(evaluator, receiver, node)
     is_reversed = evaluator.truth(reverse or truth(evaluator.terms.false), node)
     return _write(evaluator, target, sort_elements(evaluator, old, key, is_reversed, node), node)

@@ -17,7 +17,6 @@ from conclave.language.data import types
 from conclave.language.model import did_you_mean
 from conclave.semantics.compiler import dicts, lists, queues, records, sets
 from conclave.semantics.compiler.evaluator import Evaluator
-from conclave.semantics.compiler.formatting import format_values
 from conclave.semantics.compiler.iteration import to_list
 from conclave.semantics.compiler.kinds import describe, has_type, is_string
 from conclave.semantics.compiler.special_methods import tabulate_checked
@@ -44,6 +43,8 @@ def _tabulated_method(name: str) -> Callable[..., Any]:
             for item in to_list(evaluator, arguments[0], node).items:
                 evaluator.map_cases(item, lambda case: require_string(case, node), node)
         if name == "format" and isinstance(receiver, Static):
+            from conclave.semantics.compiler.formatting import format_values
+
             return format_values(evaluator, *positional_call(receiver.value.format, arguments, keywords), node)
         if name in ("format", "join"):
             return Text()

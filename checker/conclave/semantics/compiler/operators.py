@@ -19,7 +19,6 @@ from conclave.language.data import types
 from conclave.semantics.compiler import dicts, sets
 from conclave.semantics.compiler.comparison import comparable_pair
 from conclave.semantics.compiler.evaluator import Evaluator
-from conclave.semantics.compiler.formatting import format_values
 from conclave.semantics.compiler.iteration import require_unrollable, to_list
 from conclave.semantics.compiler.kinds import (
     describe,
@@ -94,6 +93,8 @@ def binary(evaluator: Evaluator, symbol: str, left: Any, right: Any, node: Node)
         return result
 
     if symbol == "%" and isinstance(a, Static) and is_string(a):
+        from conclave.semantics.compiler.formatting import format_values
+
         return format_values(evaluator, operator.mod, [a, right], node)
     if isinstance(a, Text) or isinstance(b, Text) or (symbol == "%" and is_string(a)):
         if symbol == "+":

@@ -18,8 +18,6 @@ from conclave.semantics.compiler.iteration import reject_map, scanning, to_list,
 from conclave.semantics.compiler.kinds import cases_of, describe, has_type, is_float, is_iterator, is_opaque, is_string
 from conclave.semantics.compiler.operators import binary
 from conclave.semantics.compiler.sequences import require_order
-from conclave.semantics.compiler.set_order import are_same
-from conclave.semantics.compiler.sorting import extreme, sort_elements
 from conclave.semantics.compiler.special_methods import custom_method
 from conclave.semantics.compiler.symbolic_values import NOTHING, Aggregate, Frame, Value
 from conclave.semantics.compiler.truth_tests import check_condition
@@ -84,6 +82,8 @@ def _sum(evaluator: Evaluator, node: Reduce, iterable: Any, key: None, start: An
 
 
 def _extreme(evaluator: Evaluator, node: Reduce, iterable: Any, key: Any, default: Any, reverse: None) -> Any:
+    from conclave.semantics.compiler.sorting import extreme
+
     value, nonempty = extreme(evaluator, iterable, key, node.kind == "max", node.over, node)
     return _or_default(evaluator, node, value, nonempty, default)
 
@@ -98,6 +98,8 @@ def _or_default(evaluator: Evaluator, node: Reduce, value: Any, nonempty: Expr, 
 
 
 def _next(evaluator: Evaluator, node: Reduce, iterable: Any, key: None, default: Any, reverse: None) -> Any:
+    from conclave.semantics.compiler.set_order import are_same
+
     terms = evaluator.terms
     if not all(is_iterator(case) for case, _ in cases_of(terms, iterable)):
         raise node.refuse(f"next of {describe(iterable)}, which is no iterator", f"write next(iter({node.over.text}))")
@@ -121,6 +123,8 @@ def _next(evaluator: Evaluator, node: Reduce, iterable: Any, key: None, default:
 
 
 def _sorted(evaluator: Evaluator, node: Reduce, iterable: Any, key: Any, default: None, reverse: Value | None) -> Any:
+    from conclave.semantics.compiler.sorting import sort_elements
+
     is_reversed = evaluator.terms.false if reverse is None else reverse.leaf
     return evaluator.box(sort_elements(evaluator, to_list(evaluator, iterable, node.over), key, is_reversed, node))
 

@@ -29,7 +29,6 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import is_wait, wait
 from conclave.semantics.interpreter import partial_sends
 from conclave.semantics.interpreter.instrumented import Instrumentation, function_that_failed, instrumentation
-from conclave.semantics.interpreter.timed_steps import TimedSteps
 
 LIVE_STEPS: WeakKeyDictionary[Model, Mapping[State, Sequence[Step]]] = WeakKeyDictionary()
 """For the model of a ``StateTable``, the steps of each state that no guard disables. A rule may have thousands."""
@@ -60,7 +59,7 @@ class Interpreter:
         self._rules = {rule.name: rule for rule in model.rules}
         self._choices: dict[str, list[Step]] = {}
         """For each rule, one step per choice of its declared parameters."""
-        self.timing: TimedSteps | None = None
+        self.timing = None
         self.clocked = None
         self._ignores_pauses = False
         self._has_partial_sends = bool(last_sent_variables(model))
@@ -71,6 +70,8 @@ class Interpreter:
                 model, clock, self.steps, self._untimed_obstacle, self._obstacle_if_awake, self.evaluate
             )
         elif any(rule.expiry for rule in model.rules):
+            from conclave.semantics.interpreter.timed_steps import TimedSteps
+
             self.timing = TimedSteps(model, self.steps, self._untimed_obstacle)
 
     def initial_states(self) -> Iterator[State]:

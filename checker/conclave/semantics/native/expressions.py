@@ -14,7 +14,6 @@ from conclave.semantics.native.membership import MembershipQuery, split_membersh
 from conclave.semantics.native.queue_code import QueueEmitter
 from conclave.semantics.native.queues import WORD, QueueShape
 from conclave.semantics.native.scoped_cache import ScopedCache
-from conclave.semantics.native.tables import emit_table_entry
 from conclave.semantics.native.value_numbering import ValueNumbering
 from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms
 
@@ -357,6 +356,8 @@ class NativeTranslator:
         return (self._emit(f"or i64 {result}, {const_i64(constant)}") if constant else result,)
 
     def _entry(self, expr: Expr) -> Value:
+        from conclave.semantics.native.tables import emit_table_entry
+
         return (emit_table_entry(self.function, expr.data, self.scalar(expr.args[0])),)
 
     # Queues.

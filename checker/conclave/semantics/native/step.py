@@ -20,7 +20,6 @@ from conclave.semantics.native.guards import HorizonFlags, Stage, cheap_first, i
 from conclave.semantics.native.kernels.structs import GROUP_BITS, MARK_BIT
 from conclave.semantics.native.layout import StateLayout
 from conclave.semantics.native.probes import Probe, Probes
-from conclave.semantics.native.short_circuit import emit_short_circuit
 from conclave.semantics.transitions.expr import Expr, Op
 from conclave.semantics.transitions.system import SHARED, Instance, TransitionSystem
 
@@ -264,6 +263,8 @@ class _ChunkEmitter:
     def _condition(self, condition: Expr) -> str:
         is_new_disjunction = condition.op is Op.OR and condition not in self.translator.cache
         if is_new_disjunction and not is_within([condition], MAX_EAGER_DISJUNCTION):
+            from conclave.semantics.native.short_circuit import emit_short_circuit
+
             return emit_short_circuit(self.translator, condition)
         return self.translator.scalar(condition)
 

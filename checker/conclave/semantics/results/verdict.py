@@ -40,7 +40,6 @@ from conclave.semantics.results.limits import Limit, LimitKind, chosen_among
 from conclave.semantics.results.notes import DetailNote, assumption_note
 from conclave.semantics.results.safeguards import TESTS_CHOSEN_BOUNDS, Safeguard, first_release_with
 from conclave.semantics.results.scope_text import Extent, Method, Setting, describe_scope, setting_of
-from conclave.semantics.traces.display_hooks import render_picture
 from conclave.semantics.traces.trace import Trace, with_waits
 
 if TYPE_CHECKING:
@@ -325,6 +324,8 @@ class Verdict:
         return f"<{self.property}: {self.outcome.value}{length}>"
 
     def _repr_html_(self) -> str | None:
+        from conclave.semantics.traces.display_hooks import render_picture
+
         return render_picture(self)
 
 
@@ -713,4 +714,6 @@ class Run:
         return f"<{self.title}: {summary}{warned}>"
 
     def _repr_html_(self) -> str | None:
+        from conclave.semantics.traces.display_hooks import render_picture
+
         return render_picture(self)

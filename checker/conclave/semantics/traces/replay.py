@@ -9,7 +9,6 @@ from conclave.language.data.types import Type
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Argument, Step
 from conclave.language.timeouts.waits import is_wait
-from conclave.semantics.interpreter.growth import closes_loop
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.interpreter.interpreter import Interpreter, Message, StepOutcome
 from conclave.semantics.traces.trace import Change, Trace, TraceStep, changes_between
@@ -28,6 +27,8 @@ def replay(model: Model, initial: State, steps: Sequence[Step], loop_start: int 
     Raise ``ReplayError`` if the state is not initial, a step is disabled, a step other than the last is a model error,
     or the loop that begins after ``loop_start`` steps does not close.
     """
+    from conclave.semantics.interpreter.growth import closes_loop
+
     interpreter = Interpreter(model)
     if not model.is_initial(initial):
         raise ReplayError(f"the run starts in a state that is not initial: {initial}")

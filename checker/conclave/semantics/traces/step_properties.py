@@ -24,7 +24,6 @@ from conclave.language.model import Model, State, did_you_mean
 from conclave.language.properties import Abstraction, Property, Scope, abstractions_of
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter, as_model_error
-from conclave.semantics.traces.absolute_counters import absolute_model, with_absolute_counters
 from conclave.semantics.traces.replay import ReplayError, replay
 from conclave.semantics.traces.trace import Trace, changes_between
 
@@ -67,6 +66,8 @@ class EveryStep:
         raise ReplayError(f"a step is said to violate {self.method.__name__}; the interpreter finds none")
 
     def describe_violation(self, trace: Trace, is_shortest: bool) -> str:
+        from conclave.semantics.traces.absolute_counters import with_absolute_counters
+
         absolute = with_absolute_counters(trace)
         remark = " (a shortest counterexample)" if is_shortest else ""
         return f"Step {len(absolute)}{remark}, {absolute[-1].step}, {self._describe_last_step(absolute)}."
@@ -99,6 +100,8 @@ class Refinement(EveryStep):
             open_size(model, self._concrete_size(size).name, value, size.keyword)
 
     def _bind_abstract(self, model: Model, abstraction: Abstraction) -> Model:
+        from conclave.semantics.traces.absolute_counters import absolute_model
+
         cls = abstraction.model
         pos = position_of(self.method)
         if "within" in reachable_names(cls, cls.rule_names):

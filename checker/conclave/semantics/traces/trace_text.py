@@ -25,12 +25,9 @@ from conclave.language.steps import Step
 from conclave.language.tables import NumberedType
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS_LEFT, budget_of
 from conclave.language.timeouts.expansion import DUE
-from conclave.semantics.interpreter.growth import growing_variables, shape_of
 from conclave.semantics.interpreter.interpreter import Interpreter, Message
 from conclave.semantics.interpreter.parties import is_party_of, party_types
 from conclave.semantics.traces.shown_variables import hidden_names
-from conclave.semantics.traces.state_wording import StateWording
-from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace, TraceStep
 
 _MAX_STEPS = 40
@@ -129,6 +126,8 @@ def format_value(typ: Type, value: Plain) -> str:
 
 def partition_sides(model: Model, rule: Rule, step: Step) -> str:
     """Return the sides into which a step splits the network, as ``0, 1 | 2``; "" for any other step."""
+    from conclave.semantics.traces.state_wording import StateWording
+
     if step.rule != "partition" or not isinstance(model, Partitions) or rule.function is None:
         return ""
     # A model's own rule of this name has a bit mask only if it passes its argument on.
@@ -169,6 +168,8 @@ def format_step(model: Model, step: TraceStep) -> str:
 
 def budget_names(model: Model) -> frozenset[str]:
     """Return the variables that reports omit: they count remaining faults, or the time between a program's steps."""
+    from conclave.semantics.traces.state_wording import StateWording
+
     faults = ["crashes", "restarts", "wrong_suspicions", "hangs", "pauses", "drift", "party_crashes", "party_restarts"]
     faults += ["partitions", "broken_links", "cut_links", "party_cuts"]
     if isinstance(model, Coordination):
@@ -286,6 +287,8 @@ def describe_irrelevant_steps(trace: Trace) -> str:
 
 def describe_loop(trace: Trace) -> str:
     """Describe how a lasso ends; empty for a finite run."""
+    from conclave.semantics.traces.time_axis import TimeAxis
+
     if trace.loop_start is None:
         return ""
     if trace.loop_start == len(trace):
@@ -348,6 +351,8 @@ def format_length(trace: Trace) -> str:
 
 def describe_round(lifted: Model, before: State, after: State) -> str:
     """Say what grows between the first and the last state of a loop; "" if nothing does."""
+    from conclave.semantics.interpreter.growth import growing_variables, shape_of
+
     shapes = zip(lifted.variables, shape_of(lifted, before), shape_of(lifted, after), strict=True)
     if histories := [f"{name} grows" for name, old, new in shapes if old != new]:
         return join_with_and(histories)

@@ -12,7 +12,6 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from conclave.base.cores import usable_cores
-from conclave.base.shared_work import sharing_work
 from conclave.checking.engine import Engine, PortfolioRole, timed_run
 from conclave.engines.smt.effort import BOUNDED, INDUCTION, REACHABILITY, Effort, Stage
 from conclave.language.classes.marks import MEASURE, marked_names
@@ -133,6 +132,7 @@ class InductionEngine(SymbolicEngine):
         return request.selection.names - {NO_MODEL_ERROR.name}
 
     def check(self, request: Request) -> Run:
+        from conclave.base.shared_work import sharing_work
         from conclave.checking.adapters.symbolic.lemma_verdicts import provable_formulas
         from conclave.checking.adapters.symbolic.lemmas_first import check_lemmas_first
 
