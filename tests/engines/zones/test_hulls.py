@@ -6,22 +6,28 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from random import Random
+from runpy import run_path
 
 import pytest
 
-from conclave import Election, Param, Range, Var, check, invariant, leads_to, temporal, timeout, when
+from conclave import Election, Map, Param, Range, Var, check, invariant, leads_to, temporal, timeout, when
+from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
+from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking.adapters.explorer.zones.ahead import Ahead
+from conclave.checking.adapters.explorer.zones.check import check_with_zones
 from conclave.checking.adapters.explorer.zones.findings import ZoneFindings
 from conclave.checking.adapters.explorer.zones.hulls import HullFindings
-from conclave.checking.adapters.explorer.zones.temporal import Conditions
+from conclave.checking.adapters.explorer.zones.temporal import Conditions, ZoneRuns
 from conclave.checking.asking.background import Background
+from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.questions import uses_zones
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.zones.audit import random_walk
 from conclave.engines.zones.automaton import Automaton
-from conclave.engines.zones.search import ZoneSearch
+from conclave.engines.zones.graph import ZoneGraph
+from conclave.engines.zones.search import Approximation, ZoneSearch, initial_locations
 from conclave.engines.zones.space import Undecided, ZoneSpace
 from conclave.engines.zones.symmetry import find_renamings, identity
 from conclave.language.data.counters import with_dead_counters_of
@@ -30,7 +36,7 @@ from conclave.language.timeouts.waits import control_copy
 from conclave.regression.comparing.mutants import mutants_of
 from conclave.semantics.native.compiled import compile_native
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome, Stop
 from tests.durations.test_against_reference import case_of
 from tests.engines.zones.test_against_ticks import generated_election
 from tests.generation.examples import batches
@@ -196,6 +202,109 @@ def test_a_failover_time_that_no_run_attains_is_an_upper_bound() -> None:
     assert str(exact.verdicts["recovery"].failover) == str(90 + 90 + 10 + 100)
     assert str(hulls.verdicts["recovery"].failover).startswith("at most ")
     assert hulls.verdicts["recovery"].failover.as_dict()["exact"] is False
+
+
+IDLE, WARMING, BUSY, WAITING, DONE = range(5)
+"""With these values, the representatives of an early and of a late start have different nodes ahead."""
+
+
+class Staggered(Election):
+    """Two nodes begin 50 apart, so they are never busy at once. The hull of both orders lets them begin together.
+
+    The first search covers one order by renaming the other. A search of outages joins them, since one is later.
+    """
+
+    n = Param(2)
+    stage = Map(Election.Node, Range(5))
+    leads = Map(Election.Node, bool)
+
+    @timeout(by=None, after=10)
+    def postpone(self):
+        when(all(self.stage[j] == IDLE for j in self.Node))
+        for j in self.Node:
+            self.stage[j] = WAITING
+
+    @timeout(i=Election.Node, after=10)
+    def begin(self, i):
+        when(all(self.stage[j] == IDLE for j in self.Node))
+        self.stage[i] = WARMING
+
+    @timeout(i=Election.Node, after=20)
+    def begin_late(self, i):
+        when(all(self.stage[j] == WAITING for j in self.Node))
+        self.stage[i] = WARMING
+
+    @timeout(i=Election.Node, after=50)
+    def follow(self, i):
+        when(self.stage[i] in (IDLE, WAITING) and any(self.stage[j] == WARMING for j in self.Node))
+        self.stage[i] = WARMING
+
+    @timeout(i=Election.Node, after=100)
+    def work(self, i):
+        when(self.stage[i] == WARMING)
+        assert all(self.stage[j] != BUSY for j in self.Node)
+        self.stage[i] = BUSY
+
+    @timeout(i=Election.Node, after=10)
+    def finish(self, i):
+        when(self.stage[i] == BUSY)
+        self.stage[i] = DONE
+
+    @timeout(i=Election.Node, after=500)
+    def lead(self, i):
+        when(all(self.stage[j] == DONE and not self.leads[j] for j in self.Node))
+        self.leads[i] = True
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+
+@pytest.mark.parametrize("name", ["leader within", "recovery"])
+def test_a_further_search_that_a_spurious_model_error_stops_proves_nothing(name: str) -> None:
+    hulls, exact = searches_of(Staggered(leader_within=400), [name], is_symmetric=True)
+    assert hulls.verdicts["no model error"].is_proof
+    assert name not in hulls.verdicts
+    assert exact.verdicts[name].is_proof == (name == "recovery")
+
+
+def test_a_graph_keeps_its_waiting_zones_while_the_search_goes_on() -> None:
+    """Otherwise, a vertex that lacks its transitions would pass for quiescent."""
+    space = searches_of(Gap(), ["is missed"])[1].search.space
+    search = ZoneSearch(space).from_start(initial_locations(space))
+    graph = ZoneGraph(search)
+    search.finished()
+    assert not graph.is_expanded.any()
+
+
+def check_with_open_properties(monkeypatch, left_open: dict[Approximation, str], n=5, **limits):
+    """Check heartbeats by both searches, each of which leaves one property undecided. Ticks decide nothing."""
+    verdict = ZoneRuns.verdict
+
+    def unless_left_open(runs, prop, formula, builder):
+        if left_open.get(runs.zones.search.approximation) == prop.name:
+            raise Undecided("left open")
+        return verdict(runs, prop, formula, builder)
+
+    monkeypatch.setenv(LOW_THRESHOLDS, "1")
+    monkeypatch.setattr(ZoneRuns, "verdict", unless_left_open)
+    model = run_path(str(HEARTBEAT))["Heartbeat"](n=n, crashes=1, slow_links=0, latency=51)
+    request = Request(model, properties=["termination", "recovery"], threads=1, may_use_hulls=True, **limits)
+    return check_with_zones(request, lambda rest: all_unknown(rest, "explorer", Stop(Cause.INCONCLUSIVE, "too large")))
+
+
+@pytest.mark.middle
+def test_what_the_exact_search_leaves_open_keeps_the_answer_of_the_hulls(monkeypatch) -> None:
+    left_open = {Approximation.HULLS: "recovery", Approximation.NONE: "termination"}
+    assert check_with_open_properties(monkeypatch, left_open).holds
+
+
+@pytest.mark.middle
+def test_a_check_that_ends_at_its_limit_counts_the_exact_zones(monkeypatch) -> None:
+    """The search for sizes tells from that count that it must fall back on a bound."""
+    result = check_with_open_properties(monkeypatch, {Approximation.HULLS: "recovery"}, n=7, max_states=2000)
+    assert result.verdict("termination").is_proof
+    assert not result.is_complete
+    assert result.figures.states > 2000
 
 
 @pytest.mark.middle

@@ -34,6 +34,8 @@ class ZoneGraph:
         self.zones = np.empty(search.fields.stored, np.int64)
         room = space.kernels.number_zones(search.fields, self.zones)
         self.locations = space.column(Zone.location, self.zones)
+        self.is_expanded: BoolArray = space.column(Zone.covers, self.zones) != 0
+        """The mask of the vertices that have their transitions. These are all, if the search has finished."""
 
         offsets = np.zeros(self.zones.size + 1, np.int64)
         columns = [reserve(room, dtype) for dtype in (np.uint32, np.uint32, np.int64)]
@@ -54,11 +56,6 @@ class ZoneGraph:
         return np.asarray(self.space.column(Location.is_urgent, self.locations) != 0)
 
     @cached_property
-    def is_expanded(self) -> BoolArray:
-        """The mask of the vertices that have their transitions. These are all, once the search has finished."""
-        return np.asarray(self.space.column(Zone.covers, self.zones) != 0)
-
-    @cached_property
     def initial(self) -> Int64Array:
         """The vertices whose locations are initial."""
         return np.flatnonzero(np.isin(self.locations, initial_locations(self.space)))
@@ -75,7 +72,7 @@ class ZoneGraph:
 
     def search_again(self, labels: BoolArray | bool = True, **options: Any) -> ZoneSearch:
         """Return a new search with the same approximation. The arguments are those of ``ZoneSearch``."""
-        return ZoneSearch(self.space, labels, approximation=self.search.approximation, **options)
+        return ZoneSearch(self.space, labels, approximation=self.search.approximation, is_further=True, **options)
 
     def region(self, vertices: BoolArray) -> Int64Array:
         """Return the numbers of the vertices' locations. In a search that is not plain, these are representatives."""

@@ -50,6 +50,7 @@ class ZoneSearch:
     is_plain: it renames no node, so that its cycles are those of runs, and tell the nodes apart.
     is_exact: a larger zone covers no smaller one, so that a run can follow each cycle.
     outage_limit: up to which time it counts how long a leader has been owed.
+    is_further: another search has ruled out model errors. If larger hulls meet one, it raises ``Undecided``.
     """
 
     def __init__(
@@ -61,9 +62,11 @@ class ZoneSearch:
         is_exact: bool = False,
         outage_limit: int = 0,
         approximation: Approximation = Approximation.NONE,
+        is_further: bool = False,
     ) -> None:
         self.space = space
         self.approximation = approximation
+        self._is_further = is_further
         self.base: ZoneSearch | None = None
         """The search whose zones are the roots of this one."""
         self.end_of_roots = 0
@@ -147,6 +150,8 @@ class ZoneSearch:
                 raise MemoryError
             if self.space.fields.obstacle == TOO_MANY_CLOCKS:
                 raise Undecided(f"more than {MAX_CLOCKS - 2} timers and messages are under way at once")
+            if self.has_failed and self._is_further:
+                raise Undecided("a model error that no run has stops a search of the zones")
             yield self.fields.work
 
     def abandon(self) -> None:

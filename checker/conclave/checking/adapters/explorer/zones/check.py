@@ -86,7 +86,7 @@ def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run
         return logged_search(EXPLORER, check_with_ticks, request)
     except GaveUp as problem:
         return all_unknown(request, EXPLORER, stop_with_remedy(problem.cause, problem))
-    names = [*check.exact.undecided, *_at_horizon_for_good(request, result)]
+    names = [*check.undecided, *_at_horizon_for_good(request, result)]
     if not names or result.interrupted or result.lacked_resources:
         return result
 
@@ -310,6 +310,16 @@ class _ZoneCheck:
     # The result.
 
     @property
+    def undecided(self) -> list[str]:
+        """The properties that neither the complete graph of exact zones nor the hulls decide."""
+        return [name for name in self.exact.undecided if name not in self._answers_of_hulls_alone()]
+
+    def _answers_of_hulls_alone(self) -> dict[str, Verdict]:
+        """Return the final verdicts of the hulls on the properties that the exact graph does not decide."""
+        verdicts = {} if self._hulls is None else self._hulls.verdicts
+        return {name: one for name, one in verdicts.items() if one.is_final and name in self.exact.undecided}
+
+    @property
     def _count(self) -> str:
         return plural(self._stored, "zone")
 
@@ -335,15 +345,16 @@ class _ZoneCheck:
         if self._hulls is not None and self._hulls.runs is not None:
             verdicts |= self._hulls.verdicts
             found = self._hulls if found.runs is None else found
-        verdicts |= self.exact.verdicts
+        verdicts |= self.exact.verdicts | self._answers_of_hulls_alone()
         listed = (verdicts[prop.name] for prop in asked if prop.name not in self._left_out)
         rules = () if found.runs is None else tuple(_rule_statistics(found.runs.zones))
+        is_complete = stop is None or self.exact.runs is not None
         result = Run(
             model,
             request.name,
             parameters=shown_parameters(model),
             verdicts=tuple(listed),
-            figures=self._statistics(found, is_complete=stop is None or self.exact.runs is not None),
+            figures=self._statistics(found if is_complete else self.exact, is_complete),
             rules=rules,
             notes=(*never_enabled_notes(model, rules), *reading_notes(model)),
             interrupted=stop is not None and stop.cause is Cause.INTERRUPT,

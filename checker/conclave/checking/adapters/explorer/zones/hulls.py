@@ -11,6 +11,7 @@ assume of a graph, since one with subsumption also has paths that no run follows
 * Stopped time and lasting ties are ruled out by such tests, too. That chance can avoid ties depends on locations alone.
 * *No dead end* follows from two such claims: time can pass, and each run without faults and ties reaches the goal.
 * A further search begins in hulls, which include all real beginnings. Its longest outage is thus an upper bound.
+  It may join zones that the first search has only covered. If a model error then stops it, it decides nothing.
 
 A claim that some run exists does not carry over. A counterexample, a model error or a failover time counts once the
 interpreter has replayed it. A proof is not vacuous only if a search with one order of deliveries shows that.
