@@ -1,4 +1,8 @@
-"""A search of zones. The first begins in the initial states; others go over a part of its zones again, more closely."""
+"""A search of zones. The first begins in the initial states; others go over a part of its zones again, more closely.
+
+All searches of a model share the locations of one ``ZoneSpace``. Each runs in slices, between which its caller can
+report violations or stop it.
+"""
 
 from __future__ import annotations
 
