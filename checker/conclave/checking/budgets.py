@@ -118,6 +118,19 @@ LOOP_PROOF_STEPS = 6000
 FAIR_LOOP_STEPS = 60_000
 """The steps for all loops that are fair by construction. A proof tries every step of the model in each state."""
 
+# Timed runs.
+
+TIMED_RUN_STEPS = 2_000_000
+"""For the runs that jump from deadline to deadline: 10 s with three nodes, and up to a minute with five."""
+FIRST_TIMED_RUN_STEPS = 300_000
+"""Beside a search, the rest waits for ``ENOUGH_SECONDS``. Most bugs of drafts show in a tenth of these."""
+TIMED_STEPS_AFTER_VIOLATION = 30_000
+"""The other invariants mostly fail in similar runs, or not at all."""
+TIMED_SHRINKING_STEPS = 30_000
+"""For each violation. The user sees it only afterwards."""
+TIMED_RUNS_BYTES = 64 << 20
+"""For their locations. Half of it holds the longest run of five nodes."""
+
 # Trials of advice. With less, more advice comes untried, and guesses not at all.
 
 TRIAL_WORK = 0.9
@@ -148,6 +161,10 @@ SECONDS_ALONE = 2.0
 """Most checks have ended by then. A worker that is forked later keeps a copy of all states found until then."""
 ENOUGH_SECONDS = 30.0
 """After this time, a ◐ for a stall that outlasts the longest timeout ends the check."""
+ZONE_SECONDS_WITH_VIOLATION = 75.0
+"""A search of zones that has a violation stops then. A search of a minute ends before, even beside side searches."""
+ADVICE_OVERTIME_SECONDS = 2.5
+"""Advice ends so long after the time limit. Preparing the counterexamples may have used up that time."""
 SECONDS_AFTERWARDS = 15.0
 """For the smaller configurations, if the memory has ended first. The user is waiting for an unknown."""
 SECONDS_WITHOUT_ANSWER = 15.0

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
 
-from conclave.base.deadline import Cause, Deadline
+from conclave.base.deadline import Cause, Deadline, OutOfTime, deadline_scope
 from conclave.base.errors import ConclaveError
 from conclave.checking import budgets
 from conclave.checking.advice import remarks, settings, terms, timing
@@ -34,16 +34,23 @@ _MINOR = ("no dead leader", "agreement", "no stuck state", "no dead end")
 def advise(request: Request, result: Run) -> list[str]:
     work = budgets.TIMED_TRIAL_WORK if timing_of(result.model).has_durations else budgets.TRIAL_WORK
     supervisor = Supervisor.of(request)
-    trials = list(_trials(replace(request, memory=supervisor.search_memory), result))
+    deadline = _with_overtime(request.deadline)
+    with deadline_scope(deadline):
+        trials = list(_trials(replace(request, memory=supervisor.search_memory), result))
     count = sum(trial.suggestion.change is not None for trial in trials)
     for trial in trials:
         trial.work = work * budgets.FULL_TRIALS / max(count, budgets.FULL_TRIALS)
 
     if work and not result.interrupted:
-        remaining = request.deadline.remaining
         with supervisor.supervising():
-            run_trials(trials, Deadline(None if remaining is None else remaining + work), supervisor)
+            run_trials(trials, deadline, supervisor)
     return [trial.advice for trial in trials if trial.advice]
+
+
+def _with_overtime(deadline: Deadline) -> Deadline:
+    if deadline.seconds is None:
+        return Deadline()
+    return Deadline(deadline.seconds + budgets.ADVICE_OVERTIME_SECONDS, deadline.started)
 
 
 def _failures(result: Run) -> list[Verdict]:
@@ -62,7 +69,7 @@ def _trials(request: Request, result: Run) -> Iterator[Trial]:
         made: list[tuple[Suggestion, Verdict]] = []
         for verdict in failures:
             assert verdict.trace is not None
-            with suppress(ConclaveError):  # the model may fail off the counterexample
+            with suppress(ConclaveError, OutOfTime):  # the model may fail off the counterexample
                 made += [(suggestion, verdict) for suggestion in suggest(result, verdict, verdict.trace)]
         if made:
             first = made[0][0]

@@ -17,6 +17,7 @@ from conclave.semantics.traces.starved_timeouts import describe_starvation
 NO_STALLS = "add slow_links=0, which stops checking late messages"
 SMALLER = "choose smaller parameters"
 WILL_NOT_FIT = "it needs all states, and these will probably not fit into memory"
+STOPPED_AT_VIOLATION = Stop(Cause.TIME, "the search stopped after a violation; fix that first, or give --seconds")
 
 
 class Remedies(str):

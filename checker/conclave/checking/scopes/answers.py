@@ -75,6 +75,10 @@ class Answers:
             self.weaker[name] = [*answers, *self.weaker.get(name, ())]
 
     @property
+    def refuted(self) -> set[str]:
+        return {name for name, verdict in self.runs.items() if not verdict.has_witness}
+
+    @property
     def answered(self) -> set[str]:
         return {*self.runs, *self.proofs}
 

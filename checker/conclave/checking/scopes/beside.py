@@ -17,10 +17,10 @@ from conclave.checking.asking.follow_up import Ask
 from conclave.checking.asking.log import asking
 from conclave.checking.asking.search import FoldedSearch
 from conclave.checking.asking.supervisor import Supervisor, detached
-from conclave.checking.asking.unknown import SMALLER, all_unknown, stop_with_remedy
+from conclave.checking.asking.unknown import SMALLER, STOPPED_AT_VIOLATION, all_unknown, stop_with_remedy
 from conclave.checking.decision import decide
 from conclave.checking.evidence import Answer, Carries
-from conclave.checking.questions import longest_stall
+from conclave.checking.questions import longest_stall, uses_zones
 from conclave.checking.scopes.answers import Answers
 from conclave.checking.scopes.easier import FEWER_NODES, SHORTER_STALLS, SMALLER_SCOPES
 from conclave.checking.scopes.random_runs import RANDOM_RUNS
@@ -32,7 +32,7 @@ from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
-from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.semantics.results.verdict import ALL_DECIDED, Outcome, Run, Stop, Verdict
 from conclave.semantics.results.weaker import describe_delays
 
 if TYPE_CHECKING:
@@ -44,7 +44,7 @@ SIDE_SEARCHES = [SHORTER_STALLS, RANDOM_RUNS, FEWER_NODES, SMALLER_SCOPES]
 Plan = Callable[[Request, Ask, FoldedSearch], Run]
 """Takes one scope to its final verdicts."""
 
-_ANSWERED = "the easier scopes have answered"
+_ANSWERED = Stop(Cause.TIME, "the easier scopes have answered")
 
 
 class SideSearches:
@@ -68,7 +68,10 @@ class SideSearches:
         self._side_runs: list[Answer] = []
         """What the user has seen stands, even if the search ends without it, as within a bound of its own."""
         self._attempt = Attempt()
-        self._is_abandoned = False
+        self._stop: Stop | None = None
+        """Why the user's question was abandoned."""
+        self._refuted_at: float | None = None
+        """The time of the first violation."""
 
     def check(self) -> Run:
         try:
@@ -79,19 +82,27 @@ class SideSearches:
             result = all_unknown(self._request, self._engine, self._stop_for(problem))
 
         self._replay_violations()
+        if self._stop is ALL_DECIDED:
+            self._include_reports()
+            runs = [Answer(verdict, Carries.RUNS) for verdict in self._found.runs.values()]
+            return decide(result, [*runs, *self._side_runs])
         is_unbounded = any(verdict.cause is Cause.UNBOUNDED for verdict in result.verdicts)
         lacked_room = is_unbounded and any(task.started for task in self._tasks.values())
         if not result.lacked_resources and not result.interrupted and not lacked_room:
             return decide(result, self._side_runs)
+        self._include_reports()
+        return self._with_next_step(decide(result, [*self._found.evidence(result), *self._side_runs]))
+
+    def _include_reports(self) -> None:
         for report in reversed(self._reports().values()):
             self._found.include(self._read(report.answers))
-        return self._with_next_step(decide(result, [*self._found.evidence(result), *self._side_runs]))
 
     def _search(self) -> Run:
         with self._attempt:
             result = self._plan(replace(self._request, on_verdict=self._keep), self._watched, self._folded)
             return self._go_on(result)
-        return all_unknown(self._request, self._engine, Stop(Cause.TIME, _ANSWERED))
+        assert self._stop is not None
+        return all_unknown(self._request, self._engine, self._stop)
 
     # Beside the user's question.
 
@@ -139,18 +150,48 @@ class SideSearches:
         reporting = {search.name for search in self._reports()}
         silent = {search.name for search in self._searches} - reporting
         time_limit = self._request.deadline.seconds
-        has_violation = any(not verdict.has_witness for verdict in self._found.runs.values())
+        has_violation = bool(self._found.refuted)
         return Situation(self._supervisor.elapsed, time_limit, progress, silent, reporting, has_violation)
 
     def _abandon_if_enough(self) -> None:
         self._show_lines()
+        if self._refuted_at is None and (self._found.refuted or self._refuted_beside()):
+            self._refuted_at = self._supervisor.elapsed
+        if (stop := self._reason_to_stop()) is not None:
+            self._stop = stop
+            self._attempt.abandon(stop.reason if stop is _ANSWERED else "the check has a violation")
+
+    def _reason_to_stop(self) -> Stop | None:
+        if not self._may_end_early:
+            return None
         if self._has_enough():
-            self._is_abandoned = True
-            self._attempt.abandon(_ANSWERED)
+            return _ANSWERED
+        refuted = self._refuted_beside()
+        if refuted and self._request.selection.names <= {*refuted, *self._found.runs} and uses_zones(self._request):
+            return ALL_DECIDED
+        return STOPPED_AT_VIOLATION if self._is_violation_enough() else None
+
+    @property
+    def _may_end_early(self) -> bool:
+        """With ``--wider``, or without any widening, no result may depend on the speed."""
+        return self._request.wider == 1 and self._request.widening_seconds != 0
+
+    def _refuted_beside(self) -> set[str]:
+        """Return what the side searches have refuted. The replay in this process may have to wait for a compilation."""
+        return {name for report in self._reports().values() for name in report.refuted}
+
+    def _is_violation_enough(self) -> bool:
+        """Return whether a user who has a counterexample has waited long enough for the other verdicts of zones."""
+        request = self._request
+        is_default = self._engine == AUTO and not request.options and request.deadline.seconds is None
+        if self._refuted_at is None or not is_default or not request.is_interactive:
+            return False
+        # A late violation may come from the finished graph, whose other verdicts are near.
+        end = max(budgets.ZONE_SECONDS_WITH_VIOLATION, 2 * self._refuted_at)
+        return self._supervisor.elapsed > end and uses_zones(request)
 
     def _has_enough(self) -> bool:
-        request = self._request
-        if request.wider > 1 or request.widening_seconds == 0:  # then no result may depend on the speed
+        if not self._may_end_early:
             return False
         is_late = self._supervisor.elapsed > budgets.ENOUGH_SECONDS
         reports = (report for search, report in self._reports().items() if search.may_end_check)
@@ -201,7 +242,7 @@ class SideSearches:
         stall = f"{LONGEST_STALL}={longest_stall(self._request.model)}"
         delays = describe_delays(self._request.model)
         notes = [f"the search of longer {delays} has not ended; to go on with them, give {stall}"]
-        if self._is_abandoned and self._supervisor.elapsed > budgets.ENOUGH_SECONDS:
+        if self._stop is _ANSWERED and self._supervisor.elapsed > budgets.ENOUGH_SECONDS:
             rule = f"a check settles for shorter {delays} after {budgets.ENOUGH_SECONDS:g} s"
             notes.append(f"{rule}, so a faster machine may get further")
         return decide(result, notes)

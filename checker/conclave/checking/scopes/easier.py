@@ -99,7 +99,7 @@ def _answer(request: Request, scopes: list[EasierScope], check: CheckScope) -> I
         if any(verdict.outcome is Outcome.MODEL_ERROR for verdict in answers.runs.values()):
             names = set()  # that has to be fixed first
         data = to_bytes(answers), to_bytes(folded.result)
-        return Report(line, names - answers.answered, names - answers.settled, *data)
+        return Report(line, names - answers.answered, names - answers.settled, *data, answers.refuted)
 
     for scope in scopes:
         if any(is_within(other.changes, scope.changes) for other in too_large):

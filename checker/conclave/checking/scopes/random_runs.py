@@ -22,27 +22,28 @@ def _need(situation: Situation) -> Need:
 
 
 def _work(request: Request, check: CheckScope) -> Iterator[Report | Verdict]:
-    from conclave.checking.scopes.timed_runs import FIRST_TIMED_RUN_STEPS, TIMED_RUN_STEPS, TimedRuns
+    from conclave.checking.scopes.timed_runs import TimedRuns
 
     runs = TimedRuns(request)
+    refuted: set[str] = set()
     # The user's question reports an invalid model, and may well get along with its own sizes and memory.
     with suppress(ModelMistake, MemoryError), interruptible(request.deadline):
-        for steps in (FIRST_TIMED_RUN_STEPS, TIMED_RUN_STEPS - FIRST_TIMED_RUN_STEPS):
-            has_refuted = False
+        for steps in (budgets.FIRST_TIMED_RUN_STEPS, budgets.TIMED_RUN_STEPS - budgets.FIRST_TIMED_RUN_STEPS):
             for verdict in runs.verdicts(steps=steps):
-                has_refuted |= not verdict.has_witness
+                if not verdict.has_witness:
+                    refuted.add(verdict.property)
                 yield verdict
                 if verdict.outcome is Outcome.VIOLATED:
-                    yield _report(f"in a random run: {verdict.sign} {verdict.property} is violated")
-            yield _report("")
-            if has_refuted:
+                    yield _report(f"in a random run: {verdict.sign} {verdict.property} is violated", refuted)
+            yield _report("", refuted)
+            if refuted:
                 return
 
 
-def _report(line: str) -> Report:
+def _report(line: str, refuted: set[str]) -> Report:
     from conclave.checking.asking.serialization import to_bytes
 
-    return Report(line, set(), set(), to_bytes(Answers()), to_bytes(None))
+    return Report(line, set(), set(), to_bytes(Answers()), to_bytes(None), frozenset(refuted))
 
 
 RANDOM_RUNS = SideSearch(

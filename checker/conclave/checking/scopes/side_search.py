@@ -20,6 +20,7 @@ class Report(NamedTuple):
     line: what the user sees at once, if anything.
     unanswered, unsettled: the properties that are not among the ``answered``, or the ``settled``.
     folded: the search with folded links, if there was one.
+    refuted: the properties for which the search has a counterexample in the user's model.
     """
 
     line: str
@@ -27,6 +28,7 @@ class Report(NamedTuple):
     unsettled: set[str]
     answers: bytes
     folded: bytes
+    refuted: Collection[str] = ()
 
 
 class Situation(NamedTuple):

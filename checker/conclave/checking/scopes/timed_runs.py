@@ -16,6 +16,7 @@ import numpy as np
 from conclave.base.deadline import REPORT_SECONDS, check_deadlines
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import format_count
+from conclave.checking import budgets
 from conclave.checking.asking.log import logged
 from conclave.checking.sizes.sampling import with_room_for_nodes
 from conclave.checking.sizes.sizing import MAX_CAPACITY, reject_open_iteration
@@ -45,16 +46,6 @@ from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder
 from conclave.semantics.traces.pumping import MAX_VALUE
 from conclave.semantics.traces.trace import Trace
 
-TIMED_RUN_STEPS = 2_000_000
-"""For the runs that jump from deadline to deadline: 10 s with three nodes, and up to a minute with five."""
-FIRST_TIMED_RUN_STEPS = 300_000
-"""Beside a search, the rest waits for ``ENOUGH_SECONDS``. Most bugs of drafts show in a tenth of these."""
-TIMED_STEPS_AFTER_VIOLATION = 30_000
-"""The other invariants mostly fail in similar runs, or not at all."""
-TIMED_SHRINKING_STEPS = 30_000
-"""For each violation. The user sees it only afterwards."""
-TIMED_RUNS_BYTES = 64 << 20
-"""For their locations. Half of it holds the longest run of five nodes."""
 _FIRST_CAPACITY = 16
 """Of a link without a backlog. Each step copies the whole state, so spare room slows the runs down."""
 _FIRST_INT_SIZES = (16, 8)
@@ -97,7 +88,7 @@ class TimedRuns:
             if verdict.outcome is Outcome.MODEL_ERROR:
                 return
             if verdict.outcome is Outcome.VIOLATED and (steps < inf or not self._wanted):
-                self._steps_left = min(self._steps_left, TIMED_STEPS_AFTER_VIOLATION)
+                self._steps_left = min(self._steps_left, budgets.TIMED_STEPS_AFTER_VIOLATION)
 
     def _logged_verdict(self, runs: float) -> Verdict | None:
         """Return the next verdict, and give its search a row in ``--plan``."""
@@ -144,7 +135,7 @@ class TimedRuns:
     def _compile(self, model: Model) -> None:
         request = self._request
         control = compile_for_search(replace(request, model=control_copy(model)), self._invariants)
-        memory = min(request.memory, TIMED_RUNS_BYTES)
+        memory = min(request.memory, budgets.TIMED_RUNS_BYTES)
         self._walker = TimedWalker(Automaton(control), memory, self.max_steps, self._random, self._on_pause)
         self._model = with_dead_counters_of(control.model, model)
         self._decided.update(inapplicable_properties(self._invariants, control))
@@ -176,7 +167,7 @@ class TimedRuns:
         return find if self._ends[find.violated].bit_count() == 1 else None
 
     def _violation(self, find: Find) -> Verdict | None:
-        trace = self._replay(self._walker.shrink(find, TIMED_SHRINKING_STEPS))
+        trace = self._replay(self._walker.shrink(find, budgets.TIMED_SHRINKING_STEPS))
         if trace is None:
             trace = self._replay(find)
         if trace is None:
@@ -192,7 +183,7 @@ class TimedRuns:
         if (overflow := _open_overflow(trace)) is not None:
             self._enlarge_if_frequent(overflow)
             return None
-        shorter = self._replay(self._walker.shrink(find, TIMED_SHRINKING_STEPS))
+        shorter = self._replay(self._walker.shrink(find, budgets.TIMED_SHRINKING_STEPS))
         if shorter is not None and _open_overflow(shorter) is None:
             trace = shorter
         assert trace.fault is not None

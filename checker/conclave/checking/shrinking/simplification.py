@@ -42,8 +42,8 @@ if TYPE_CHECKING:
 
 _GRACE_SECONDS = 0.5
 """Time allowed for simplification after the deadline or Ctrl-C. With more, ``--seconds`` is overrun by more."""
-_EXPLANATION_SECONDS = 4.0
-"""The same for each explanation. It limits its own processor time, so this only ends code that blocks."""
+_EXPLANATION_SECONDS = 1.5
+"""The same for all explanations together. With less, a check that runs out of time more often lacks its *Why*."""
 
 
 def simplify_traces(
@@ -98,6 +98,9 @@ class _Presentation:
     def prepare(self) -> Run:
         result = self._result
         verdicts = [_denormalize(self._in_time(self._reordered, verdict)) for verdict in result.verdicts]
+
+        if not self._limit.is_interrupted:
+            self._limit = _time_limit(result, self._deadline, _EXPLANATION_SECONDS)
         verdicts = [self._described(verdict) for verdict in verdicts]
 
         if not self._limit.is_interrupted:  # false parts take little time, and explanations may have used up all
@@ -125,8 +128,6 @@ class _Presentation:
 
     def _described(self, verdict: Verdict) -> Verdict:
         if verdict.property in self._to_explain:
-            if not self._limit.is_interrupted:
-                self._limit = _time_limit(self._result, self._deadline, _EXPLANATION_SECONDS)
             verdict = self._with_diagnosis(self._in_time(self._explained, verdict))
         return self._with_shown_reason(verdict)
 

@@ -158,6 +158,7 @@ def continued(trace: Trace, is_goal: Callable[[State], bool], held: RuleTimer | 
     rules = {rule.name: rule for rule in trace.model.rules}
     steps = list(trace.steps)
     while not is_goal(state):
+        check_deadlines()
         state = state if held is None else set_back(interpreter, state, held, ticks=1)
         outcomes = (interpreter.perform(state, step) for step in _latest_steps(interpreter, state, held))
         options = {one.state: one for one in outcomes if one is not None and one.state is not None}

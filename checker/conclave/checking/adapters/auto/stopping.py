@@ -11,7 +11,7 @@ from __future__ import annotations
 from conclave.base.deadline import Cause
 from conclave.checking.adapters.auto.answers import Answers
 from conclave.checking.adapters.auto.race import PATIENCE_SECONDS, Race, SearchState
-from conclave.checking.asking.unknown import WILL_NOT_FIT, out_of_time
+from conclave.checking.asking.unknown import STOPPED_AT_VIOLATION, WILL_NOT_FIT, out_of_time
 from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -23,7 +23,6 @@ from conclave.semantics.results.verdict import (
 )
 
 TOO_MANY_STATES = Stop(Cause.MEMORY, f"{WILL_NOT_FIT}; {SEARCH_ON}, with --disk DIR if need be")
-STOPPED_AT_VIOLATION = Stop(Cause.TIME, "the search stopped after a violation; fix that first, or give --seconds")
 
 ENDLESS_PATIENCE_SECONDS = 10.0
 """Without a time limit, the provers get this long on an unbounded model. More delays the advice on how to bound it."""

@@ -13,11 +13,12 @@ from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import format_count, plural
 from conclave.base.text import Text
+from conclave.checking import budgets
 from conclave.checking.adapters.simulate.simulation import never_taken
 from conclave.checking.asking.unknown import all_unknown, stopped_by
 from conclave.checking.decision import decide
 from conclave.checking.evidence import Answer, Carries
-from conclave.checking.scopes.timed_runs import TIMED_RUN_STEPS, TimedRuns
+from conclave.checking.scopes.timed_runs import TimedRuns
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import DEFAULT_RUNS, RUNS
 from conclave.semantics.results.engine_names import SIMULATE
@@ -52,7 +53,7 @@ def simulate_with_durations(request: Request, with_ticks: Callable[[Request], Ru
 def _take_runs(request: Request, runs: TimedRuns, found: dict[str, Verdict]) -> None:
     remaining = request.deadline.remaining
     count = request.option(RUNS)
-    steps = TIMED_RUN_STEPS if count is None and remaining is None else inf
+    steps = budgets.TIMED_RUN_STEPS if count is None and remaining is None else inf
     share = Deadline(None if remaining is None else _TIME_SHARE * remaining)
     with interruptible(request.deadline), interruptible(share):
         for verdict in runs.verdicts(inf if count is None else count, steps):
