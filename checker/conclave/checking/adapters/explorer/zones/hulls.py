@@ -16,6 +16,9 @@ assume of a graph, since one with subsumption also has paths that no run follows
 A claim that some run exists does not carry over. A counterexample, a model error or a failover time counts once the
 interpreter has replayed it. A proof is not vacuous only if a search with one order of deliveries shows that.
 The exact search goes on with whatever the hulls leave open.
+
+The tests at a horizon (``horizon.py``) may doubt more or less in a larger graph. They only choose between a ◐, which is
+true of its scope, and an *unknown*, which the copy without bounds takes over. So either counts as an answer.
 """
 
 from collections.abc import Callable, Iterator
