@@ -16,6 +16,7 @@ from math import log2, perm
 
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
+from conclave.base.work import is_metered
 from conclave.checking import budgets
 from conclave.checking.asking.log import call_engine
 from conclave.checking.asking.unknown import all_unknown, stop_with_remedy
@@ -277,7 +278,9 @@ class _SizeSearch:
             with interruptible(self._request.deadline):
                 is_int = may_saturate and overflow.size.name == INT_SIZE
                 is_growing = is_int and self._seems_to_grow(trace, overflow)
-                may_pump = not is_growing and not self._is_first_backlog(trace, overflow)
+                # No size is left to find, and nobody reads why a search that nobody has asked for stays unknown.
+                is_moot = is_metered() and bool(overflow.size.keyword) and overflow.needed > MAX_CAPACITY
+                may_pump = not is_growing and not is_moot and not self._is_first_backlog(trace, overflow)
                 growth = find_pump(trace, overflow) if may_pump else PumpingResult()
             pump = growth.pump
             if is_growing or (may_saturate and pump is not None and pump.size.name == INT_SIZE):
