@@ -42,6 +42,7 @@ TABLES: dict[str, Callable[[], object]] = {
     "spin": partial(brief.compare, BENCHMARKS, _ROUNDS, threads=None, beside=None, with_best=False),
     "peers": _compare_without_reductions,
     "tchecker": tchecker.compare,
+    "tchecker-largest": tchecker.compare_largest,
     "records": records.compare,
     "five-nodes": partial(commands.print_table, "five-nodes"),
     "engines": partial(commands.print_table, "engines"),
@@ -65,7 +66,7 @@ def main() -> None:
     for peer in PEERS:
         if peer.missing() and not {"spin", "peers"}.isdisjoint(names):
             parser.error(f"{peer.missing()} is not installed; {README} says where to get it")
-    if "tchecker" in names:
+    if any(name.startswith("tchecker") for name in names):
         tchecker.require_program()
 
     for name in names:  # each is written at once, so that a failure loses only one

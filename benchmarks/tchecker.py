@@ -11,14 +11,19 @@ import tempfile
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
+from itertools import count
 from pathlib import Path
 
 from benchmarks import automata, page
+from benchmarks.drafts.vrrp import PRIORITY
 from benchmarks.peers import Conclave
 from benchmarks.process import ROOT, Failed, run
 
 PROGRAM = "tck-reach"
 _ALGORITHM = "aLU-covreach"
+_MINUTE = 60
+_TIMED_OUT = 124
+"""The exit status of ``timeout``."""
 
 
 @dataclass(frozen=True)
@@ -36,6 +41,7 @@ class Answer:
     verdict: str
     zones: int
     seconds: float
+    has_hulls: bool = False
 
 
 def heartbeat(n: int, latency: int = 7, verdict: str = "holds") -> Case:
@@ -44,7 +50,7 @@ def heartbeat(n: int, latency: int = 7, verdict: str = "holds") -> Case:
 
 
 def vrrp(n: int, latency: int = 5, verdict: str = "holds") -> Case:
-    timeouts = (3219, 3609, 3805, 3820, 3836, 3852, 3867, 3883)[:n]
+    timeouts = [3000 + round(1000 * (256 - priority) / 256) for priority in PRIORITY[:n]]
     source = partial(automata.ranked, timeouts, 1000, latency, announces=True)
     return Case(f"VRRP n={n}, latency {latency}", f"benchmarks/drafts/vrrp.py n={n} latency={latency}", source, verdict)
 
@@ -66,18 +72,24 @@ CASES = (
 )
 
 
-def ask_conclave(case: Case, threads: int | None) -> Answer:
+def ask_conclave(case: Case, threads: int | None = 1, seconds: int | None = None) -> Answer:
     arguments = [*case.arguments.split(), "crashes=1", "slow_links=0", "--property", "uniqueness"]
+    if seconds is not None:
+        arguments += ["--seconds", str(seconds)]
     report, process = Conclave(threads=threads, mode="default").invoke(arguments)
-    return Answer(report["properties"]["uniqueness"]["verdict"], report.get("states") or 0, process.seconds)
+    uniqueness = report["properties"]["uniqueness"]
+    return Answer(uniqueness["verdict"], report.get("states") or 0, process.seconds, "hulls" in uniqueness["scope"])
 
 
-def ask_tchecker(case: Case, algorithm: str = _ALGORITHM) -> Answer:
+def ask_tchecker(case: Case, algorithm: str = _ALGORITHM, seconds: int | None = None) -> Answer:
     """Run TChecker. A link that overflows confirms neither verdict."""
     label = "bad" if case.verdict == "holds" else "two"
     with tempfile.TemporaryDirectory() as directory:
         (file := Path(directory) / "model.tck").write_text(case.source())
-        process = run([PROGRAM, "-a", algorithm, "-s", "bfs", "-l", label, str(file)], ROOT)
+        limit = [] if seconds is None else ["timeout", str(seconds)]
+        process = run([*limit, PROGRAM, "-a", algorithm, "-s", "bfs", "-l", label, str(file)], ROOT, (0, _TIMED_OUT))
+    if seconds is not None and process.seconds >= seconds:
+        return Answer("unknown", 0, process.seconds)
     facts = dict(line.partition(" ")[::2] for line in process.text.splitlines())
     if "REACHABLE" not in facts:
         raise Failed(f"{case.name}: TChecker gives no verdict:\n{process.text[-2000:]}")
@@ -88,14 +100,14 @@ def format_row(case: Case, ours: Answer, theirs: Answer) -> str:
     """Raise ``Failed`` unless both verdicts are right."""
     if {ours.verdict, theirs.verdict} != {case.verdict}:
         raise Failed(f"{case.name}: expected {case.verdict}; Conclave: {ours.verdict}, TChecker: {theirs.verdict}")
-    zones = page.count(ours.zones), page.count(theirs.zones)
+    zones = page.count(ours.zones) + (" hulls" if ours.has_hulls else ""), page.count(theirs.zones)
     times = page.seconds(ours.seconds), page.seconds(theirs.seconds)
     return page.row(case.name, case.verdict, *zones, *times, f"{page.rounded(theirs.seconds / ours.seconds)}x")
 
 
 def require_program() -> None:
     if shutil.which(PROGRAM) is None:
-        raise Failed(f"{PROGRAM} is not on the PATH; benchmarks/README.md says how to build it")
+        raise Failed(f"{PROGRAM} is not on the PATH; benchmarks/README.md says where to get it")
 
 
 def compare(only: str = "", threads: int = 1, algorithm: str = _ALGORITHM) -> None:
@@ -104,6 +116,26 @@ def compare(only: str = "", threads: int = 1, algorithm: str = _ALGORITHM) -> No
     print(page.head("model", "uniqueness", "zones, Conclave", "zones, TChecker", "Conclave", "TChecker", "lead"))
     for case in (case for case in CASES if only in case.name):
         print(format_row(case, ask_conclave(case, threads), ask_tchecker(case, algorithm)), flush=True)
+
+
+def largest_decided(family: Callable[[int], Case], ask: Callable[..., Answer], first: int) -> str:
+    """Raise n from ``first`` on, and describe the last one that a tool decides within a minute."""
+    largest = f"below {first}"
+    for n in count(first):
+        answer = ask(family(n), seconds=_MINUTE)
+        if answer.verdict == "unknown" or answer.seconds > _MINUTE:
+            break
+        if answer.verdict != family(n).verdict:
+            raise Failed(f"{family(n).name}: expected {family(n).verdict}, found {answer.verdict}")
+        largest = f"{n}, in {page.seconds(answer.seconds)}"
+    return largest
+
+
+def compare_largest() -> None:
+    require_program()
+    print(page.head("model", "largest n, Conclave", "largest n, TChecker"))
+    for name, family in (("Heartbeat", heartbeat), ("VRRP", vrrp)):
+        print(page.row(name, *(largest_decided(family, ask, first=7) for ask in (ask_conclave, ask_tchecker))))
 
 
 def main() -> None:
