@@ -159,6 +159,8 @@ SHRINKING_WORK = 30.0
 
 SECONDS_ALONE = 2.0
 """Most checks have ended by then. A worker that is forked later keeps a copy of all states found until then."""
+SECONDS_BEFORE_RUNS_ON_ONE_CORE = 10.0
+"""The first timed runs take about a fifth of this time, which the search then lacks."""
 ENOUGH_SECONDS = 30.0
 """After this time, a ◐ for a stall that outlasts the longest timeout ends the check."""
 ZONE_SECONDS_WITH_VIOLATION = 75.0

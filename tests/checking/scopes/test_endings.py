@@ -12,6 +12,7 @@ from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes import beside
 from conclave.checking.scopes.random_runs import RANDOM_RUNS
+from conclave.checking.scopes.side_search import Need, Situation
 from conclave.checking.scopes.timed_runs import TimedRuns
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -59,7 +60,7 @@ def check(monkeypatch, refuted):
         monkeypatch.setattr(beside, "SIDE_SEARCHES", [RANDOM_RUNS])
         shown = []
         request = Request(
-            FOLDS(), is_single=True, is_interactive=is_interactive, on_easier_answer=shown.append, **fields
+            FOLDS(), threads=2, is_single=True, is_interactive=is_interactive, on_easier_answer=shown.append, **fields
         )
         supervisor = SteppedSupervisor(request, lambda: now)
         searches = beside.SideSearches(request, engine, lambda scope, ask, _: ask(scope, engine), search, supervisor)
@@ -93,6 +94,15 @@ def test_other_searches_go_on(check, fields):
 def test_a_run_that_refutes_all_that_was_asked_ends_the_check(check):
     result, now = check(properties=["uniqueness"])
     assert now == 5 and [*result.violated] == ["uniqueness"] and not result.lacked_resources
+
+
+@pytest.mark.parametrize(
+    ("cores", "elapsed", "limit", "begin"),
+    [(2, 3, None, True), (1, 3, None, False), (1, 11, None, True), (1, 3, 5, True)],
+)
+def test_timed_runs_leave_the_only_core_to_a_short_search(cores, elapsed, limit, begin):
+    situation = Situation(elapsed, limit, Progress(""), (), (), has_violation=False, cores=cores)
+    assert (RANDOM_RUNS.need(situation) is Need.NOW) == begin
 
 
 def test_late_advice_looks_for_no_race(refuted, monkeypatch):

@@ -151,7 +151,8 @@ class SideSearches:
         silent = {search.name for search in self._searches} - reporting
         time_limit = self._request.deadline.seconds
         has_violation = bool(self._found.refuted)
-        return Situation(self._supervisor.elapsed, time_limit, progress, silent, reporting, has_violation)
+        supervisor = self._supervisor
+        return Situation(supervisor.elapsed, time_limit, progress, silent, reporting, has_violation, supervisor.cores)
 
     def _abandon_if_enough(self) -> None:
         self._show_lines()

@@ -18,7 +18,13 @@ def _need(situation: Situation) -> Need:
     elapsed = inf if situation.progress is None else situation.elapsed
     if RANDOM_RUNS.name in situation.reporting:  # the first runs are over, so a search that ends soon gets the core
         return Need.NOW if situation.has_violation or elapsed > budgets.ENOUGH_SECONDS else Need.NONE
-    return Need.NOW if elapsed > budgets.SECONDS_ALONE and not situation.has_violation else Need.NOT_YET
+    return Need.NOW if elapsed > _start_time(situation) and not situation.has_violation else Need.NOT_YET
+
+
+def _start_time(situation: Situation) -> float:
+    if situation.cores > 1:
+        return budgets.SECONDS_ALONE
+    return min(budgets.SECONDS_BEFORE_RUNS_ON_ONE_CORE, (situation.time_limit or inf) / 2)
 
 
 def _work(request: Request, check: CheckScope) -> Iterator[Report | Verdict]:

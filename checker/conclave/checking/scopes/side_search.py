@@ -44,6 +44,7 @@ class Situation(NamedTuple):
     silent: Collection[str]
     reporting: Collection[str]
     has_violation: bool
+    cores: int
 
 
 class Need(Enum):
