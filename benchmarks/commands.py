@@ -27,8 +27,11 @@ TABLES = {
     "five-nodes": [
         f"{configuration} {A_CRASH_AND_A_MINUTE}"
         for configuration in (
-            *(f"{TIMED}/{name}.py n=5" for name in ("raft", "bully", "vrrp", "prevote")),
-            f"{TIMED}/prevote.py n=3",
+            f"{TIMED}/raft.py n=5 latency=0.05",
+            f"{TIMED}/prevote.py n=5 latency=0.05",
+            f"{TIMED}/prevote.py n=3 latency=0.05",
+            "raft-timed n=5 latency=5 slow_links=0",
+            *(f"{TIMED}/{name}.py n=5" for name in ("bully", "vrrp")),
             *(f"{name}-timed n=5" for name in ("raft", "bully", "lamport")),
             *(f"{name}-tolerant n=5" for name in ("ring", "chang-roberts", "randomized")),
         )
