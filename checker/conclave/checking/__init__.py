@@ -3,7 +3,8 @@
 Start with ``decision.py``, which says what ✓ and ◐ need, and ``plan.py``, which lists the questions of a check.
 ``run_engine.py`` is the entry point. A check goes this way:
 
-1. ``loading/`` finds the model. ``questions.py`` says which timing its parameters stand for.
+1. ``loading/`` finds the model. ``questions.py`` says which timing its parameters stand for, and
+   ``tick_features.py`` what rules out zones.
 2. ``dispatch.py`` puts the user's question to an engine (``engine.py``, ``adapters/``), with the sizes from ``sizes/``.
    ``verdicts/`` words its findings, and ``quantitative/`` adds bounds and probabilities.
 3. The questions in ``further/`` and ``beyond/`` search variants of the model, with ``asking/`` and ``lifted/``.

@@ -12,13 +12,11 @@ from typing import Any
 from conclave.base.exact import Time
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.model import Model
-from conclave.language.network import FIFO
 from conclave.language.parameter_text import parse_parameters
 from conclave.language.params import UNLIMITED
-from conclave.language.rules import FairnessGroup
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, has_timeouts, has_unstated_budget, with_early_timeouts
 from conclave.language.timeouts.expansion import fairness_for_starvation
-from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION, SLOW_LINKS, has_durations
+from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, SLOW_LINKS, has_durations
 from conclave.language.timeouts.rivals import rival_timing
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_fine_ticks, has_waits
@@ -28,9 +26,6 @@ from conclave.semantics.results.verdict import Run
 FIRST_BUDGET = 1
 FALLBACK_BUDGET = 3
 """The early timeouts that are covered if any number is too many: each of three nodes may time out once."""
-
-_MAX_PREDICATES = 62
-"""A location keeps their values in one word."""
 
 
 @dataclass(frozen=True)
@@ -47,29 +42,13 @@ class TimingQuestion:
 
 def uses_zones(request: Request) -> bool:
     """Return whether the explorer searches zones in place of ticks. ``resolution=`` asks for ticks."""
-    timing = timing_of(request.model)
-    if not timing.has_durations or request.prefers_zones is False:
+    model = request.model
+    is_preferred = has_fine_ticks(model) if request.prefers_zones is None else request.prefers_zones
+    if not is_preferred or not has_waits(model) or timing_of(model).too_long:
         return False
-    is_fine = has_fine_ticks(request.model)
-    is_preferred = request.prefers_zones or (is_fine and request.model.parameters[RESOLUTION] == AUTOMATIC)
-    options = {name for name, value in request.options.items() if value}
-    if not is_preferred or not options <= {"exhaustive", "no_symmetry"}:
-        return False
-    states = request.selection.states
-    return _has_zones(request.model) and len(states) <= _MAX_PREDICATES and not any(p.is_about_steps for p in states)
+    from conclave.checking.tick_features import tick_features
 
-
-def _has_zones(model: Model) -> bool:
-    timing = timing_of(model)
-    networks = model.networks.values()
-    return (
-        has_waits(model)
-        and not timing.too_long
-        and not (hasattr(type(model), "spend_drift") and model.parameters["drift"])
-        and all(links.order is FIFO and not links.last_sent and not links.is_monotonic for links in networks)
-        and all(timeout.has_deadline for timeout in timing.timeouts.values() if timeout.can_tie)
-        and all(rule.per is FairnessGroup.STEP for rule in model.rules if timing.is_urgent(rule))
-    )
+    return not any(tick_features(request))
 
 
 def has_default_stall(model: Model) -> bool:

@@ -16,9 +16,10 @@ from conclave.checking.plan import follow_plan
 from conclave.checking.scopes.beside import SideSearches
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.waits import has_fine_ticks
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import listed_claims
-from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR
+from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, POR, SIMULATE
 from conclave.semantics.results.verdict import Run
 from conclave.semantics.traces.trace_text import join_with_or
 
@@ -55,6 +56,10 @@ def _check(request: Request, name: str, supervisor: Supervisor) -> Run:
         result = SideSearches(request, name, plan, dispatch, supervisor).check()
     else:  # a suite or a table gets exactly its question
         result = plan(request, dispatch)
+    if has_fine_ticks(request.model) and name not in (SIMULATE, EVERY_N):
+        from conclave.checking.tick_features import tick_features, with_tick_features
+
+        result = with_tick_features(result, tick_features(request, name))
     return with_true_ending(result, request.deadline)
 
 

@@ -1,0 +1,81 @@
+"""The features that zones cannot take, so that the explorer searches tick by tick. An *unknown* names them."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from typing import NamedTuple
+
+from conclave.base.deadline import Cause
+from conclave.base.text import join_sentences
+from conclave.language.model import Model
+from conclave.language.network import FIFO
+from conclave.language.rules import FairnessGroup
+from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION
+from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import AUTO, EXPLORER
+from conclave.semantics.results.verdict import Run, Verdict
+
+ROUND_DURATIONS = "round all times to multiples of a longer tick"
+
+_OPTIONS_OF_ZONES = ("exhaustive", "no_symmetry")
+_MAX_PREDICATES = 62
+"""A location keeps their values in one word."""
+
+
+class TickFeature(NamedTuple):
+    """``cause`` is a clause that follows "since", and ``way_round`` an imperative."""
+
+    cause: str
+    way_round: str = ROUND_DURATIONS
+
+
+def tick_features(request: Request, engine: str = EXPLORER) -> Iterator[TickFeature]:
+    """Yield all that rules out zones for a model with durations."""
+    if engine not in (AUTO, EXPLORER):
+        yield TickFeature(f"--engine {engine} has no zones", "use the default engine")
+        return
+    if request.model.parameters.get(RESOLUTION, AUTOMATIC) != AUTOMATIC and not request.prefers_zones:
+        yield TickFeature(f"{RESOLUTION}= asks for that", "leave it out")
+    for name, value in request.options.items():
+        if value and name not in _OPTIONS_OF_ZONES:
+            yield TickFeature(f"--{name.replace('_', '-')} needs single states", f"leave it out, or {ROUND_DURATIONS}")
+    yield from _of_model(request.model)
+
+    states = request.selection.states
+    for prop in states:
+        if prop.is_about_steps:
+            yield TickFeature(f"{prop.name} is a step property", "assert it in the steps, or omit it with --property")
+    if len(states) > _MAX_PREDICATES:
+        yield TickFeature(f"there are more than {_MAX_PREDICATES} invariants", "choose some with --property")
+
+
+def _of_model(model: Model) -> Iterator[TickFeature]:
+    timing = timing_of(model)
+    if hasattr(type(model), "spend_drift") and model.parameters["drift"]:
+        yield TickFeature("clocks drift")
+    for name, links in model.networks.items():
+        if links.order is not FIFO or links.last_sent:
+            yield TickFeature(f"{name} has order=any or partial_sends")
+        if links.is_monotonic:
+            yield TickFeature(f"{name} keeps every message forever", "give duplicates= a number")
+    for name, timeout in timing.timeouts.items():
+        if timeout.can_tie and not timeout.has_deadline:
+            yield TickFeature(f"the random timeout {name} has no duration", "give it a range with after=")
+    grouped = (rule.method for rule in model.rules if timing.is_urgent(rule) and rule.per is not FairnessGroup.STEP)
+    for name in dict.fromkeys(grouped):
+        yield TickFeature(f"{name} is in a group of fair steps", "remove its fair=, since the step is due anyway")
+
+
+def with_tick_features(result: Run, features: Iterable[TickFeature]) -> Run:
+    """Name the features in each verdict for which the search of ticks has been too long."""
+    clauses = [f"since {cause}: {way_round}" for cause, way_round in features]
+    if not clauses:
+        return result
+    sentence = f"Time passes in single ticks of {timing_of(result.model).resolution}, {'; and '.join(clauses)}"
+
+    def explained(verdict: Verdict) -> Verdict:
+        if not verdict.lacked_resources and verdict.cause is not Cause.INTERRUPT:
+            return verdict
+        return replace(verdict, reason=join_sentences(verdict.reason, sentence))
+
+    return replace(result, verdicts=tuple(map(explained, result.verdicts)))

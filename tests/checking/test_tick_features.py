@@ -1,0 +1,43 @@
+"""An unknown says what has forced single ticks, and its remedy keeps the faults that the user has asked about."""
+
+import pytest
+
+from conclave.base.deadline import Deadline
+from conclave.checking.questions import uses_zones
+from conclave.checking.run_engine import run_engine
+from conclave.semantics.requests.request import Request
+from tests.checking.scopes.test_easier import FOLDS, SOURCE
+from tests.language.own_names import define
+
+PLAIN = SOURCE.format(guard="True")
+STEP_PROPERTY = "\n    @step_property\n    def stays(self, after):\n        return True\n"
+RANDOM_TIMEOUT = "\n    @timeout(i=Election.Node, random=True)\n    def retry(self, i):\n        pass\n"
+
+
+def reason_for(model, engine="auto", **fields):
+    return run_engine(Request(model, deadline=Deadline(0), **fields), engine).verdict("uniqueness").reason
+
+
+@pytest.mark.parametrize(
+    ("source", "feature"),
+    [
+        (PLAIN + STEP_PROPERTY, "stays is a step property"),
+        (PLAIN + RANDOM_TIMEOUT, "retry has no duration"),
+        (PLAIN.replace("@receive(net", "@receive(net, fair='weak per node'"), "is in a group of fair steps"),
+    ],
+    ids=["step property", "random timeout", "fairness"],
+)
+def test_a_feature_of_the_model_is_named(source, feature):
+    model = define(f"from conclave import *\n{source}")["Beats"]()
+    assert not uses_zones(Request(model))
+    assert feature in reason_for(model)
+
+
+def test_a_choice_of_the_command_is_named(tmp_path):
+    assert "ticks of 1, since resolution= asks for that: leave it out" in reason_for(FOLDS(resolution=1))
+    assert "since --disk needs single states" in reason_for(FOLDS(), options={"disk": tmp_path})
+    assert "use the default engine" in reason_for(FOLDS(), "por")
+
+
+def test_a_search_of_zones_does_not_blame_ticks():
+    assert "tick" not in reason_for(FOLDS())
