@@ -2,11 +2,16 @@
 
 import pytest
 
-from conclave.base.deadline import Deadline
+from conclave.base.deadline import Cause, Deadline
+from conclave.checking.adapters.explorer.zones.check import check_with_zones
+from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.questions import uses_zones
 from conclave.checking.run_engine import run_engine
+from conclave.engines.zones.automaton import Automaton
+from conclave.engines.zones.space import Undecided
 from conclave.semantics.requests.request import Request
-from tests.checking.scopes.test_easier import FOLDS, SOURCE
+from conclave.semantics.results.verdict import Stop
+from tests.checking.scopes.test_easier import FOLDS, SOURCE, checked
 from tests.language.own_names import define
 
 PLAIN = SOURCE.format(guard="True")
@@ -41,3 +46,24 @@ def test_a_choice_of_the_command_is_named(tmp_path):
 
 def test_a_search_of_zones_does_not_blame_ticks():
     assert "tick" not in reason_for(FOLDS())
+
+
+def test_the_remedy_keeps_a_stall_that_the_user_has_given():
+    result, _ = checked(FOLDS(slow_links=1), longest=0, is_endless=False)
+    assert result.verdict("recovery").weaker
+    assert "slow_links=0" not in result.verdict("recovery").reason
+
+
+def test_the_remedy_keeps_a_fault():
+    result, _ = checked(FOLDS(slow_links=0, pauses=1), longest=0, is_endless=False)
+    assert result.verdict("uniqueness").weaker
+    assert "pauses=0" not in result.verdict("uniqueness").reason
+
+
+def test_zones_that_give_up_say_why(monkeypatch):
+    def refuse(*_):
+        raise Undecided("a timer is doubled")
+
+    monkeypatch.setattr(Automaton, "__init__", refuse)
+    result = check_with_zones(Request(FOLDS()), lambda rest: all_unknown(rest, "explorer", Stop(Cause.TIME, "late")))
+    assert "since a timer is doubled: round all times" in result.verdict("uniqueness").reason

@@ -15,6 +15,7 @@ from conclave.checking.decision import has_run
 from conclave.checking.evidence import Answer, Carries, CoveredBy, Evidence, Weaker, Widened
 from conclave.checking.scopes.sequence import EasierScope, is_within
 from conclave.language.formulas.formula import is_ctl
+from conclave.language.model import Model
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.timeouts.parameters import LONGEST_STALL, SLOW_LINKS
 from conclave.semantics.requests.property_selection import select_properties
@@ -97,22 +98,30 @@ class Answers:
         yield from (Answer(self.runs[one.property], Carries.RUNS) for one in unknown if one.property in self.runs)
         yield from (Widened(proof, 1, is_demanded=True) for proof in proofs)
 
-        tried = self._best_remedy({verdict.property for verdict in unknown} - self.answered)
+        tried = self._best_remedy(result.model, {verdict.property for verdict in unknown} - self.answered)
         for verdict in unknown:
             answers = self.weaker.get(verdict.property, [])
             strongest = tuple(one for k, one in enumerate(answers) if _is_strongest(one, answers[:k], answers))
             reason = verdict.reason if tried is None else map_parts(partial(_with_tried_remedy, tried), verdict.reason)
             yield Weaker(verdict.property, strongest, reason)
 
-    def _best_remedy(self, unknown: set[str]) -> WeakerAnswer | None:
+    def _best_remedy(self, model: Model, unknown: set[str]) -> WeakerAnswer | None:
         """Return the answer to recommend: if possible, a violation of an unknown property.
 
-        A shorter stall is never recommended. It would give a ✓ only because the timeouts outlast it.
+        A shorter stall is never recommended. It would give a ✓ only because the timeouts outlast it. Nor is a
+        proof without a fault that the user has asked about.
         """
         answers = [(name, one) for name, some in self.weaker.items() for one in some]
         answers = [(name, one) for name, one in answers if LONGEST_STALL not in one.parameters]
         violations = [one for name, one in answers if name in unknown and not one.holds]
-        return next(iter(violations or [one for _, one in answers if one.holds]), None)
+        proofs = [one for _, one in answers if one.holds and not _drops_asked_fault(model, one)]
+        return next(iter(violations or proofs), None)
+
+
+def _drops_asked_fault(model: Model, answer: WeakerAnswer) -> bool:
+    """Return whether the scope of an answer lacks a fault, other than those that Conclave adds by itself."""
+    unasked = {SLOW_LINKS, EARLY_TIMEOUTS}.difference(model.__given__)
+    return any(value == 0 and name not in unasked for name, value in answer.parameters.items())
 
 
 def _with_tried_remedy(tried: WeakerAnswer, part: str) -> str:

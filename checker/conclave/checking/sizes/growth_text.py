@@ -116,7 +116,7 @@ def advice_on(exploration: Exploration, *more: str) -> str:
     system = exploration.system
     if not Traits.of(model).has_editable_rules:
         return Remedies(*more, SMALLER)
-    if _has_slow_links(model):
+    if _has_slow_links(model) and SLOW_LINKS not in model.__given__:
         more = (*more, NO_STALLS)
     search = exploration.sample_search
     if search is None or search.depth < 3:

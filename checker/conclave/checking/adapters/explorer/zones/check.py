@@ -28,6 +28,7 @@ from conclave.checking.asking.unknown import SMALLER, all_unknown, stop_with_rem
 from conclave.checking.further.changing_leaders import lasting_recovery
 from conclave.checking.hints.lints import reading_notes
 from conclave.checking.sizes.growth_text import most_varied
+from conclave.checking.tick_features import TickFeature, with_tick_features
 from conclave.checking.verdicts.states import inapplicable_properties, never_enabled_notes
 from conclave.checking.verdicts.trivial_models import mark_empty_uniqueness
 from conclave.engines.search.exploration import compile_for_search
@@ -82,8 +83,8 @@ def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run
         with Background.of(request) as background:
             check = _ZoneCheck(request, background)
             result = check.run()
-    except Undecided:
-        return logged_search(EXPLORER, check_with_ticks, request)
+    except Undecided as obstacle:
+        return with_tick_features(logged_search(EXPLORER, check_with_ticks, request), [TickFeature(str(obstacle))])
     except GaveUp as problem:
         return all_unknown(request, EXPLORER, stop_with_remedy(problem.cause, problem))
     names = [*check.undecided, *_at_horizon_for_good(request, result)]

@@ -19,6 +19,7 @@ from conclave.checking.adapters.explorer.zones.temporal import Conditions, ZoneR
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.spurious import unless_spurious
 from conclave.checking.further.changing_leaders import lasting_recovery
+from conclave.checking.tick_features import ROUND_DURATIONS
 from conclave.engines.liveness.graph.csr import BoolArray
 from conclave.engines.zones.audit import Visit, audit_zones
 from conclave.engines.zones.automaton import Kind
@@ -185,7 +186,7 @@ class ZoneFindings:
             self.verdicts[prop.name] = unless_spurious(self._space.system, self.builder, prop, decide)
         except Undecided as problem:
             self.undecided.append(prop.name)
-            reason = f"{problem}, and ticks have too many states; resolution= searches them all"
+            reason = f"{problem}, and ticks have too many states; resolution= searches them all, or {ROUND_DURATIONS}"
             self.verdicts[prop.name] = self.builder.unknown(prop, Stop(Cause.INCONCLUSIVE, reason))
 
     def _state_verdict(self, runs: ZoneRuns, prop: Property) -> Verdict:
