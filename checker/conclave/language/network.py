@@ -36,6 +36,7 @@ from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.expressions import Expression, evaluate
 from conclave.language.data.sizes import Overflow, Size, all_declarations, capacity_of
 from conclave.language.data.values import CollectionView, MapView, PartSlot, Slot, to_plain, to_view
+from conclave.language.data.variant import variant_of
 from conclave.language.params import UNLIMITED
 from conclave.language.party import merge_endpoint_types
 from conclave.language.steps import Message
@@ -90,11 +91,18 @@ class Links:
     """With ``partial_sends``, the variable that holds the messages of the last step."""
     unsent: str = field(default="", compare=False, repr=False)
     """The fault that takes one of these back."""
+    overtakes: bool = field(default=False, repr=False)
+    """Whether a step may take any message of a queue. That is how a control copy keeps an unordered link."""
 
     @property
     def companions(self) -> tuple[str, ...]:
         """The hidden variables with an entry for each link."""
         return (*self.timing, self.last_sent) if self.last_sent else self.timing
+
+    @property
+    def keeps_order(self) -> bool:
+        """Whether messages arrive in the order in which they were sent."""
+        return self.order is FIFO and not self.overtakes
 
     @property
     def is_open(self) -> bool:
@@ -220,6 +228,8 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
         if not links.is_monotonic:
             given = None if self.capacity is None else links.capacity
             size, current_capacity = capacity_of(model, self, "capacity", given, default=_INITIAL_CAPACITY)
+            if order is ANY and variant_of(model).is_control:
+                links = replace(links, order=FIFO, overtakes=True)
             return replace(links, capacity=current_capacity, bound=size)
 
         if carries.size > MAX_MONOTONIC_MESSAGES:

@@ -37,7 +37,6 @@ from conclave.engines.confluence.orders import for_all_gaps
 from conclave.engines.confluence.variables import SECOND, Preimage, Variables
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.types import Type
-from conclave.language.network import FIFO
 from conclave.language.rules import FairnessGroup, Pace
 from conclave.language.timeouts.clock import LEADERLESS_TICKS
 from conclave.language.timeouts.parameters import SLOW_LINKS
@@ -56,7 +55,7 @@ _Move = tuple[Bdd, Preimage]
 def only_handlers_see_messages(system: TransitionSystem, clock: Timing) -> bool:
     """Return whether all links are FIFO, without a capacity or faults of single messages, and deliver in time."""
     networks = system.model.networks.values()
-    if system.inspected_networks or not all(links.is_open and links.order is FIFO for links in networks):
+    if system.inspected_networks or not all(links.is_open and links.keeps_order for links in networks):
         return False
     if system.model.parameters[SLOW_LINKS] and _share_stalls(system):
         return False

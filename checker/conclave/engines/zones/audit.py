@@ -26,6 +26,7 @@ from conclave.engines.zones.schedule import Event, valuation_after
 from conclave.engines.zones.search import ZoneSearch, first_valuation, initial_locations, invariant_of, point_dbm
 from conclave.engines.zones.space import Undecided
 from conclave.language.classes.bound_rules import Expiry, Rule
+from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.model import Model
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step
@@ -131,7 +132,7 @@ class _Walk:
             move = self._space.automaton.moves[label]
             has_clock = move.kind is Kind.RIPENING and move.bounds
             is_ripe = has_clock and is_over[first[slots.index(move.bounds[0].slot)]]
-            if is_ripe and self._follow(successor, label):
+            if (is_ripe or move.kind is Kind.LEAVING) and self._follow(successor, label):
                 self._ripen()
                 return
 
@@ -139,12 +140,24 @@ class _Walk:
         """Take the edge for a step of the model, which must be enabled."""
         if timing_of(self._model).stalled_by(rule) is not None:
             self._ripen()  # the last stall may end in this instant
-        arguments = self._space.system.instance_arguments(step)
         for successor, label in enumerate(self._labels()):
             move = self._space.automaton.moves[self._run.labels[label]]
-            if _is_of_rule(move, rule) and move.block.arguments == arguments and self._follow(successor, label):
+            if _is_of_rule(move, rule) and self._stands_for(move, step) and self._follow(successor, label):
                 return
         self._require(False, f"{step} is enabled")
+
+    def _stands_for(self, move: Move, step: Step) -> bool:
+        """Return whether an enabled move of the step's rule has its arguments."""
+        automaton = self._space.automaton
+        if not automaton.is_unordered(move):
+            return move.block.arguments == self._space.system.instance_arguments(step)
+        run = self._run
+        own = run.step_from(int(self._location), move)
+        if own is None or not automaton.is_unsent(move):
+            return own == step
+        # Equal messages have several slots.
+        found, expected = (run.first_outcome([one]) for one in (own, step))
+        return found is not None and expected is not None and found.state == expected.state
 
     def _labels(self) -> list[int]:
         self._require(self._space.kernels.find_labels(self._space.fields, self._location) != 0, "no step fails")
@@ -176,6 +189,11 @@ class _Walk:
         return native.layout.unpack(self._space.array(self._location.state, native.words, np.uint64))
 
     def _agrees(self, number: int, stored: Any, real: Any) -> bool:
+        system = self._space.system
+        variable = system.cells[number].variable
+        links = system.model.networks.get(last_sent_variables(system.model).get(variable, variable))
+        if links is not None and links.overtakes:
+            return sorted(stored) == sorted(real)
         return bool(stored == real)
 
     def _compare(self) -> None:

@@ -14,6 +14,7 @@ from conclave.engines.liveness.graph.labels import is_tick
 from conclave.engines.zones.clocks import Clocks, Slot
 from conclave.engines.zones.kernels_matrix import UNBOUNDED
 from conclave.language.classes.bound_rules import Expiry, Rule
+from conclave.language.faults.partial_sends import last_sent_variables, network_cut_by
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.horizon import HORIZONS
@@ -34,6 +35,8 @@ class Kind(Enum):
     """A bound of the model forbids the step."""
     ERROR = 4
     """The step is a model error."""
+    LEAVING = 5
+    """The messages of the last step have left, so no crash can take them back. Time waits for that."""
 
 
 class Bound(NamedTuple):
@@ -76,6 +79,7 @@ class Automaton:
         self.timing = timing_of(control.model)
         self.is_folded = is_folded
         self.clocks = Clocks(control, has_stall_clock=not is_folded)
+        self._tick = LabelBlock(0, 1, next(k for k, rule in enumerate(control.rules) if is_tick(rule)), ())
         self._ended_by_step: set[Slot] = set()
         moves = (*self._steps(), *self._cut_off_steps(), *self._passing_time())
         possible = (move for move in moves if terms.or_(move.instance.guard, move.instance.error) is not terms.false)
@@ -84,8 +88,11 @@ class Automaton:
         prompt = (move.instance.guard for move in self.moves if move.rule.timing is Pace.PROMPT)
         self.is_urgent = terms.or_(*prompt, *(slot.is_due for slot in self.clocks.slots))
 
-        # The proof of symmetry tells the kinds apart by ``sends``.
-        instances = (replace(m.instance, label=k, sends=terms.int(m.kind.value)) for k, m in enumerate(self.moves))
+        self._add_leaving()
+
+        instances = (
+            replace(m.instance, label=k, sends=terms.int(self._signature(m))) for k, m in enumerate(self.moves)
+        )
         self.system = replace(
             control,
             instances=tuple(instances),
@@ -93,6 +100,43 @@ class Automaton:
             rule_start=tuple(sum(move.block.rule < k for move in self.moves) for k in range(len(control.rules) + 1)),
             cut_off=(),
         )
+
+    def is_unsent(self, move: Move) -> bool:
+        """Return whether a move takes back a message of the last step."""
+        return network_cut_by(self.control.model, move.rule) is not None
+
+    def is_unordered(self, move: Move) -> bool:
+        """Return whether a move takes a message from an unordered link, or duplicates one."""
+        model = self.control.model
+        network = move.rule.network or network_cut_by(model, move.rule)
+        return network is not None and model.networks[network].overtakes
+
+    def _signature(self, move: Move) -> int:
+        """Return the kind of a move and the place of its message. The proof of symmetry compares them as ``sends``."""
+        place = move.block.arguments[2].value if self.is_unsent(move) and self.is_unordered(move) else move.block.place
+        return int(move.kind.value + len(Kind) * place)
+
+    def _add_leaving(self) -> None:
+        """Add the move that forgets the messages of the last step, as a tick does, and let time wait for it."""
+        terms = self._terms
+        control = self.control
+        cells = self.clocks.cells
+        noted = (cell for name in last_sent_variables(control.model) for cell in control.places[name][1])
+        empty = {cell: terms.fifo_empty(*terms.shape(cells[cell])) for cell in noted if cell not in control.constants}
+        if not empty:
+            return
+        has_sent = terms.or_(*(terms.truth(terms.length(cells[cell])) for cell in empty))
+        may_leave = terms.and_(has_sent, terms.not_(self.is_urgent))
+        self.moves.append(self._move(Kind.LEAVING, self._tick, may_leave, empty))
+        self.moves.sort(key=lambda move: move.block.rule)
+        self.is_urgent = terms.or_(self.is_urgent, has_sent)
+
+    def _unsent(self, step: Instance) -> Instance:
+        """Return a step that takes back a message, with the mark that all others keep their clocks."""
+        cut = (link for link in self.clocks.links if link.queue in step.own_updates)
+        marks = {link.old: self._terms.length(step.own_updates[link.queue]) for link in cut}
+        raw_updates = None if step.raw_updates is None else {**step.raw_updates, **marks}
+        return replace(step, updates={**step.updates, **marks}, raw_updates=raw_updates)
 
     def _steps(self) -> Iterator[Move]:
         """Yield the moves for the steps of the model, except for its ticks."""
@@ -110,6 +154,8 @@ class Automaton:
                 self._ended_by_step.add(stall)
                 before_deadline = Bound(stall, terms.sub(stall.invariant, terms.int(1)), is_upper=True)
                 yield move._replace(bounds=(before_deadline,))
+            elif self.is_unsent(move):
+                yield move._replace(instance=self._unsent(step))
             elif move.bounds:
                 yield self._ending(Kind.ERROR, block, step.error)
                 guard = terms.and_(step.guard, terms.not_(step.error))
@@ -163,7 +209,7 @@ class Automaton:
         if link is None:
             return move
         own = clocks.links[link]
-        is_ripe = terms.truth(clocks.cells[link.ripe])
+        is_ripe = clocks.has_ripe(link)
 
         due = defaultdict[Hashable, list[Expr]](list)
         for other, slot in clocks.links.items():
@@ -185,7 +231,8 @@ class Automaton:
             *(self._not_due(timer) for timer in clocks.timers.values()),
             *(self._not_due(slot, is_last) for other, slot in clocks.links.items() if other.ends != link.ends),
         )
-        marks = {link.ripe: terms.ite(is_ripe, clocks.cells[link.ripe], terms.int(1))}
+        ripened = own.ripened[link.ripe] if link.queue in clocks.selective else terms.int(1)
+        marks = {link.ripe: terms.ite(is_ripe, clocks.cells[link.ripe], ripened)}
         return self._move(Kind.STEP, move.block, guard, {**move.instance.own_updates, **marks}, *bounds)
 
     def _not_due(self, slot: Slot, *conditions: Expr) -> Bound:
@@ -204,7 +251,7 @@ class Automaton:
         ones would give k + 1 copies of all that happens meanwhile.
         """
         terms = self._terms
-        tick = LabelBlock(0, 1, next(k for k, rule in enumerate(self.control.rules) if is_tick(rule)), ())
+        tick = self._tick
         slots = self.clocks.with_deadlines
         for slot in slots:
             may_ripen = terms.and_(terms.truth(slot.count), terms.not_(slot.stops_time))

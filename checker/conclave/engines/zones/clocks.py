@@ -78,6 +78,7 @@ class Clocks:
         self._has_stall_clock = has_stall_clock
         self._timing = timing_of(system.model)
         self._receivable = system.deadlines.receivable
+        self.selective = system.deadlines.overdue
         self.cells = cells_of(terms, system)
         self.settled: dict[int, Expr] = {}
 
@@ -101,6 +102,10 @@ class Clocks:
         outage = self._free_slot(None, is_owed, terms.true, 0)
         self.with_deadlines = [*self.timers.values(), *self.stalls.values(), *self.links.values()]
         self.slots = [outage, *dict.fromkeys(self.ties.values()), *self.with_deadlines]
+
+    def has_ripe(self, link: LinkCells) -> Expr:
+        """Return the condition that a link has a ripe message, which on a selective link must be receivable."""
+        return self.selective.get(link.queue, self._terms.truth(self.cells[link.ripe]))
 
     def _has_mark(self, cell: int, mark: int) -> Expr:
         return self._terms.eq(self.cells[cell], self._terms.int(mark))
@@ -183,7 +188,7 @@ class Clocks:
             l_bound=terms.ite(is_flowing, self._while_links_can_stall(latency), terms.int(latency)),
             invariant=terms.int(latency),
             stops_time=stops_time,
-            is_due=terms.and_(stops_time, terms.truth(ripe)),
+            is_due=terms.and_(stops_time, self.has_ripe(link)),
             ripened={link.ripe: terms.add(ripe, terms.int(1))},
         )
 
@@ -192,7 +197,7 @@ class Clocks:
         terms = self._terms
         is_stalled = terms.truth(self.cells[link.stall])
         self.settled[link.stall] = terms.ite(is_stalled, terms.int(KEPT), terms.int(0))
-        is_overdue = terms.and_(self._receivable.get(link.queue, terms.false), terms.truth(self.cells[link.ripe]))
+        is_overdue = terms.and_(self._receivable.get(link.queue, terms.false), self.has_ripe(link))
         is_only_stall = self._system.model.parameters[SLOW_LINKS] == 1  # else another one may take over
         return Slot(
             cell=link.stall,

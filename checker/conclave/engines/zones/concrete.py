@@ -71,6 +71,7 @@ class ConcreteRun:
         self._outcomes: dict[State, dict[Hashable, StepOutcome | None]] = {}
         self.labels = np.arange(len(space.automaton.moves))
         """For each label of the present representative, the one that it is in this run."""
+        self._nodes = space.renamings[0].old_nodes
 
     @property
     def state(self) -> State:
@@ -117,8 +118,18 @@ class ConcreteRun:
                 move = self._space.automaton.moves[self.labels[edge.label]]
                 self.labels = self.labels[self._space.renamings[edge.renaming].old_labels]
                 if move.kind is Kind.STEP:
-                    self._take([self._step_of(move)])
+                    self._take([self.step_from(int(edge.source), move)])
                     self._receive_obsolete()
+                self._nodes = self._nodes[self._space.renamings[edge.renaming].old_nodes]
+
+    def step_from(self, location: int, move: Move) -> Step | None:
+        """Return the step that a move stands for in the last state, which ``location`` represents."""
+        automaton = self._space.automaton
+        if automaton.is_folded or not automaton.is_unordered(move):  # a folded link has no choice of messages
+            return self._step_of(move)
+        from conclave.engines.zones.unordered import unordered_step
+
+        return unordered_step(self._space, move, location, self._nodes, self._model, self.state)
 
     def repeat(self, loop: Iterable[Event]) -> None:
         """Follow a loop until the state of the model repeats, which makes the run a lasso."""

@@ -40,7 +40,9 @@ def can_fold(automaton: Automaton) -> bool:
     has_numbers = system.gaps is not None or system.normalizer is not None or bool(system.horizon)
     if not has_one_stall or has_numbers or automaton.clocks.ties or system.inspected_networks:
         return False
-    if not all(links.is_open for links in system.model.networks.values()):
+    if not all(links.is_open and not links.last_sent for links in system.model.networks.values()):
+        return False
+    if any(move.block.place for move in automaton.moves):
         return False
     if not all(timing.must_be_received(move.rule) for move in automaton.moves if move.rule.network is not None):
         return False

@@ -46,6 +46,7 @@ class Space(Struct):
     kinds: int  # zeros, for ``step``
     needs_time: Bytes  # by label
     behind: Longs  # by label: how many messages follow the one that it takes or doubles, if that is not the head
+    length: Longs  # by label: the place in a description of a link's length, which is added to ``behind``; or 0
     group: Words  # by label: the bit of its fairness group
     first_bound: Longs  # by label
     bounds: Longs  # triples of a slot, the place of the ticks in a description, and whether the bound is an upper one
@@ -338,6 +339,9 @@ def add_origins(space: Space, edge: Edge) -> None:
     source = edge.source
     target = edge.target
     edge.origins = Bytes(allocate(space, target.clocks))
+    behind = space.behind[edge.label]
+    if space.length[edge.label] != 0:
+        behind += description_of(space, source)[space.length[edge.label]]
     for slot in range(space.slots):
         old_slot = space.old_slots[edge.renaming * space.slots + slot]
         oldest = source.first_clock[old_slot]
@@ -353,8 +357,8 @@ def add_origins(space: Space, edge: Edge) -> None:
             if not is_folded and clock < target.first_clock[slot + 1]:
                 edge.origins[clock] = max(end - kept + k, oldest)  # a duplicate is as old as the head
                 clock += 1
-        # The messages before a lost or doubled one keep their places.
-        for k in range(min(kept, end - oldest) - space.behind[edge.label]):
+        # The messages before a removed or doubled one keep their places.
+        for k in range(min(kept, end - oldest) - behind):
             edge.origins[first + k] = oldest + k
 
         edge.releases |= source.stops_time[oldest] & ~target.stops_time[first]

@@ -182,6 +182,8 @@ def _role_of(automaton: Automaton, move: Move) -> tuple[int, Slot | None, Hashab
     timing = automaton.timing
     if move.kind is Kind.IDLING:
         return kernels_runs.IDLING, None, None
+    if move.kind is Kind.LEAVING:
+        return kernels_runs.RIPENING, None, None
     if move.kind is Kind.RIPENING:
         return kernels_runs.RIPENING, move.bounds[0].slot, None
 

@@ -167,7 +167,8 @@ class ZoneSpace:
     def _fairness_groups(self) -> Iterator[int]:
         """Yield for each label the bit of its fairness group, or 0.
 
-        Strong fairness counts as weak, and a timeout with a deadline needs none.
+        Strong fairness counts as weak, and a timeout with a deadline needs none. On an unordered link, only the
+        oldest message keeps its place, so only that is owed a step.
         """
         timing = self.automaton.timing
         unstable = queues_with_unstable_head(self.automaton.control)
@@ -180,7 +181,7 @@ class ZoneSpace:
             if move.kind is Kind.STEP and move.rule.is_fair and not has_deadline:
                 if shared := move.rule.fairness_group(move.block.arguments):
                     group_of[label] = shared
-                elif move.block.queue not in unstable:
+                elif move.block.queue not in unstable and not move.block.place:
                     group_of[label] = choice_of(self.system, move.block)
 
         groups = list(dict.fromkeys(group_of.values()))
@@ -236,10 +237,11 @@ class ZoneSpace:
             (slot_numbers[bound.slot], places[bound.ticks], bound.is_upper) for move in moves for bound in move.bounds
         ]
         ends_of_guards = accumulate(len(move.bounds) for move in moves)
-        behind = [move.block.arguments[2].value if move.rule.at_head else MAX_CLOCKS for move in moves]
+        lengths = _overtaken_lengths(self.automaton)
         return {
             "needs_time": self.labels_of(lambda move: move.kind in (Kind.RIPENING, Kind.IDLING)),
-            "behind": np.array(behind),
+            "behind": np.array([_behind(self.automaton, move) for move in moves]),
+            "length": np.array([places[lengths[label]] if label in lengths else 0 for label in range(len(moves))]),
             "group": self.groups,
             "first_bound": np.array([0, *ends_of_guards]),
             "bounds": np.array(bounds, np.int64),
@@ -269,10 +271,29 @@ class ZoneSpace:
         module.add(function)
 
 
+def _behind(automaton: Automaton, move: Move) -> int:
+    """Return the entry of ``Space.behind`` for a move."""
+    if move.block.place:
+        return -1 - move.block.place
+    if automaton.is_unsent(move):
+        return 0  # all messages from that one on have the age 0
+    return int(move.block.arguments[2].value) if move.rule.at_head else MAX_CLOCKS
+
+
+def _overtaken_lengths(automaton: Automaton) -> dict[int, Expr]:
+    """Return the length of the link for each label that takes a message behind the head."""
+    return {
+        label: automaton.system.terms.length(automaton.clocks.cells[move.block.queue])
+        for label, move in enumerate(automaton.moves)
+        if move.block.place and move.block.queue is not None
+    }
+
+
 def _description(automaton: Automaton) -> list[Expr]:
     """Return what the kernels ask of a location: each ``Slot.description``, its urgency, and the guards' constants."""
     description = [value for slot in automaton.clocks.slots for value in slot.description]
     description.append(automaton.is_urgent)
 
     constants = dict.fromkeys(bound.ticks for move in automaton.moves for bound in move.bounds)
+    constants |= dict.fromkeys(_overtaken_lengths(automaton).values())
     return description + [ticks for ticks in constants if ticks not in description]

@@ -14,7 +14,6 @@ from typing import Any
 from conclave.language.classes.bound_rules import Rule, RuleParameter
 from conclave.language.data.domains import as_domain
 from conclave.language.data.types import IntType, Plain
-from conclave.language.network import ANY
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import Fairness, RuleKind, when
 from conclave.language.steps import Argument
@@ -57,7 +56,7 @@ def unsent_rules(model: Any) -> Iterator[Rule]:
     for network in last_sent_variables(model).values():
         links = model.networks[network]
         types = {"source": links.node, "target": links.node}
-        if links.order is ANY:
+        if not links.keeps_order:
             types["slot"] = IntType(0, links.capacity - 1)
         yield Rule(
             name=links.unsent,

@@ -10,7 +10,6 @@ from typing import Any
 
 from conclave.language.classes.bound_rules import Rule, RuleAction, RuleParameter
 from conclave.language.data.types import IntType
-from conclave.language.network import FIFO
 from conclave.language.rules import Fairness
 
 BEHIND = IntType(0, 5)
@@ -22,7 +21,7 @@ def queued_faults(model: Any, rules: Sequence[Rule]) -> Iterator[Rule]:
     # Strong fairness overcomes endless losses only if each message gets to the head.
     strongly_fair = {rule.network for rule in rules if rule.fairness is Fairness.STRONG}
     for rule in rules:
-        if rule.action is RuleAction.METHOD or model.networks[rule.network].order is not FIFO:
+        if rule.action is RuleAction.METHOD or not model.networks[rule.network].keeps_order:
             continue
         if rule.network in strongly_fair and rule.action is RuleAction.LOSE and not rule.is_bounded:
             continue

@@ -20,11 +20,13 @@ class Candidate:
     """A rule with arguments and, on an unordered link or in a bag, the slot that holds the message.
 
     On a link that keeps all messages, each possible message has its own slot.
+    In a queue whose messages overtake each other, ``place`` counts those ahead of the message.
     """
 
     rule: int
     arguments: tuple[Argument, ...]
     slot: int | None = None
+    place: int = 0
 
 
 def all_candidates(model: Model, from_bags: Mapping[int, ChosenElement]) -> Iterator[Candidate]:
@@ -59,6 +61,8 @@ def _candidates_of_links(model: Model, number: int, ranges: Sequence[Sequence[Ar
             if isinstance(link, SentSetType):
                 for k, message in enumerate(link.keys):
                     yield Candidate(number, (*ends, Argument(message_name, links.carries, message), *chosen), k)
+            elif links.overtakes and links.carries.size > 1:
+                yield from (Candidate(number, (*ends, *chosen), place=k) for k in range(links.capacity))
             else:
                 yield from (Candidate(number, (*ends, *chosen), slot) for slot in slots)
 

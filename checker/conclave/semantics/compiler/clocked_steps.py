@@ -28,6 +28,7 @@ from conclave.language.timeouts.clock import (
 )
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import Timing
+from conclave.semantics.compiler.candidates import Candidate
 from conclave.semantics.compiler.context import Cells, Context
 from conclave.semantics.compiler.environment import is_stalled
 from conclave.semantics.compiler.evaluator import Evaluator
@@ -61,7 +62,7 @@ class ClockedSteps:
         self._timers = list(clock.timers.values())
         self._conditions = TimerConditions(clock, evaluator)
         self.duration_logs = self._conditions.duration_logs.values()
-        self._due: dict[tuple[str, Link], dict[Hashable, Expr]] = {}
+        self._due: dict[tuple[str, Link], dict[Candidate, Expr]] = {}
         """For each link and each step that receives from it, the condition that it can take a due message."""
 
     @cached_property
@@ -132,11 +133,10 @@ class ClockedSteps:
                 self._cell(name, link), terms.add(older, terms.int(1 if is_copied else -1)), terms.lt(place, older)
             )
 
-    def end(
-        self, context: Context, rule: Rule, arguments: Sequence[Argument], message: Expr | None, step: Hashable
-    ) -> None:
+    def end(self, context: Context, rule: Rule, step: Candidate, message: Expr | None) -> None:
         """``message`` is the code of the one that the step takes from an unordered link."""
         terms = self._terms
+        arguments = step.arguments
         timer = self._clock.timer_of(rule, arguments)
         if timer is not None and timer.duration is None:
             context.check(terms.truth(self._code(context, timer)), "the duration is invalid", rule.position)
@@ -312,8 +312,9 @@ class ClockedSteps:
 
     # Updates.
 
-    def update(self, context: Context, rule: Rule, arguments: Sequence[Argument], message: Expr | None) -> None:
+    def update(self, context: Context, rule: Rule, step: Candidate, message: Expr | None) -> None:
         """Add what a finished step does to the clock."""
+        arguments = step.arguments
         if context.enabled is self._terms.false:
             return
         if rule.timing is Pace.TICK:
@@ -322,7 +323,7 @@ class ClockedSteps:
             stall = self._cell(self._clock.links[network].stall, indices_of(arguments))
             context.put(stall, self._terms.int(self._clock.longest_stall))
         if rule.network in self._clock.links:
-            self._update_link(context, rule, indices_of(arguments[1::-1]), message)
+            self._update_link(context, rule, indices_of(arguments[1::-1]), message, step.place)
 
         expired = self._clock.timer_of(rule, arguments)
         for timer in self._timers:
@@ -373,7 +374,7 @@ class ClockedSteps:
         left = context.current(cell)
         context.put(cell, self._terms.sub(left, self._terms.int(1)), self._terms.truth(left))
 
-    def _update_link(self, context: Context, rule: Rule, link: Link, message: Expr | None) -> None:
+    def _update_link(self, context: Context, rule: Rule, link: Link, message: Expr | None, ahead: int) -> None:
         assert rule.network is not None
         terms = self._terms
         links = self._clock.links[rule.network]
@@ -393,8 +394,11 @@ class ClockedSteps:
                 for cell, slot in zip(place.rows[0], changed.leaves, strict=True):
                     context.put(cell, slot, is_older)
             elif is_copied:
-                is_older = terms.between(1, older.leaf, network.capacity - 1)
+                is_older = terms.between(ahead + 1, older.leaf, network.capacity - 1)
                 context.put(place.rows[0][0], terms.add(older.leaf, terms.int(1)), is_older)
+            elif ahead:
+                is_older = terms.lt(terms.int(ahead), older.leaf)
+                context.put(place.rows[0][0], terms.sub(older.leaf, terms.int(1)), is_older)
             else:
                 self._count_down(context, place.rows[0][0])
 

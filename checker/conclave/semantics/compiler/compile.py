@@ -474,7 +474,7 @@ class Compiler:
                     instance = replace(instance, guard=self.terms.and_(instance.guard, time_may_pass))
 
                 # Candidates that differ only in their slot share a block: the message code tells their steps apart.
-                if candidate.arguments not in first_label:
+                if candidate.arguments not in first_label or candidate.place:
                     first_label[candidate.arguments] = total
                     blocks.append(self.block(total, candidate))
                     total += blocks[-1].count
@@ -549,9 +549,7 @@ class Compiler:
                 labels = 1 << links.carries.bits
             else:
                 queue = link_cells(self.model, self.cells, candidate)[0]
-        return LabelBlock(
-            first=first, count=labels, rule=candidate.rule, arguments=candidate.arguments, message=message, queue=queue
-        )
+        return LabelBlock(first, labels, candidate.rule, candidate.arguments, message, queue, place=candidate.place)
 
     def _cut_off_steps(self) -> tuple[tuple[CutOffStep, ...], tuple[Limit, ...]]:
         steps: list[CutOffStep] = []
@@ -712,7 +710,7 @@ class Compiler:
 
         context = execution.context.clone()
         if self._clocked is not None:
-            self._clocked.update(context, rule, candidate.arguments, execution.message_code)
+            self._clocked.update(context, rule, candidate, execution.message_code)
         self.horizons[candidate] = context.horizon, execution.message_code
         return _Execution(candidate, context, execution.message_code), context.used
 
@@ -787,7 +785,7 @@ class Compiler:
         if not is_group:
             self._step_logs[candidate] = _step_log(rule, candidate, context, accesses)
         if self._clocked is not None and not is_group:
-            self._clocked.end(context, rule, candidate.arguments, message_code, candidate)
+            self._clocked.end(context, rule, candidate, message_code)
         context.finish()
         evaluator.count_work()
         return _Execution(candidate, context, message_code)

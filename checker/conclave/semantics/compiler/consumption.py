@@ -14,7 +14,7 @@ from conclave.semantics.compiler.symbolic_values import Place, Value
 from conclave.semantics.compiler.typed_values import (
     constant,
 )
-from conclave.semantics.transitions.expr import Expr
+from conclave.semantics.transitions.expr import Expr, Terms
 
 
 def take_message(evaluator: Evaluator, rule: Rule, candidate: Candidate) -> tuple[Value, Expr | None]:
@@ -30,9 +30,7 @@ def take_message(evaluator: Evaluator, rule: Rule, candidate: Candidate) -> tupl
 
     code: Expr | None = None
     if candidate.slot is None:
-        queue = context.load(place).leaf
-        context.guard(terms.lt(terms.int(0), terms.length(queue)))
-        packed = terms.item(queue, terms.int(0))
+        packed = _queue_element(context, context.load(place).leaf, candidate.place)
     else:
         packed = code = slot_element(context, place, candidate.slot)
     message = unpack(terms, links.carries, packed)
@@ -53,7 +51,7 @@ def take_message(evaluator: Evaluator, rule: Rule, candidate: Candidate) -> tupl
                 context.check_capacity(queue, "the link is full", None)
             else:
                 context.guard(terms.lt(terms.length(queue), terms.int(links.capacity)))
-            context.update(place, 0, lambda old: terms.prepend(old, packed), position)
+            context.update(place, 0, lambda old: _edited(terms, old, candidate.place, packed), position)
         else:
             bag, has_space = bag_add(terms, context.load(place), message)
             if links.is_open:
@@ -62,12 +60,29 @@ def take_message(evaluator: Evaluator, rule: Rule, candidate: Candidate) -> tupl
                 context.guard(has_space)
             context.store(place, bag, position)
     elif candidate.slot is None:
-        context.update(place, 0, terms.pop, position)
+        context.update(place, 0, lambda old: _edited(terms, old, candidate.place, None), position)
     else:
         slots = context.load(place).leaves
         rest = [*slots[: candidate.slot], *slots[candidate.slot + 1 :], terms.int(0)]
         context.store(place, Value(place.type, tuple(rest)), position)
     return message, code
+
+
+def _queue_element(context: Context, queue: Expr, place: int) -> Expr:
+    """Return the packed message at a place, and disable the step unless it is the oldest of the equal ones."""
+    terms = context.terms
+    context.guard(terms.lt(terms.int(place), terms.length(queue)))
+    packed = terms.item(queue, terms.int(place))
+    for k in range(place):
+        context.guard(terms.not_(terms.eq(terms.item(queue, terms.int(k)), packed)))
+    return packed
+
+
+def _edited(terms: Terms, queue: Expr, place: int, copy: Expr | None) -> Expr:
+    """Return a queue with a copy of the message at a place, or else without that message."""
+    if place:
+        return terms.edit_at(queue, terms.int(place), is_doubled=copy is not None)
+    return terms.pop(queue) if copy is None else terms.prepend(queue, copy)
 
 
 def charge_fault(evaluator: Evaluator, counter: Place, budget: Expr) -> None:

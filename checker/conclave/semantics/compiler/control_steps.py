@@ -4,16 +4,15 @@ No guard of this copy asks what time it is. The variables of the clock hold mark
 what a step has started, stopped or received; see ``engines/zones/clocks.py``.
 """
 
-from collections.abc import Sequence
 from dataclasses import replace
 
 from conclave.language.classes.bound_rules import Expiry, Rule
-from conclave.language.steps import Argument
 from conclave.language.timeouts.clock import RuleTimer, indices_of
+from conclave.semantics.compiler.candidates import Candidate
 from conclave.semantics.compiler.clocked_steps import ClockedSteps
 from conclave.semantics.compiler.context import Context
 from conclave.semantics.interpreter.clocked_steps import Link, clock_variable
-from conclave.semantics.transitions.expr import Expr
+from conclave.semantics.transitions.expr import Expr, Op, subterms
 from conclave.semantics.transitions.system import Deadlines, Instance, TimerState
 
 KEPT = 1
@@ -37,7 +36,10 @@ class ControlSteps(ClockedSteps):
             )
             for timer in self._timers
         }
-        return Deadlines(timers, {self._cell(*link): self._is_receivable(*link) for link in self._due})
+        receivable = {self._cell(*link): self._is_receivable(*link) for link in self._due}
+        selective = (link for link in self._due if self._is_selective(*link))
+        overdue = {self._cell(*link): self._is_receivable(*link, with_clock=0) for link in selective}
+        return Deadlines(timers, receivable, overdue)
 
     def with_deadlines(self, step: Instance) -> Instance:
         network = self._clock.stalled_by(self._model.rules[step.rule])
@@ -46,13 +48,30 @@ class ControlSteps(ClockedSteps):
         is_receivable = self._is_receivable(network, indices_of(step.arguments))
         return replace(step, guard=self._terms.and_(step.guard, is_receivable))
 
-    def update(self, context: Context, rule: Rule, arguments: Sequence[Argument], message: Expr | None) -> None:
-        super().update(context, rule, arguments, message)
+    def update(self, context: Context, rule: Rule, step: Candidate, message: Expr | None) -> None:
+        super().update(context, rule, step, message)
         if (network := self._clock.stalled_by(rule)) is not None and context.enabled is not self._terms.false:
-            context.put(self._cell(self._clock.links[network].stall, indices_of(arguments)), self._terms.int(BEGUN))
+            stall = self._cell(self._clock.links[network].stall, indices_of(step.arguments))
+            context.put(stall, self._terms.int(BEGUN))
 
-    def _is_receivable(self, network: str, link: Link) -> Expr:
-        return self._terms.or_(*self._due.get((network, link), {}).values())
+    def _is_receivable(self, network: str, link: Link, with_clock: int = 1) -> Expr:
+        """Return the condition that a step can take a ripe message, or one of the next ``with_clock``."""
+        if not self._is_selective(network, link):
+            return self._takes_head(network, link)
+        terms = self._terms
+        ripe = self._cells.read(self._cell(self._clock.links[network].older[-1], link), set())
+        steps = self._due[network, link].items()
+        return terms.or_(*(terms.and_(guard, terms.lt(terms.int(s.place - with_clock), ripe)) for s, guard in steps))
+
+    def _takes_head(self, network: str, link: Link) -> Expr:
+        steps = self._due.get((network, link), {}).items()
+        return self._terms.or_(*(guard for step, guard in steps if step.place == 0))
+
+    def _is_selective(self, network: str, link: Link) -> bool:
+        """Return whether a guard may refuse the head of a link, and take a message behind it."""
+        if not any(step.place for step in self._due.get((network, link), ())):
+            return False
+        return any(term.op is Op.ITEM for term in subterms([self._takes_head(network, link)]))
 
     def _is_due(self, context: Context, network: str, link: Link, message: Expr | None) -> Expr:
         return self._terms.true

@@ -9,17 +9,18 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake
 from conclave.language.data.ever_sent import SentSetType
+from conclave.language.data.types import BagType
 from conclave.language.network import Links, Order, monotonic_query_error
 from conclave.semantics.compiler.access_log import Access
 from conclave.semantics.compiler.environment import in_range, is_deliverable, may_crash
 from conclave.semantics.compiler.evaluator import Evaluator
-from conclave.semantics.compiler.packing import pack
+from conclave.semantics.compiler.packing import bag_add, pack, unpack
 from conclave.semantics.compiler.parts import element
 from conclave.semantics.compiler.queues import push, put, size_of
 from conclave.semantics.compiler.symbolic_values import NONE, Method, Place, Value
 from conclave.semantics.compiler.typed_values import first_value, from_plain, integer, scalar_index
 from conclave.semantics.frontend.core import Node
-from conclave.semantics.transitions.expr import Expr
+from conclave.semantics.transitions.expr import Expr, Terms
 from conclave.semantics.transitions.system import SentMessage
 
 _ARITIES = {"send": 3, "between": 2, "count": 2, "drop": 2}
@@ -51,7 +52,20 @@ def operation(evaluator: Evaluator, method: Method, values: Sequence[Any], node:
         raise node.refuse(*monotonic_query_error(name, method.name))
     evaluator.context.cells.inspected_networks.add(name)
     queue = evaluator.context.load(link(evaluator, name, values[0], values[1], node))
-    return queue if method.name == "between" else integer(size_of(evaluator, queue))
+    if method.name == "count":
+        return integer(size_of(evaluator, queue))
+    links = evaluator.model.networks[name]
+    return _as_bag(evaluator.terms, links, queue.leaf) if links.overtakes else queue
+
+
+def _as_bag(terms: Terms, links: Links, queue: Expr) -> Value:
+    """Return the messages of a queue as the model sees an unordered link."""
+    bag = first_value(terms, BagType(links.carries, links.capacity, links.bound))
+    for place in map(terms.int, range(terms.max_length(queue))):
+        larger, _ = bag_add(terms, bag, unpack(terms, links.carries, terms.item(queue, place)))
+        if_present = partial(terms.ite, terms.lt(place, terms.length(queue)))
+        bag = Value(bag.type, tuple(map(if_present, larger.leaves, bag.leaves)))
+    return bag
 
 
 def link(evaluator: Evaluator, name: str, source: Any, target: Any, node: Node) -> Place:

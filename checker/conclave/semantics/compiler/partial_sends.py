@@ -5,6 +5,7 @@ from typing import Any
 
 from conclave.language.faults.partial_sends import crashing_node, last_sent_variables, network_cut_by
 from conclave.language.model import Rule
+from conclave.language.network import ANY
 from conclave.language.steps import Argument
 from conclave.semantics.compiler.context import Context
 from conclave.semantics.compiler.evaluator import Evaluator
@@ -21,10 +22,10 @@ def begin_step(evaluator: Evaluator, rule: Rule, arguments: Sequence[Argument]) 
         source, target, *slot = (argument.value for argument in arguments)
         link = _entry(evaluator, network, source, target)
         last_sent = _entry(evaluator, model.networks[network].last_sent, source, target)
-        if slot:
+        if model.networks[network].order is ANY:
             _take_from_bag(context, link, last_sent, *slot)
         else:
-            _take_from_queue(context, link, last_sent)
+            _take_from_queue(context, link, last_sent, *slot)
         return
 
     for name, network in last_sent_variables(model).items():
@@ -44,11 +45,11 @@ def _take_from_bag(context: Context, link: Place, last_sent: Place, slot: int) -
         _put(context, place, rest)
 
 
-def _take_from_queue(context: Context, link: Place, last_sent: Place) -> None:
+def _take_from_queue(context: Context, link: Place, last_sent: Place, behind: int = 0) -> None:
     terms = context.terms
     sent = context.load(last_sent).leaf
-    context.guard(terms.truth(terms.length(sent)))
-    end = terms.narrow(terms.sub(terms.length(sent), terms.int(1)), 0, terms.max_length(sent) - 1)
+    context.guard(terms.lt(terms.int(behind), terms.length(sent)) if behind else terms.truth(terms.length(sent)))
+    end = terms.narrow(terms.sub(terms.length(sent), terms.int(behind + 1)), 0, terms.max_length(sent) - 1)
 
     # The crash may have sent messages of its own, so this one need not be at the end of the link.
     queue = context.load(link).leaf

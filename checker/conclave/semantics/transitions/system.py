@@ -227,6 +227,8 @@ class LabelBlock:
     """The index of the message among the arguments of a step. On a link, it follows the receiver and the sender."""
     bag: str | None = None
     """If the message is an element of a bag, the variable; see ``compiler/chosen_elements.py``."""
+    place: int = 0
+    """How many messages of ``queue`` the message overtakes. Only a control copy has such steps."""
 
     def with_message(self, packed: int) -> tuple[Argument, ...]:
         assert self.message is not None
@@ -313,10 +315,15 @@ class TimerState(NamedTuple):
 
 
 class Deadlines(NamedTuple):
-    """What time waits for. ``receivable`` has, by the cell of a link, whether it does so for the head."""
+    """What time waits for. ``receivable`` has, by the cell of a link, whether it does so for the head.
+
+    ``overdue`` has the unordered links whose guards read the message, and says whether a ripe one can be received.
+    For these links, ``receivable`` also asks the oldest message that has a clock.
+    """
 
     timers: Mapping[RuleTimer, TimerState]
     receivable: Mapping[int, Expr]
+    overdue: Mapping[int, Expr]
 
 
 @dataclass
@@ -422,7 +429,7 @@ class LabeledSystem:
         if block.message is None:
             return Step(name, block.arguments)
 
-        packed = label - block.first if block.queue is None else cells[block.queue][0]
+        packed = label - block.first if block.queue is None else cells[block.queue][block.place]
         return Step(name, block.with_message(packed))
 
 
