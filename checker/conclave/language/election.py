@@ -193,13 +193,14 @@ def lacks_leader(m: Election) -> bool:
     """Return whether no live node leads, although one could be elected, and no fault lasts that is bound to end.
 
     The variable of a fault that is off excuses nothing: the model itself has written to it. Nor does a process
-    that is down, since a restart may never come.
+    that is down, since a restart may never come. No leader is owed until the last node has started.
     """
     links_heal = (m.partitions != 0 or m.broken_links != 0) and "heal" not in m.__unsure_repairs__
     hangs_end = m.__has_hangs__ and m.hangs != 0 and "stop_hanging" not in m.__unsure_repairs__
     suspicions_end = m.wrong_suspicions != 0 and "trust_again" not in m.__unsure_repairs__
     return (
         not any(m.is_alive(i) and m.is_leader(i) for i in m.Node)
+        and not m.__is_starting__()
         and m.can_elect()
         and not (m.pauses != 0 and "resume" not in m.__unsure_repairs__ and any(m.paused[i] for i in m.Node))
         and not (hangs_end and any(m.hung[i] for i in m.Node))

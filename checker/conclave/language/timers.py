@@ -20,6 +20,9 @@ from conclave.language.rules import when
 
 K = TypeVar("K")
 
+AWAITS_START = "_awaits_start"
+"""With ``start_within``, the variable that says which nodes have not started yet."""
+
 
 class Ticks(Domain[int]):
     """The type of a timer: the number of remaining ticks."""
@@ -62,6 +65,8 @@ class TimerLeaf:
     variable: str
     leaf: int
     clock: Plain
+    awaits_start: bool = False
+    """Whether it keeps its initial value until its node starts."""
 
 
 class TimedModel(Protocol):
@@ -94,6 +99,13 @@ def timers_of(cls: type, declarations: Mapping[str, Domain[Any]], variables: Map
         width = len(leaves) // len(clocks)
         timers += [TimerLeaf(name, k, clocks[k // width]) for k, is_timer in enumerate(leaves) if is_timer]
     return timers
+
+
+def declares_timer(declaration: Any) -> bool:
+    """Return whether a declaration, or a dictionary of them, contains a ``Timer``."""
+    if isinstance(declaration, Domain):
+        return isinstance(declaration, Ticks) or declares_timer(vars(declaration))
+    return isinstance(declaration, dict) and any(map(declares_timer, declaration.values()))
 
 
 def bound_timers(model: TimedModel) -> Sequence[TimerLeaf]:
@@ -147,11 +159,16 @@ def _pass_ticks(model: TimedModel, ticks: int, timers: Sequence[TimerLeaf]) -> N
     for variable, group in groupby(timers, key=attrgetter("variable")):
         typ = model.variables[variable]
         leaves = list(typ.split(state[variable]))
-        running = [timer.leaf for timer in group if leaves[timer.leaf] > 0]
+        running = [timer.leaf for timer in group if leaves[timer.leaf] > 0 and not is_held(model, timer)]
         for leaf in running:
             leaves[leaf] = max(leaves[leaf] - ticks, 0)
         if running:
             state[variable] = typ.join(leaves)
+
+
+def is_held(model: TimedModel, timer: TimerLeaf) -> bool:
+    """Return whether a timer stands still, because its node has not started."""
+    return timer.awaits_start and bool(model._state[AWAITS_START][timer.clock])
 
 
 def _remaining(model: TimedModel, timer: TimerLeaf) -> int:

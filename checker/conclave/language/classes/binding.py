@@ -42,7 +42,7 @@ from conclave.language.timeouts.expansion import (
     timing_variables,
     with_timing,
 )
-from conclave.language.timeouts.parameters import leader_limit
+from conclave.language.timeouts.parameters import leader_limit, start_window
 from conclave.language.timeouts.timing import TIMING, blank_timing, timing_of
 from conclave.language.timers import TimerLeaf, tick, timers_of
 
@@ -114,6 +114,10 @@ def bind(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int], 
     attributes["initial_values"] = values
     attributes["rules"] = tuple(with_budget(rule, model, values) for rule in model.rules)
     reject_unused_parameters(model, [rule.bound for rule in model.rules])
+    if start_window(model):
+        from conclave.language.faults.late_starts import hold_nodes_back
+
+        hold_nodes_back(model)
 
 
 def parameter_values(cls: type[Declarations], given: Mapping[str, Any]) -> dict[str, Any]:
@@ -210,6 +214,20 @@ def _bind_clock(model: BoundModel, rules: list[Rule], initializers: _Initializer
     _set_variables(model, variables, declarations)
 
 
+def _bind_late_starts(model: BoundModel, initializers: _Initializers) -> Iterator[Rule]:
+    """Add the variables of ``start_within``, and return its rules."""
+    from conclave.language.faults.late_starts import start_rules, start_variables
+
+    variables = dict(model.variables)
+    declarations = dict(model.declared_variables)
+    for name, hidden in start_variables(model).items():
+        variables[name] = hidden.type
+        declarations[name] = hidden.declaration
+        initializers[name] = (hidden.initial, None)
+    _set_variables(model, variables, declarations)
+    return start_rules(model)
+
+
 def _fault_counter(cls: type[Declarations], network: str, fault: str) -> str:
     """Return the name of a network's fault counter; raise ``ModelMistake`` if the model already uses that name."""
     counter = f"{network}_{fault}_left"
@@ -224,6 +242,8 @@ def _bind_rules(model: BoundModel, initializers: _Initializers) -> None:
     rules += crash_rules(model)
     rules += cut_rules(model)
     rules += unsent_rules(model)
+    if start_window(model):
+        rules += _bind_late_starts(model, initializers)
     if timing_of(model).has_durations:
         _bind_clock(model, rules, initializers)
     elif leader_limit(model) is not None:

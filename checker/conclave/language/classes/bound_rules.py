@@ -130,6 +130,8 @@ class Rule:
     that is due has no other way to expire."""
     at_head: "Rule | None" = None
     """For the fault of a queued message, the same fault at the head of its link."""
+    is_start: bool = False
+    """Whether it is the first start of a node, which ``start_within`` adds."""
 
     @property
     def method(self) -> str:

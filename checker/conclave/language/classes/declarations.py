@@ -28,7 +28,8 @@ from conclave.language.network import Network
 from conclave.language.params import Parameter
 from conclave.language.party import Parties
 from conclave.language.timeouts.budget import declare_budget, has_timeouts
-from conclave.language.timeouts.parameters import declare_time_parameters, has_durations
+from conclave.language.timeouts.parameters import declare_start_window, declare_time_parameters, has_durations
+from conclave.language.timers import declares_timer
 
 _VARIABLES = (domains.Variable, domains.Map, domains.Set, domains.Bag, domains.Fifo, Network)
 
@@ -118,6 +119,8 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
         declare_budget(cls)
     if has_durations(cls):
         declare_time_parameters(cls)
+    if getattr(cls, "__may_start_late__", False) and (has_durations(cls) or declares_timer(variables)):
+        declare_start_window(cls)
 
 
 def trailing_comma(member: object) -> ModelMistake | None:

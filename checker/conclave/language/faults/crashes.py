@@ -1,10 +1,13 @@
 """``Crashes``: a mix-in that adds crashes and restarts to any model whose steps are taken by nodes."""
 
+from typing import Any
+
 from conclave.language.compatibility import flags
 from conclave.language.data.domains import Bool, Map, Range, Var
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED, Param
 from conclave.language.rules import fault, when
+from conclave.language.timeouts.parameters import HasStartWindow
 
 
 class Crashes(Model):
@@ -19,6 +22,8 @@ class Crashes(Model):
     """
 
     __has_partial_sends__ = flags.PARTIAL_SENDS
+    __may_start_late__ = True  # A subclass with time gets the parameter ``start_within``.
+    __has_start_window__ = HasStartWindow()
 
     n = Param(3, "nodes", least=1)
     crashes = Param(0, "crashes in a run", least=0, unlimited=True)
@@ -36,7 +41,21 @@ class Crashes(Model):
 
     def never_returns(self, i: int) -> bool:
         """Return whether node ``i`` is permanently down."""
+        if self.__has_start_window__ and self.__awaits_start__(i):
+            return False
         return not self.alive[i] and self.restarts != UNLIMITED and self.restarts_left == 0
+
+    def __awaits_start__(self: Any, i: int) -> bool:
+        return bool(self._awaits_start[i])
+
+    def __start__(self: Any, i: int) -> None:
+        when(self._awaits_start[i])
+        self._awaits_start[i] = False
+        self.alive[i] = True
+
+    def __is_starting__(self) -> bool:
+        """Return whether some node has yet to start."""
+        return self.__has_start_window__ and any(self.__awaits_start__(i) for i in self.Node)
 
     def forget(self, i: int) -> None:
         """Called when node ``i`` crashes. Override it to reset the volatile variables."""

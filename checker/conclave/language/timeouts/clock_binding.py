@@ -52,8 +52,10 @@ from conclave.language.timeouts.parameters import (
     LONGEST_STALL,
     RESOLUTION,
     SLOW_LINKS,
+    START_WITHIN,
     leader_limit,
     outage_limit,
+    start_window,
 )
 from conclave.language.timeouts.python_draws import RANGE_REMEDY, find_draw
 from conclave.language.timeouts.resolution import choose_resolution
@@ -108,6 +110,11 @@ def build_clock(model: Any, rules: Sequence[Rule]) -> Clock:
 
     if clock.links and (model.parameters[SLOW_LINKS] or clock.pauses):
         _fitting(clock, LONGEST_STALL, clock.longest_stall)
+
+    for rule in rules:
+        if rule.is_start:
+            ticks = _fitting(clock, START_WITHIN, start_window(model) // clock.resolution)
+            _add_alike(clock, model, Timeout(rule, ticks), Duration(0, ticks))
 
     if (limit := outage_limit(model)) is not None:
         _limit_outages(clock, model, rules, _fitting(clock, LONGEST_OUTAGE, limit // clock.resolution))

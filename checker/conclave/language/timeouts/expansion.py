@@ -100,7 +100,9 @@ def with_timing(model: Any, rules: Sequence[Rule]) -> Iterator[Rule]:
             yield replace(rule, expiry=Expiry.ON_TIME)
             yield from (_with_free_name(other, names) for other in _other_ways(model, rule, mark.is_random))
         else:
-            is_awaited = rule.is_fair and rule.timing is not Pace.TICK and rule.name not in repairs
+            is_awaited = (
+                rule.is_fair and rule.timing is not Pace.TICK and rule.name not in repairs and not rule.is_start
+            )
             yield replace(rule, delays_timeouts=is_awaited)
 
 
@@ -129,7 +131,8 @@ def _early(model: Any, rule: Rule) -> Iterator[Rule]:
 def _with_clock(model: Any, clock: Timing, rules: Sequence[Rule]) -> Iterator[Rule]:
     names = {rule.name for rule in rules}
     for rule in rules:
-        if rule.name not in clock.timeouts.keys() - clock.outages or not mark_value(type(model), rule.name).is_timeout:
+        is_declared = rule.name in clock.timeouts.keys() - clock.outages and not rule.is_start
+        if not is_declared or not mark_value(type(model), rule.name).is_timeout:
             yield rule
             continue
         if rule.timing is Pace.PROMPT:

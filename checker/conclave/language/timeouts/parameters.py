@@ -6,10 +6,12 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake
 from conclave.base.exact import exact
-from conclave.language.classes.bytecode import declaration_dependencies
+from conclave.language.classes.bytecode import declaration_dependencies, is_environment_class
 from conclave.language.classes.marks import mark_value
 from conclave.language.classes.overriding import declaration_position
 from conclave.language.classes.referenced_names import reachable_names
+from conclave.language.compatibility.additions import names_in_classes
+from conclave.language.data.expressions import Expression
 from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.network import SHARES_FAULTS
 from conclave.language.params import UNLIMITED, FractionParameter, Parameter, exact_number
@@ -20,6 +22,7 @@ LONGEST_STALL = "longest_stall"
 RESOLUTION = "resolution"
 LEADER_WITHIN = "leader_within"
 LONGEST_OUTAGE = "longest_outage"
+START_WITHIN = "start_within"
 
 AUTOMATIC = 0
 """As ``longest_stall`` or ``resolution``: Conclave derives it from the durations."""
@@ -84,6 +87,52 @@ def declare_time_parameters(cls: Any) -> None:
         if type(cls.declared_parameters[name].default) is int:
             cls.declared_parameters[name] = copy(cls.declared_parameters[name])  # a base class may have no durations
             cls.declared_parameters[name].is_time = True
+
+
+def declare_start_window(cls: Any) -> None:
+    """Add ``start_within``, unless the class has its own. A ``Param`` that nothing reads only sets the default."""
+    parameter = TimeParameter(0, "time within which all nodes start", least=0, most=None, unlimited=False)
+    parameter.name = START_WITHIN
+    parameter.is_time = True
+    if hasattr(cls, START_WITHIN):
+        declared = getattr(cls, START_WITHIN)
+        is_number = type(declared) in _SCALARS and type(declared.default) in (int, float, Fraction)
+        if not is_number or declared.unlimited or START_WITHIN in _names_read(cls, START_WITHIN):
+            return
+        parameter.default = declared.default
+        parameter.least = max(declared.least or 0, 0)
+        parameter.most = declared.most
+        parameter.position = declared.position
+    cls.declared_parameters[START_WITHIN] = parameter
+
+
+def _names_read(cls: Any, excluded: str) -> set[str]:
+    """Return the names in the author's methods, decorators and declarations, except for one declaration."""
+    classes = [base for base in cls.__mro__ if not is_environment_class(base)]
+    skipped = (excluded, "declared_parameters")
+    declarations = [member for base in classes for name, member in vars(base).items() if name not in skipped]
+    marks = [vars(mark_value(cls, name)) for name in cls.rule_names]
+    durations = [mark["after"] for mark in marks if callable(mark["after"])]
+    return names_in_classes(classes) | declaration_dependencies([declarations, marks]) | reachable_names(cls, durations)
+
+
+def has_start_parameter(cls: Any) -> bool:
+    return isinstance(cls.declared_parameters.get(START_WITHIN), TimeParameter)
+
+
+def start_window(model: Any) -> float:
+    """Return the time within which the nodes of a bound model start; 0 if they all start in the same instant."""
+    return _limit(model, START_WITHIN) or 0
+
+
+class HasStartWindow(Expression):
+    """As a member of a class, it lets rules ask whether the model has the variables of late starts."""
+
+    def __init__(self) -> None:
+        super().__init__(lambda _: False, "False")
+
+    def __get__(self, model: Any, owner: type) -> Any:
+        return self if model is None else start_window(model) > 0
 
 
 def _names_of_times(cls: Any) -> set[str]:

@@ -18,6 +18,7 @@ from conclave.language.timeouts.parameters import (
     LONGEST_STALL,
     RESOLUTION,
     outage_limit,
+    start_window,
 )
 
 
@@ -25,6 +26,7 @@ def choose_resolution(model: Any, durations: Collection[float]) -> Time:
     """Return the length of a tick in the author's unit."""
     parameters = model.parameters
     numbers = {*durations, parameters[LATENCY], parameters[LONGEST_STALL], outage_limit(model) or 0}
+    numbers.add(start_window(model))
     if hasattr(type(model), "spend_drift"):
         numbers.add(max(parameters["drift"], 0))
     if model._timers:

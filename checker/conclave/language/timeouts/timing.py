@@ -78,7 +78,8 @@ class Timing:
     @property
     def pauses(self) -> list[Timeout]:
         """What ends a pause or a hang after at most ``longest_stall``."""
-        others = {*self.waits, *self.outages}
+        starts = (name for name, timeout in self.timeouts.items() if timeout.rule.is_start)
+        others = {*self.waits, *self.outages, *starts}
         return [timeout for name, timeout in self.timeouts.items() if timeout.has_deadline and name not in others]
 
     def has_timer(self, rule: Rule) -> bool:

@@ -211,11 +211,23 @@ def count_down(evaluator: Evaluator, arguments: Sequence[Any]) -> Static:
     """Decrement every running timer, optionally only the timers of one clock."""
     terms = evaluator.terms
     context = evaluator.context
+    holds = timer_holds(evaluator.model, context.cells.places)
     for cell in _timer_cells(evaluator, arguments):
         remaining = context.current(cell)
         decremented = terms.narrow(terms.sub(remaining, terms.int(1)), 0, remaining.high)
+        if cell in holds:
+            decremented = terms.ite(terms.truth(context.current(holds[cell])), remaining, decremented)
         context.put(cell, terms.ite(terms.lt(terms.int(0), remaining), decremented, remaining))
     return NONE
+
+
+def timer_holds(model: Any, places: Any) -> dict[int, int]:
+    """For the cell of each timer that stands still until its node starts, return the cell that says whether it does."""
+    return {
+        places[timer.variable].rows[0][timer.leaf]: places[timers.AWAITS_START].rows[0][timer.clock]
+        for timer in bound_timers(model)
+        if timer.awaits_start
+    }
 
 
 def _timer_cells(evaluator: Evaluator, arguments: Sequence[Any]) -> list[int]:

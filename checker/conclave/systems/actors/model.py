@@ -56,6 +56,7 @@ class ActorSystem(Election):
     last_tick = Param(8, "the last value of now() that the search looks at, as a bound", least=0, most=100_000)
     room = Param(0, "messages on a link at which the search stops, as a bound (0: none)", least=0)
     partial_sends = None  # type: ignore[assignment]  # only a write to the disk divides the step of an actor
+    __may_start_late__ = False  # the start of an actor runs its code
 
     Member = Numbered("members")
     Local = Numbered("states")

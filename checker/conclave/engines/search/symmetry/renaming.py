@@ -20,6 +20,7 @@ from conclave.language.model import Model
 from conclave.language.network import Network
 from conclave.language.timeouts.expansion import DUE, due_declaration
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timers import AWAITS_START
 from conclave.semantics.compiler.packing import pack, queue_elements, queue_of, slot_content, unpack
 from conclave.semantics.compiler.symbolic_values import Value
 from conclave.semantics.compiler.typed_values import leaf_expr
@@ -38,7 +39,7 @@ Cells = dict[int, Expr]
 
 def declaration_of(model: Model, name: str) -> Any:
     """Return the declaration of a variable; None for the counters of a network, which mention no node."""
-    if name == DUE:
+    if name in (DUE, AWAITS_START) and name not in model.declared_variables:
         return due_declaration(model)
     clock = timing_of(model)
     if name in clock.variables:
