@@ -5,9 +5,10 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from conclave.base.deadline import Cause
+from conclave.base.errors import UsageError
 from conclave.base.text import join_sentences
+from conclave.language.formulas.formula import steps_of
 from conclave.language.model import Model
-from conclave.language.network import FIFO
 from conclave.language.rules import FairnessGroup
 from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION
 from conclave.language.timeouts.timing import timing_of
@@ -40,6 +41,9 @@ def tick_features(request: Request, engine: str = EXPLORER) -> Iterator[TickFeat
         if value and name not in _OPTIONS_OF_ZONES:
             yield TickFeature(f"--{name.replace('_', '-')} needs single states", f"leave it out, or {ROUND_DURATIONS}")
     yield from _of_model(request.model)
+    for temporal, formula in request.selection.temporal:
+        if any("=" in text and _names_message(request.model, text) for text in steps_of(formula)):
+            yield TickFeature(f"{temporal.name} names the message of a step", "note that message in a variable")
 
     states = request.selection.states
     for prop in states:
@@ -49,13 +53,23 @@ def tick_features(request: Request, engine: str = EXPLORER) -> Iterator[TickFeat
         yield TickFeature(f"there are more than {_MAX_PREDICATES} invariants", "choose some with --property")
 
 
+def _names_message(model: Model, text: str) -> bool:
+    """Return whether the name of a step selects a message of an unordered link. Zones label it by its place."""
+    from conclave.engines.liveness.graph.step_names import parse_step_names
+
+    choices = {rule.name: rule.message_names[2] for rule in model.rules if rule.network is not None}
+    choices |= {links.unsent: "slot" for links in model.networks.values()}
+    try:
+        return any(choices.get(name.rule) in dict(name.required) for name in parse_step_names(model, text))
+    except UsageError:  # the search reports it
+        return False
+
+
 def _of_model(model: Model) -> Iterator[TickFeature]:
     timing = timing_of(model)
     if hasattr(type(model), "spend_drift") and model.parameters["drift"]:
         yield TickFeature("clocks drift")
     for name, links in model.networks.items():
-        if links.order is not FIFO or links.last_sent:
-            yield TickFeature(f"{name} has order=any or partial_sends")
         if links.is_monotonic:
             yield TickFeature(f"{name} keeps every message forever", "give duplicates= a number")
     for name, timeout in timing.timeouts.items():

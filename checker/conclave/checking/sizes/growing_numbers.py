@@ -25,7 +25,7 @@ from conclave.semantics.compiler.number_uses import LongRange, NumberUses, Recor
 from conclave.semantics.compiler.reuse import FINDINGS
 from conclave.semantics.interpreter.clocked_steps import is_owed_a_leader
 from conclave.semantics.interpreter.gaps import NumberClass
-from conclave.semantics.interpreter.number_slots import Encoding, Slot, number_slots, slot_values
+from conclave.semantics.interpreter.number_slots import Encoding, Slot, matching_slots, number_slots, slot_values
 from conclave.semantics.requests.request import Request
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 from conclave.semantics.transitions.system import TransitionSystem
@@ -118,11 +118,13 @@ def growing_numbers(request: Request) -> GrowingNumbers | None:
         growing = [uses for uses in found.classes if uses.increase and can_saturate(uses)]
         classes = [NumberClass(frozenset(uses.slots), uses.anchor, uses.increase, uses.reach) for uses in growing]
         if classes:
+            blurs_fairness = _blurs_fairness(system, classes)
+            classes = [one._replace(slots=matching_slots(one.slots, system.model, request.model)) for one in classes]
             largest = max(uses.anchor for uses in found.classes if uses.anchor <= _MAX_ANCHOR)
             constants = terms.constants if len(growing) < len(found.classes) else ()
             ceiling = max((constant for constant in constants if constant < MAX_ROOM), default=0)
             has_other_counter = any(uses.increase and not can_saturate(uses) for uses in found.classes)
-            return GrowingNumbers(classes, largest, ceiling, _blurs_fairness(system, classes), has_other_counter)
+            return GrowingNumbers(classes, largest, ceiling, blurs_fairness, has_other_counter)
     return None
 
 

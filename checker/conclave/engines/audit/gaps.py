@@ -25,6 +25,7 @@ def audit_gaps(native: NativeSystem, gaps: Gaps) -> None:
     model = gaps.real
     interpreter = RememberingInterpreter(model)
     random = Random(0)
+    holders = {slot.variable for numbers in gaps.classes_in(native.system.model) for slot in numbers.slots}
     for _ in range(_RUNS):
         state = next(model.initial_states())
         for _ in range(_STEPS_PER_RUN):
@@ -41,13 +42,13 @@ def audit_gaps(native: NativeSystem, gaps: Gaps) -> None:
                 if real is not None and real.state is None:  # the search has dropped a message that fills its link
                     break
                 result, after = (None if outcome is None else outcome.state for outcome in (real, saturated))
-                if result is None or after is None or not _leads_to(native, gaps, image, after, result):
+                if result is None or after is None or not _leads_to(native, gaps, holders, image, after, result):
                     raise AuditError(f"in {state}, {step} has another result with saturated gaps than without")
                 state = result
                 break
 
 
-def _leads_to(native: NativeSystem, gaps: Gaps, before: State, after: State, real: State) -> bool:
+def _leads_to(native: NativeSystem, gaps: Gaps, holders: set[str], before: State, after: State, real: State) -> bool:
     """Return whether the kernel, given a step from ``before`` to ``after``, has the saturated form of ``real``."""
     assert native.gaps is not None
     system = native.system
@@ -58,7 +59,6 @@ def _leads_to(native: NativeSystem, gaps: Gaps, before: State, after: State, rea
 
     def packed(state: State) -> np.typing.NDArray[np.uint64]:
         values = dict(zip(gaps.real.variables, state, strict=True))
-        holders = {slot.variable for slot in gaps.class_of}
         own = (values[name] if name in holders else typ.first for name, typ in system.model.variables.items())
         return native.layout.pack(system.encode(tuple(own)))
 

@@ -158,7 +158,9 @@ def may_stop_time(zones: ZoneGraph) -> bool:
     urgent = zones.components(cycles.vertices & zones.is_urgent, instant, without_wait)
     repairs = fairness_for_starvation(space.system.model)  # a fault may outlast any instant
     needs_no_time = space.labels_of(lambda move: move.rule.expiry is None and move.rule.name not in repairs)
-    for found in (urgent, cycles.with_transition(space.column(Edge.releases, zones.edges[cycles.inner]) != 0)):
+    releasing = cycles.with_transition(space.column(Edge.releases, zones.edges[cycles.inner]) != 0)
+    # An edge tells only whether it releases the oldest clock of a link.
+    for found in (urgent, cycles if space.automaton.clocks.selective else releasing):
         found = found.without_lasting(zones.neglected_groups(found.inner, needs_no_time))
         if found:
             return True

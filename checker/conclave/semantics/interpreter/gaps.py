@@ -18,7 +18,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from conclave.language.model import Model, State
-from conclave.semantics.interpreter.number_slots import Slot, map_slots, slot_values
+from conclave.semantics.interpreter.number_slots import Slot, map_slots, matching_slots, slot_values
 
 NO_ANCHOR = -1
 """The lowest number of such a class becomes 0."""
@@ -51,6 +51,10 @@ class Gaps:
     @cached_property
     def class_of(self) -> dict[Slot, NumberClass]:
         return {slot: numbers for numbers in self.classes for slot in numbers.slots}
+
+    def classes_in(self, model: Model) -> list[NumberClass]:
+        """Return the classes with the slots of the copy that a search has compiled."""
+        return [one._replace(slots=matching_slots(one.slots, self.real, model)) for one in self.classes]
 
     def saturated(self, state: State, limit: int | None = None) -> State:
         """With the limit 1, only the order remains."""

@@ -7,6 +7,7 @@ from typing import Any, NamedTuple
 from conclave.language.data.lifted_bounds import slot_name
 from conclave.language.data.types import BagType, FifoType, IntType, MapType, OptionalType, RecordType, Type
 from conclave.language.model import Model, State
+from conclave.language.timeouts.timing import timing_of
 
 
 class Slot(NamedTuple):
@@ -71,6 +72,27 @@ def _leaves(name: str, typ: Type) -> list[tuple[str, Type]]:
     if isinstance(typ, OptionalType) and not typ.is_scalar:
         return [(name, typ), *_leaves(name, typ.element_type)]
     return [(name, typ)] * typ.width
+
+
+def matching_slots(slots: frozenset[Slot], source: Model, target: Model) -> frozenset[Slot]:
+    """Return the slots of ``target`` for those of ``source``. A control copy has one queue for the bags of a link."""
+    if all(links.overtakes == target.networks[name].overtakes for name, links in source.networks.items()):
+        return slots
+    wanted = {place for slot, place in _places_in_queues(source) if slot in slots}
+    return frozenset(slot for slot, place in _places_in_queues(target) if place in wanted)
+
+
+def _places_in_queues(model: Model) -> Iterator[tuple[Slot, tuple[str, int, int | None]]]:
+    """Yield each slot with the variable, the leaf and the field that it would have if all links were queues."""
+    queues: dict[str, tuple[str, int]] = {}
+    for name, timed in timing_of(model).links.items():
+        links = model.networks[name]
+        if isinstance(links.link, BagType):
+            queues |= dict.fromkeys((name, *timed.older), (name, links.capacity))
+            queues[links.last_sent] = links.last_sent, links.capacity
+    for slot in number_slots(model):
+        variable, width = queues.get(slot.variable, (slot.variable, 1))
+        yield slot, (variable, slot.leaf // width, slot.field)
 
 
 def slots_with_bounds(model: Model, bounds: Mapping[str, int]) -> dict[Slot, int]:

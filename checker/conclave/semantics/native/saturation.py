@@ -33,7 +33,7 @@ class NativeGaps:
         self._layout = layout
         self._room = min(open_sizes(layout.system.model)[Size(INT_SIZE)], _MAX_TABLE)
         self._arrays: list[object] = []  # the structs hold only their addresses
-        classes = np.array([self._class(numbers).memory for numbers in gaps.classes])
+        classes = np.array([self._class(numbers).memory for numbers in gaps.classes_in(layout.system.model)])
         self._arrays.append(classes)
         self.fields = Saturation.new(
             first=classes,

@@ -122,6 +122,18 @@ def _at_horizon_for_good(request: Request, result: Run) -> list[str]:
     return names if unbounded_copy(request) is None else []
 
 
+def _require_exact_stalls(automaton: Automaton) -> None:
+    """Raise ``Undecided`` if a link may have to stall for a message behind a refused one, while another link is due.
+
+    The refused message has to ripen first, and does so only if no other link is due.
+    """
+    clocks = automaton.clocks
+    shares_ends = len({link.ends for link in clocks.links}) < len(clocks.links)
+    has_rivals = shares_ends or automaton.control.model.parameters[SLOW_LINKS] != 1
+    if clocks.selective and clocks.stalls and automaton.timing.latency and has_rivals:
+        raise Undecided("a guard reads the message of an unordered link, and several links may stall at once")
+
+
 class _ZoneCheck:
     """The exact search of zones with its reductions, and perhaps a search of hulls that takes turns with it."""
 
@@ -139,6 +151,7 @@ class _ZoneCheck:
         self._started = request.deadline.elapsed
         if self.is_folded and not can_fold(self._automaton):
             raise Undecided("the links do not fold")
+        _require_exact_stalls(self._automaton)
 
         self._hulls: HullFindings | None = None
         self._renamings: list[Renamed] | None = None
