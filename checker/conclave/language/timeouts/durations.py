@@ -24,7 +24,7 @@ from conclave.language.data import types
 from conclave.language.data.expressions import evaluate
 from conclave.language.data.read_tracking import LazilyTrackedVariables, Location, TrackedVariables
 from conclave.language.data.types import Plain, Type
-from conclave.language.params import PerNodeParameter
+from conclave.language.params import UNLIMITED, PerNodeParameter
 from conclave.language.steps import Argument
 
 _MAX_STATES = 2000
@@ -39,11 +39,35 @@ class Duration(NamedTuple):
     longest: int
 
 
+class EndlessRange(ModelMistake):
+    """A range has no longest duration."""
+
+
+def endless_range(shortest: float) -> EndlessRange:
+    remedy = f"""let a timeout end the shortest wait, and let a plain rule, which may take any time, do the work:
+        has_waited = Map(Election.Node, bool)
+
+        @timeout(i=Election.Node, after={shortest})
+        def wait(self, i):
+            when(YOUR_GUARD and not self.has_waited[i])
+            self.has_waited[i] = True
+
+        @rule(i=Election.Node)
+        def act(self, i):
+            when(YOUR_GUARD and self.has_waited[i])
+            self.has_waited[i] = False
+            YOUR_STEP
+    also clear has_waited[i] beside restart_timer(self.wait, i), in forget, and in steps that make the guard false"""
+    return EndlessRange(f"after= has a range from {shortest} without an upper end", remedy)
+
+
 def parse_duration(value: Any) -> Duration:
     """Read a number or a pair of numbers. Raise ``ModelMistake``, without a position, if it is no duration."""
     if isinstance(value, UserList):
         raise ModelMistake("after= has a value for each node, but this timer is no node's", "choose one, as in wait[0]")
     ends: Sequence[Any] = value if isinstance(value, tuple | list) else (value, value)
+    if len(ends) == 2 and isinstance(ends[0], Real) and 0 <= float(ends[0]) < inf and ends[1] in (inf, None, UNLIMITED):
+        raise endless_range(exact(ends[0]))
     if len(ends) != 2 or not all(isinstance(end, Real) and not isinstance(end, bool) for end in ends):
         raise ModelMistake(f"after={value!r} is no duration", "write a number, after=50, or a range, after=(150, 300)")
 

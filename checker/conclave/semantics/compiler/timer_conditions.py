@@ -20,7 +20,7 @@ from conclave.semantics.compiler.environment import is_up
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.execute import execute_function
 from conclave.semantics.compiler.iteration import to_list
-from conclave.semantics.compiler.kinds import is_sequence
+from conclave.semantics.compiler.kinds import is_none, is_sequence
 from conclave.semantics.compiler.symbolic_values import Opaque, SelfReference, Static, Value
 from conclave.semantics.compiler.typed_values import as_rule_value, constant, integer
 from conclave.semantics.frontend.lowering import lower
@@ -113,6 +113,8 @@ class TimerConditions:
 
         def whole(end: Any) -> Value:
             """Count a time in so many parts of its unit that a tick is whole. An invalid time gets negative."""
+            if is_none(end):
+                return integer(terms.int(-1))
             if isinstance(end, Static | Opaque) and isinstance(end.value, float | Fraction):
                 parts = as_fraction(end.value) * unit if 0 <= end.value < inf else -1
                 return integer(terms.int(-1 if parts % 1 or parts > timeout.most * length else int(parts)))

@@ -38,7 +38,7 @@ from conclave.language.timeouts.clock import (
     RuleTimer,
     indices_of,
 )
-from conclave.language.timeouts.durations import Duration, entry, parse_duration, with_entry
+from conclave.language.timeouts.durations import Duration, EndlessRange, entry, parse_duration, with_entry
 from conclave.language.timeouts.parameters import RESOLUTION, SLOW_LINKS
 from conclave.language.timeouts.timing import Timing, timing_of
 from conclave.language.timeouts.waits import is_wait, ticks_of
@@ -310,6 +310,8 @@ class Moment:
         keys = [argument.value for argument in timer.arguments]
         try:
             shortest, longest = parse_duration(self._steps.evaluate(lambda model: function(model, *keys), self.state))
+        except EndlessRange as error:
+            return f"{error.problem}; {error.remedy}"
         except (ModelFault, ModelMistake) as error:
             return error.problem
 
