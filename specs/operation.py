@@ -38,12 +38,19 @@ def stability(m: Election) -> Formula | LeftOut:
     parts = []
     for i in m.Node:
         followed = atom(is_followed, arguments=(i,))
+        if m.__has_start_window__:
+            followed &= atom(all_have_started)
         leading = atom(stays_in_office, arguments=(i,))
         in_the_end = after_last_fault(m, eventually_always(leading) | eventually_always(~followed))
         if isinstance(in_the_end, LeftOut):
             return in_the_end
         parts += [weak_until(~followed | weak_until(leading, fault), fault), in_the_end]
     return reduce(and_, parts)
+
+
+def all_have_started(m: Election) -> bool:
+    """No node has yet to start. Until then, no leader counts as followed by all."""
+    return not m.__is_starting__()
 
 
 def stays_in_office(m: Election, leader: int) -> bool:

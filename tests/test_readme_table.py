@@ -44,7 +44,7 @@ def phrase(assumption: Assumption) -> str:
         case AssumptionKind.EARLY_TIMEOUTS if assumption.covered:
             return ""  # the cell has their number
     text = assumption.phrase or str(assumption)
-    return for_terminal(text).replace(" (see longest_stall=)", "")
+    return for_terminal(text).replace(" (see longest_stall=)", "").replace(" (see start_within=)", "")
 
 
 def cell(model: str, verdict: Verdict) -> str:

@@ -10,7 +10,7 @@ from conclave.base.numerals import plural
 from conclave.base.text import Context, render
 from conclave.command.show_verdicts import is_shipped
 from conclave.command.terminal import for_terminal, labeled
-from conclave.semantics.results.assumptions import COMMON_START, ON_TIME, AssumptionKind
+from conclave.semantics.results.assumptions import COMMON_START, DEFAULT_START, ON_TIME, AssumptionKind
 from conclave.semantics.results.covering import describe_limits
 from conclave.semantics.results.cutoffs import CutoffKind
 from conclave.semantics.results.election_properties import unclaimed_among
@@ -122,7 +122,7 @@ def _assumptions(verdict: Verdict, is_literal: bool) -> list[str]:
     phrases = [for_terminal(phrase) for phrase in phrases if phrase != delays]
     if any(cutoff.kind is CutoffKind.STALL for cutoff in verdict.bounded_by):
         delays = render(delays, Context.STALL_STATED)
-    timing = [delays, *(phrase for phrase in (ON_TIME, COMMON_START.text) if phrase in phrases)]
+    timing = [delays, *(phrase for phrase in (ON_TIME, COMMON_START.text, DEFAULT_START.text) if phrase in phrases)]
     return ["; ".join(filter(None, timing)), *(phrase for phrase in phrases if phrase not in timing)]
 
 

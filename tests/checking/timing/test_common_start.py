@@ -60,7 +60,8 @@ CASES = {
 def starts_together(model, n=2):
     verdict = check(model, n=n, properties="uniqueness", engine="explorer").verdict("uniqueness")
     assert verdict.is_proof
-    return TOGETHER in [one.text for one in verdict.assumptions]
+    hint = "" if isinstance(model, str) else " (see start_within=)"  # actors lack the parameter
+    return TOGETHER + hint in [one.text for one in verdict.assumptions]
 
 
 @pytest.mark.parametrize(("body", "expected"), CASES.values(), ids=CASES)
@@ -83,4 +84,4 @@ def test_it_shares_the_line_on_time(tmp_path, capsys):
     file = tmp_path / "polling.py"
     file.write_text(HEAD + RUNNING)
     main(["run", str(file), "n=2", "--property", "uniqueness"])
-    assert f"assumed  timeouts expire on time; {TOGETHER}\n" in capsys.readouterr().out
+    assert f"assumed  timeouts expire on time; {TOGETHER} (see start_within=)\n" in capsys.readouterr().out

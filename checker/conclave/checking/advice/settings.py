@@ -10,7 +10,7 @@ from conclave.checking.shrinking.changes import Change
 from conclave.checking.timing.lost_races import Race, lost_race
 from conclave.checking.timing.sums import LATE_MESSAGE, LATENCY, REST, Wait
 from conclave.language.model import Model
-from conclave.language.timeouts.parameters import LONGEST_STALL, RESOLUTION, TIME_PARAMETERS
+from conclave.language.timeouts.parameters import LONGEST_STALL, RESOLUTION, START_WITHIN, TIME_PARAMETERS, start_window
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.verdict import Run, Verdict
@@ -44,6 +44,7 @@ def _settings(model: Model, race: Race) -> Iterator[tuple[str, Time]]:
         value = model.parameters[name]
         if (
             name in ("n", *TIME_PARAMETERS)
+            or (name == START_WITHIN and start_window(model))
             or isinstance(value, bool)
             or not isinstance(value, int | float)
             or value <= 0

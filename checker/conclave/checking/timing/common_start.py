@@ -1,7 +1,8 @@
 """Tells whether a *holds* assumes that all nodes start in the same instant.
 
 It does if a timer runs from the start, or if only urgent steps lead to its start. If a plain rule starts the timers of
-a node, any time may pass before that, so the search covers late starts.
+a node, any time may pass before that, so the search covers late starts. With ``start_within``, the scope says
+when the nodes start.
 """
 
 from itertools import islice
@@ -9,23 +10,25 @@ from itertools import islice
 from conclave.base.deadline import GaveUp
 from conclave.language.model import Model, State
 from conclave.language.rules import RuleKind
+from conclave.language.timeouts.parameters import has_start_parameter, start_window
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import bound_timers
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.parties import parties
-from conclave.semantics.results.assumptions import COMMON_START, Assumption
+from conclave.semantics.results.assumptions import COMMON_START, DEFAULT_START, Assumption
 
 _MAX_STATES = 200
 """If the start has more states than this, the assumption is named: a needless one makes no verdict wrong."""
 
 
 def assumed_start(model: Model) -> list[Assumption]:
-    if not bound_timers(model) or len(parties(model)) < 2:
+    if not bound_timers(model) or len(parties(model)) < 2 or start_window(model):
         return []
+    assumption = DEFAULT_START if has_start_parameter(type(model)) else COMMON_START
     try:
-        return [COMMON_START] if _has_timers_from_start(model) else []
+        return [assumption] if _has_timers_from_start(model) else []
     except GaveUp:
-        return [COMMON_START]
+        return [assumption]
 
 
 def _has_timers_from_start(model: Model) -> bool:

@@ -35,8 +35,9 @@ from conclave.language.partitions import Topology
 from conclave.language.party import party_argument
 from conclave.language.rules import RuleKind, RuleMark
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
-from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.language.timeouts.parameters import SLOW_LINKS, START_WITHIN, has_start_parameter
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timers import bound_timers
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.systems.programs.program import SHARED_PARTY
 
@@ -94,6 +95,8 @@ GENERAL = (
 )
 """The faults of the environment. The common ones come first, since rows get their time in this order."""
 
+_STAGGERED_START = Fault("staggered start", {START_WITHIN: 1})
+
 _TIMING = {SLOW_LINKS: "slow link", EARLY_TIMEOUTS: "early timeout"}
 """The faults of the models with ``@timeout``. In others, a parameter of such a name is the model's own."""
 
@@ -123,6 +126,8 @@ def faults_of(cls: type[Model]) -> list[Fault]:
     general = _general_parameters(cls)
     faults = [fault for fault in GENERAL if general >= fault.values.keys()]
     faults += [Fault(_TIMING[name], {name: 1}) for name in default_timing(cls)]
+    if has_start_parameter(cls):
+        faults.append(_STAGGERED_START)
     own = (*_of_parties(cls), *_of_networks(cls), *_of_rules(cls))
     for fault in sorted(own, key=lambda fault: fault.is_variant):
         if not general & fault.values.keys() and all(fault.values != known.values for known in faults):
@@ -159,10 +164,19 @@ def with_default_timing(cls: type[Model], fault: Fault, given: Collection[str]) 
 
 def in_units_of(model: Model, fault: Fault) -> Fault:
     """A drift of 1 among durations in milliseconds would be harmless, and would make each millisecond a tick."""
+    if fault == _STAGGERED_START:
+        return Fault(fault.name, {START_WITHIN: _longest_wait(model)})
     clock = timing_of(model)
     if not clock.has_durations or fault not in GENERAL or "drift" not in fault.values:
         return fault
     return Fault(fault.name, {"drift": clock.resolution})
+
+
+def _longest_wait(model: Model) -> float:
+    """Return the longest duration of any timer. Starts within that time put the timers into every phase."""
+    clock = timing_of(model)
+    of_timers = (model.variables[timer.variable].leaves[timer.leaf].high for timer in bound_timers(model))
+    return max([1, *clock.waits.values(), *of_timers]) * clock.resolution
 
 
 def accepts(parameter: Parameter, value: Any) -> bool:

@@ -94,6 +94,7 @@ class Assumption:
 
 ON_TIME = "timeouts expire on time"
 COMMON_START = Assumption(AssumptionKind.COMMON_START, text="all nodes start in the same instant")
+DEFAULT_START = Assumption(AssumptionKind.COMMON_START, text=f"{COMMON_START.text} (see start_within=)")
 
 
 def gained(assumptions: Iterable[Assumption], stored: Collection[str]) -> list[Assumption]:

@@ -25,7 +25,7 @@ from conclave.language.partitions import Topology
 from conclave.language.party import party_argument
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of, has_unstated_budget
-from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.language.timeouts.parameters import SLOW_LINKS, START_WITHIN, start_window
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.limits import Limit, describe_bounds
 
@@ -151,6 +151,8 @@ def _fault_phrases(model: Model) -> list[str]:
         phrases.append(f"the model's own faults ({', '.join(custom)})")
 
     phrases = phrases or [NO_FAULTS]
+    if window := start_window(model):
+        phrases.append(f"each node starts at any time within {window}")
     lost = [override.name for override in suppressed_steps(type(model)) if not override.is_intentional]
     if lost:
         phrases.append(f"without the environment's {' and '.join(lost)}")
@@ -258,6 +260,8 @@ def _parameter_phrases(model: Model, method: Method) -> list[str]:
     covered = {*effective_faults(model), *(suppressed - {rule.bound for rule in model.rules}), "order", "links"}
     if budget_of(model):
         covered.add(EARLY_TIMEOUTS)
+    if start_window(model):
+        covered.add(START_WITHIN)
 
     parts = []
     for name, parameter in model.declared_parameters.items():
