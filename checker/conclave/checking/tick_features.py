@@ -72,6 +72,8 @@ def _of_model(model: Model) -> Iterator[TickFeature]:
     for name, links in model.networks.items():
         if links.is_monotonic:
             yield TickFeature(f"{name} keeps every message forever", "give duplicates= a number")
+    if timing.waits_for_halts:
+        yield TickFeature("the model has a Timer, but its timeouts have no durations", "give them after=")
     for name, timeout in timing.timeouts.items():
         if timeout.can_tie and not timeout.has_deadline:
             yield TickFeature(f"the random timeout {name} has no duration", "give it a range with after=")

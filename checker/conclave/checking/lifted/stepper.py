@@ -228,8 +228,7 @@ class Stepper:
         return [Move(action, rank) for rank in range(len(self.interpreter.candidates(vertex, action)))]
 
     def longest_wait(self, vertex: Vertex, action: Action) -> Move:
-        assert self._walking.clocked is not None
-        return Move(action, 0, self._walking.clocked.moment(vertex.state).next_deadline or 1)
+        return Move(action, 0, self._walking.next_deadline(vertex.state) or 1)
 
     def moves_of(self, vertex: Vertex, step: Step) -> list[Move]:
         """Return the move that takes a step of this model or of a copy, if there is one."""

@@ -29,11 +29,12 @@ def _start_time(situation: Situation) -> float:
 
 def _work(request: Request, check: CheckScope) -> Iterator[Report | Verdict]:
     from conclave.checking.scopes.timed_runs import TimedRuns
+    from conclave.engines.zones.undecided import UnsupportedTime
 
     runs = TimedRuns(request)
     refuted: set[str] = set()
     # The user's question reports an invalid model, and may well get along with its own sizes and memory.
-    with suppress(ModelMistake, MemoryError), interruptible(request.deadline):
+    with suppress(ModelMistake, MemoryError, UnsupportedTime), interruptible(request.deadline):
         for steps in (budgets.FIRST_TIMED_RUN_STEPS, budgets.TIMED_RUN_STEPS - budgets.FIRST_TIMED_RUN_STEPS):
             for verdict in runs.verdicts(steps=steps):
                 if not verdict.has_witness:

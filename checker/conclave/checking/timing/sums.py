@@ -184,5 +184,5 @@ def _latest_steps(interpreter: Interpreter, state: State, held: RuleTimer | None
     for step in due_steps(interpreter, state):
         if held is None or timing_of(model).timer_of(rules[step.rule], step.arguments) is not held:
             yield step
-    ticks = moment_of(interpreter, state).next_deadline if has_waits(model) else None
+    ticks = interpreter.next_deadline(state) if has_waits(model) else None
     yield wait(model, ticks or 1)

@@ -31,6 +31,7 @@ from conclave.semantics.interpreter.clocked_steps import is_owed_a_leader
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.outage import Failover
+from conclave.semantics.traces.inner_states import with_inner_states
 from conclave.semantics.traces.replay import ReplayError, replay
 from conclave.semantics.traces.trace import Trace, with_waits
 
@@ -219,6 +220,7 @@ def final_ticks(trace: Trace) -> int:
     """Count, by the model's own Python, the ticks without a leader with which a run ends."""
     clocked = Interpreter(trace.model).clocked
     assert clocked is not None
+    trace = with_inner_states(trace, [is_owed_a_leader])
     ticks = 0
     # The step that elects may be followed by the receipt of messages that the search has dropped.
     for step in dropwhile(lambda step: not clocked.moment(step.before).is_owed_a_leader, reversed(trace.steps)):

@@ -60,7 +60,7 @@ def _leads_to(native: NativeSystem, gaps: Gaps, holders: set[str], before: State
     def packed(state: State) -> np.typing.NDArray[np.uint64]:
         values = dict(zip(gaps.real.variables, state, strict=True))
         own = (values[name] if name in holders else typ.first for name, typ in system.model.variables.items())
-        return native.layout.pack(system.encode(tuple(own)))
+        return native.layout.pack(system.encode(tuple(own)) + (0,) * len(system.attached))
 
     out = np.tile(packed(after), (native.fanout, 1))
     labels = np.zeros(native.fanout, np.uint32)

@@ -39,6 +39,7 @@ from conclave.language.model import Model, Rule, State
 from conclave.language.rules import Fairness, FairnessGroup, RuleKind
 from conclave.language.steps import Argument, Step
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import own_timers
 from conclave.semantics.interpreter.clocked_steps import has_stalled_link
 from conclave.semantics.interpreter.growth import closes_loop, map_numbers
 from conclave.semantics.interpreter.interpreter import Interpreter
@@ -168,10 +169,30 @@ def _require_ticks(trace: Trace, formula: Formula) -> None:
         raise ReplayError(f"{formula} counts steps, so a run with a wait of several ticks does not refute it")
 
 
+def _predicates(formula: Formula) -> list[Callable[[Any], Any]]:
+    return [*map(atom_function, atoms_of(formula).values())]
+
+
+def _with_inner_states(trace: Trace, formula: Formula) -> Trace:
+    """Split the waits in which a ``Timer`` may change an atom, or in a lasso which steps are owed."""
+    if not own_timers(trace.model):
+        return trace
+    from conclave.semantics.traces.inner_states import with_inner_states
+
+    fair = [] if trace.loop_start is None else [rule for rule in trace.model.rules if rule.is_fair]
+    return with_inner_states(trace, _predicates(formula), fair)
+
+
 def confirm_lasso(trace: Trace, formula: Formula) -> ObservedRun:
     """Return the lasso as the interpreter sees it. Raise ``ReplayError`` unless it is fair and violates the formula."""
-    assert trace.loop_start is not None
     _require_ticks(trace, formula)
+    if (detailed := _with_inner_states(trace, formula)) is not trace:
+        _observed_lasso(detailed, formula)
+    return _observed_lasso(trace, formula)
+
+
+def _observed_lasso(trace: Trace, formula: Formula) -> ObservedRun:
+    assert trace.loop_start is not None
     observer = Observer(trace.model, loop_growth(trace))
     positions = [observer.observe(step.before, step.step, formula) for step in trace]
     last = trace.states[-1]
@@ -194,11 +215,12 @@ def confirm_lasso(trace: Trace, formula: Formula) -> ObservedRun:
 def shortest_bad_prefix(trace: Trace, formula: Formula) -> Trace:
     """Find the shortest bad prefix of a trace by binary search, or raise ``ReplayError`` if there is none."""
     _require_ticks(trace, formula)
+    trace = _with_inner_states(trace, formula)
     length = bad_prefix_length(observe_atoms(trace, formula), formula)
     if length is None:
         raise ReplayError(f"the run that is to refute {formula} does not")
     prefix = replace(trace, steps=trace.steps[:length], loop_start=None)
-    return prefix if counts_steps(formula) else with_waits(prefix)
+    return prefix if counts_steps(formula) else with_waits(prefix, _predicates(formula))
 
 
 def bad_prefix_length(positions: list[Position], formula: Formula) -> int | None:
@@ -216,7 +238,7 @@ def bad_prefix_length(positions: list[Position], formula: Formula) -> int | None
 
 def shrink_to_bad_prefix(trace: Trace, formula: Formula) -> Trace:
     """Cut a lasso to a bad prefix and greedily delete unneeded steps. If it has none, only join its ticks."""
-    trace = trace if counts_steps(formula) else with_waits(trace)
+    trace = trace if counts_steps(formula) else with_waits(trace, _predicates(formula))
     try:
         prefix = shortest_bad_prefix(trace, formula)
     except ReplayError:

@@ -102,7 +102,7 @@ class _Walk:
         if outcome.fault is not None:
             self._require(bool(self._space.system.ignored), f"{outcome.step} fails")
         elif rules[outcome.step.rule].timing is Pace.TICK:
-            longest = run.moment.next_deadline or 1
+            longest = run.next_deadline or 1
             self._wait(self._random.choice([longest, longest, self._random.randint(1, longest)]))
         else:
             self._take(rules[outcome.step.rule], outcome.step)
@@ -116,6 +116,28 @@ class _Walk:
         return steps
 
     def _wait(self, ticks: int) -> None:
+        """Let some ticks pass, and cross the cuts on the way."""
+        while ticks:
+            passed = min([ticks, *self._ticks_to_cuts()])
+            self._require(passed > 0, "the timers count down")
+            self._delay(passed)
+            self._cross()
+            ticks -= passed
+
+    def _ticks_to_cuts(self) -> list[int]:
+        clocks = self._space.automaton.clocks
+        first = self._space.array(self._location.first_clock, len(clocks.slots), np.uint8)
+        left = invariant_of(self._space, int(self._location)) - self._valuation
+        return [*map(int, left[first[-len(clocks.phases)] :])] if clocks.phases else []
+
+    def _cross(self) -> None:
+        moves = self._space.automaton.moves
+        for successor, label in enumerate(self._labels()):
+            if moves[label].kind is Kind.CROSSING and self._follow(successor, label):
+                self._cross()
+                return
+
+    def _delay(self, ticks: int) -> None:
         """Let some ticks pass, which the invariant must allow."""
         self._ripen()
         self._valuation[1:] += ticks
@@ -189,6 +211,9 @@ class _Walk:
         return native.layout.unpack(self._space.array(self._location.state, native.words, np.uint64))
 
     def _agrees(self, number: int, stored: Any, real: Any) -> bool:
+        phases = self._space.automaton.phases
+        if phases is not None and number in phases.times:
+            return phases.phase_of(number, stored) == phases.phase_of(number, real)
         system = self._space.system
         variable = system.cells[number].variable
         links = system.model.networks.get(last_sent_variables(system.model).get(variable, variable))

@@ -8,7 +8,7 @@ from collections.abc import Hashable, Iterator
 from dataclasses import replace
 from enum import Enum
 from functools import reduce
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from conclave.engines.liveness.graph.labels import is_tick
 from conclave.engines.zones.clocks import Clocks, Slot
@@ -17,9 +17,13 @@ from conclave.language.classes.bound_rules import Expiry, Rule
 from conclave.language.faults.partial_sends import last_sent_variables, network_cut_by
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import own_timers
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.transitions.expr import Expr
 from conclave.semantics.transitions.system import Instance, LabelBlock, TransitionSystem
+
+if TYPE_CHECKING:
+    from conclave.engines.zones.phases import Phases
 
 
 class Kind(Enum):
@@ -37,6 +41,8 @@ class Kind(Enum):
     """The step is a model error."""
     LEAVING = 5
     """The messages of the last step have left, so no crash can take them back. Time waits for that."""
+    CROSSING = 6
+    """A ``Timer`` is marked as due, or all that are marked enter their next phases."""
 
 
 class Bound(NamedTuple):
@@ -75,13 +81,22 @@ class Automaton:
 
     def __init__(self, control: TransitionSystem, is_folded: bool = False) -> None:
         terms = self._terms = control.terms
+        self.phases: Phases | None = None
+        if own_timers(control.model):
+            from conclave.engines.zones import phases
+
+            self.phases = phases.Phases(control)
+            control = self.phases.system
         self.control = control
         self.timing = timing_of(control.model)
         self.is_folded = is_folded
         self.clocks = Clocks(control, has_stall_clock=not is_folded)
         self._tick = LabelBlock(0, 1, next(k for k, rule in enumerate(control.rules) if is_tick(rule)), ())
+        if self.phases is not None:
+            self.clocks.add_phases(self.phases.slots(len(self.clocks.slots)), self.phases.settled())
+        self._before_cuts = {cell: self._not_due(slot) for cell, slot in self.clocks.phases.items()}
         self._ended_by_step: set[Slot] = set()
-        moves = (*self._steps(), *self._cut_off_steps(), *self._passing_time())
+        moves = (*self._steps(), *self._cut_off_steps(), *self._passing_time(), *self._crossings())
         possible = (move for move in moves if terms.or_(move.instance.guard, move.instance.error) is not terms.false)
         self.moves = sorted(possible, key=lambda move: move.block.rule)
 
@@ -100,6 +115,10 @@ class Automaton:
             rule_start=tuple(sum(move.block.rule < k for move in self.moves) for k in range(len(control.rules) + 1)),
             cut_off=(),
         )
+
+    def guard_of(self, move: Move) -> tuple[Bound, ...]:
+        """Return the whole clock guard of a move. A crossing comes before all other moves of its instant."""
+        return move.bounds if move.kind is Kind.CROSSING else (*move.bounds, *self._before_cuts.values())
 
     def is_unsent(self, move: Move) -> bool:
         """Return whether a move takes back a message of the last step."""
@@ -241,6 +260,24 @@ class Automaton:
         latest = terms.sub(slot.invariant, terms.int(1))
         applies = terms.and_(*conditions, slot.stops_time)
         return Bound(slot, terms.ite(applies, latest, terms.int(UNBOUNDED)), is_upper=True)
+
+    def _crossings(self) -> Iterator[Move]:
+        """Yield the moves that mark a time at its cut, and the crossing, which waits until all of them are marked.
+
+        The marks go in the order of the variables. Within one, any order is allowed, since a symmetry would change it.
+        """
+        if self.phases is None:
+            return
+        terms = self._terms
+        cells = self.control.cells
+        slots = self.clocks.phases
+        is_done = {cell: self._not_due(slot, terms.not_(slot.is_due)) for cell, slot in slots.items()}
+        for cell, slot in slots.items():
+            earlier = (other for other in slots if other < cell and cells[other].variable != cells[cell].variable)
+            bounds = Bound(slot, slot.l_bound), *(is_done[other] for other in earlier)
+            is_unmarked = terms.and_(slot.count, terms.not_(slot.is_due))
+            yield self._move(Kind.CROSSING, self._tick, is_unmarked, {slot.is_due.data: terms.true}, *bounds)
+        yield self._move(Kind.CROSSING, self._tick, self.phases.is_crossing, self.phases.crossing(), *is_done.values())
 
     def _passing_time(self) -> Iterator[Move]:
         """Yield the silent moves that let time pass: ripening and idling.

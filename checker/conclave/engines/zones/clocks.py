@@ -19,7 +19,7 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.control_steps import KEPT, RIPE
 from conclave.semantics.interpreter.clocked_steps import ends_of, is_owed_a_leader
 from conclave.semantics.transitions.expr import Expr
-from conclave.semantics.transitions.system import TimerState, TransitionSystem
+from conclave.semantics.transitions.system import Deadlines, TimerState, TransitionSystem
 
 
 @dataclass(frozen=True, eq=False)
@@ -29,6 +29,7 @@ class Slot:
     cell: the mark by which a symmetry finds the slot; None if it belongs to no node.
     count: how many clocks it has in a location.
     kept: right after a step, how many of the clocks are not reset. These are the youngest.
+        If it is -k, the slot copies the clock of slot k.
     l_bound: L, the highest c of a guard x >= c.
     invariant: U, the c of the invariant x <= c, also called the deadline; ``UNBOUNDED`` for a free clock.
     stops_time: whether the invariant forces a step of the model. If not, the clock can ripen.
@@ -65,6 +66,13 @@ class LinkCells:
     stall: int
 
 
+def owed_leader(system: TransitionSystem) -> Expr:
+    """Return the condition under which the time without a leader counts. It does only in a model with durations."""
+    if not has_leaders(system.model) or system.deadlines is None:
+        return system.terms.false
+    return system.compile_predicate("a leader is owed", is_owed_a_leader).value
+
+
 class Clocks:
     """The slots of a model.
 
@@ -72,21 +80,24 @@ class Clocks:
     """
 
     def __init__(self, system: TransitionSystem, has_stall_clock: bool = True) -> None:
-        assert system.deadlines is not None
+        deadlines = system.deadlines or Deadlines({}, {}, {})
         terms = self._terms = system.terms
         self._system = system
         self._has_stall_clock = has_stall_clock
         self._timing = timing_of(system.model)
-        self._receivable = system.deadlines.receivable
-        self.selective = system.deadlines.overdue
+        self._receivable = deadlines.receivable
+        self.selective = deadlines.overdue
         self.cells = cells_of(terms, system)
         self.settled: dict[int, Expr] = {}
 
-        self.stalls_left = self.cells[system.places[SLOW_LINKS_LEFT][1][0]]
-        if system.model.parameters[SLOW_LINKS] == UNLIMITED:
+        if not self._timing.has_durations:
+            self.stalls_left = terms.int(0)
+        elif system.model.parameters[SLOW_LINKS] == UNLIMITED:
             self.stalls_left = terms.int(UNBOUNDED)
+        else:
+            self.stalls_left = self.cells[system.places[SLOW_LINKS_LEFT][1][0]]
 
-        states = system.deadlines.timers.items()
+        states = deadlines.timers.items()
         self.timer_states = {timer: state for timer, state in states if state.cell not in system.constants}
         self.timers = {timer: self._timer_slot(timer, state) for timer, state in self.timer_states.items()}
         self.ties = self._tie_slots()
@@ -96,12 +107,17 @@ class Clocks:
 
         self.is_stalled = terms.or_(*(terms.truth(self.cells[cell]) for cell in self.stalls))
 
-        is_owed = terms.false
-        if has_leaders(system.model):
-            is_owed = system.compile_predicate("a leader is owed", is_owed_a_leader).value
-        outage = self._free_slot(None, is_owed, terms.true, 0)
+        outage = self._free_slot(None, owed_leader(system), terms.true, 0)
         self.with_deadlines = [*self.timers.values(), *self.stalls.values(), *self.links.values()]
         self.slots = [outage, *dict.fromkeys(self.ties.values()), *self.with_deadlines]
+        self.phases: dict[int, Slot] = {}
+
+    def add_phases(self, slots: dict[int, Slot], settled: Mapping[int, Expr]) -> None:
+        """Append the slots of ``phases.py``, by the cells of their times."""
+        self.phases = slots
+        self.slots += slots.values()
+        self.with_deadlines += slots.values()
+        self.settled |= settled
 
     def has_ripe(self, link: LinkCells) -> Expr:
         """Return the condition that a link has a ripe message, which on a selective link must be receivable."""

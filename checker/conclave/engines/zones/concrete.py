@@ -58,6 +58,7 @@ class ConcreteRun:
     def __init__(self, space: ZoneSpace, model: Model, start: int) -> None:
         self.interpreter = Interpreter(model)
         self._space = space
+        self._phases = space.automaton.phases
         self._model = model
         self._to_control = Translation(model, space.system.model)
         row = space.native.initial[initial_locations(space).tolist().index(start)]
@@ -90,8 +91,17 @@ class ConcreteRun:
         system = self._space.system
         if self.state not in self._cells:
             saturated = system.gaps.saturated(self.state) if system.gaps else self.state
-            self._cells[self.state] = system.encode(self._to_control(saturated))
+            cells = system.encode(self._to_control(saturated))
+            self._cells[self.state] = cells if self._phases is None else self._phases.completed(cells)
         return self._cells[self.state]
+
+    @property
+    def next_deadline(self) -> int | None:
+        return self.moment.next_deadline if self._phases is None else self.interpreter.next_deadline(self.state)
+
+    @property
+    def _is_waiting(self) -> bool:
+        return bool(self.next_deadline or (self.interpreter.clocked is not None and self.moment.waiting_clocks))
 
     def first_outcome(self, steps: Iterable[Step]) -> StepOutcome | None:
         """Return the outcome of the first of the steps that is enabled in the last state, without taking it."""
@@ -155,11 +165,12 @@ class ConcreteRun:
 
         The model has no step for the time in which nothing waits.
         """
-        while ticks and self.moment.waiting_clocks:
-            passed = min(ticks, self.moment.next_deadline or ticks)
+        while ticks and self._is_waiting:
+            passed = min(ticks, self.next_deadline or ticks)
             ticks -= passed
             self._take([wait(self._model, passed)])
-            if len(self._steps) > (self._loop_start or 0) + 1 and self._steps[-2].rule == self._tick:
+            may_join = self._phases is None  # ``with_waits`` knows which changes of a ``Timer`` matter
+            if may_join and len(self._steps) > (self._loop_start or 0) + 1 and self._steps[-2].rule == self._tick:
                 self._steps[-2:] = [wait(self._model, ticks_of(self._steps[-2]) + passed)]
                 del self._states[-2]
             self._receive_obsolete()

@@ -36,6 +36,8 @@ def can_fold(automaton: Automaton) -> bool:
     """
     system = automaton.control
     timing = automaton.timing
+    if automaton.phases is not None:
+        return False
     has_one_stall = system.model.parameters[SLOW_LINKS] == 1 and bool(automaton.clocks.stalls) and not timing.pauses
     has_numbers = system.gaps is not None or system.normalizer is not None or bool(system.horizon)
     if not has_one_stall or has_numbers or automaton.clocks.ties or system.inspected_networks:

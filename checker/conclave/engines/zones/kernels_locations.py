@@ -344,10 +344,13 @@ def add_origins(space: Space, edge: Edge) -> None:
         behind += description_of(space, source)[space.length[edge.label]]
     for slot in range(space.slots):
         old_slot = space.old_slots[edge.renaming * space.slots + slot]
+        kept = space.kept[old_slot]
+        if kept < 0:  # a copy
+            old_slot = -kept
+            kept = 1
         oldest = source.first_clock[old_slot]
         end = source.first_clock[old_slot + 1]
         first = target.first_clock[slot]
-        kept = space.kept[old_slot]
         if oldest == end or kept == 0 or first == target.first_clock[slot + 1]:
             continue
 

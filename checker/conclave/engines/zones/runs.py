@@ -22,6 +22,7 @@ from conclave.engines.zones.search import first_valuation, initial_locations
 from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.symmetry import identity
 from conclave.language.classes.bound_rules import Expiry
+from conclave.language.timeouts.waits import longest_waits
 from conclave.semantics.native.compiled import compile_native
 
 _LEADS = {Kind.CUT_OFF: kernels_runs.TO_HORIZON, Kind.ERROR: kernels_runs.TO_ERROR}
@@ -69,7 +70,7 @@ class TimedWalker:
 
         tables = _move_tables(automaton)
         timing = automaton.timing
-        durations = sorted({*timing.waits.values()}) or [max(timing.latency, 1)]
+        durations = sorted({*longest_waits(automaton.system.model)}) or [max(timing.latency, 1)]
         self._arrays = {
             **tables,
             **{name: np.zeros(MAX_CLOCKS, np.int64) for name in ("valuation", "lateness", "spare")},
@@ -184,6 +185,8 @@ def _role_of(automaton: Automaton, move: Move) -> tuple[int, Slot | None, Hashab
         return kernels_runs.IDLING, None, None
     if move.kind is Kind.LEAVING:
         return kernels_runs.RIPENING, None, None
+    if move.kind is Kind.CROSSING:
+        return kernels_runs.RIPENING, None if move.bounds[0].is_upper else move.bounds[0].slot, None
     if move.kind is Kind.RIPENING:
         return kernels_runs.RIPENING, move.bounds[0].slot, None
 

@@ -175,8 +175,10 @@ def initial_locations(space: ZoneSpace) -> Int64Array:
     settled = space.automaton.clocks.settled
     layout = space.native.layout
     addresses = []
-    for cells in map(layout.unpack, space.native.initial):
+    phases = space.automaton.phases
+    for initial in map(layout.unpack, space.native.initial):
         check_deadlines()
+        cells = initial if phases is None else phases.completed(initial)
         marks = dict(zip(settled, evaluate([*settled.values()], cells), strict=True))
         state = layout.pack(tuple(marks.get(number, value) for number, value in enumerate(cells)))
         state = np.pad(state, (0, space.fields.words - state.size))

@@ -23,6 +23,7 @@ from conclave.engines.zones.folding import FoldedLinks
 from conclave.engines.zones.kernels_locations import BUCKETS, Space
 from conclave.engines.zones.kernels_matrix import MAX_CLOCKS, Location
 from conclave.engines.zones.symmetry import Renamed
+from conclave.engines.zones.undecided import Undecided
 from conclave.semantics.native.assembly import FunctionBuilder, ModuleBuilder
 from conclave.semantics.native.changes import changed_words
 from conclave.semantics.native.compiled import NativeSystem
@@ -35,6 +36,8 @@ from conclave.semantics.transitions.evaluate_expr import evaluator
 from conclave.semantics.transitions.expr import Expr, subterms
 from conclave.semantics.transitions.system import CellState, Predicate
 
+__all__ = ["Undecided", "ZoneSpace"]
+
 S = TypeVar("S", bound=Struct)
 
 _MATRIX_BYTES = 4 * MAX_CLOCKS**2
@@ -44,10 +47,6 @@ _WORTH_COMPILING = 15_000
 """Python evaluates so many cells and operators while LLVM compiles even the smallest function."""
 _MAX_GROUPS = 64
 """Further fairness groups are not assumed, which can only leave a property undecided."""
-
-
-class Undecided(Exception):
-    """Zones do not answer a question, for this reason. Ticks may."""
 
 
 class ZoneSpace:
@@ -233,10 +232,11 @@ class ZoneSpace:
         moves = self.automaton.moves
         slot_numbers = {slot: k for k, slot in enumerate(self.automaton.clocks.slots)}
         places = {value: k for k, value in reversed([*enumerate(description)])}
+        guards = [*map(self.automaton.guard_of, moves)]
         bounds = [
-            (slot_numbers[bound.slot], places[bound.ticks], bound.is_upper) for move in moves for bound in move.bounds
+            (slot_numbers[bound.slot], places[bound.ticks], bound.is_upper) for guard in guards for bound in guard
         ]
-        ends_of_guards = accumulate(len(move.bounds) for move in moves)
+        ends_of_guards = accumulate(map(len, guards))
         lengths = _overtaken_lengths(self.automaton)
         return {
             "needs_time": self.labels_of(lambda move: move.kind in (Kind.RIPENING, Kind.IDLING)),
@@ -294,6 +294,6 @@ def _description(automaton: Automaton) -> list[Expr]:
     description = [value for slot in automaton.clocks.slots for value in slot.description]
     description.append(automaton.is_urgent)
 
-    constants = dict.fromkeys(bound.ticks for move in automaton.moves for bound in move.bounds)
+    constants = dict.fromkeys(bound.ticks for move in automaton.moves for bound in automaton.guard_of(move))
     constants |= dict.fromkeys(_overtaken_lengths(automaton).values())
     return description + [ticks for ticks in constants if ticks not in description]

@@ -290,6 +290,11 @@ class IntType(ScalarType):
     def at(self, index: int) -> Plain:
         return self.least + index
 
+    def join(self, leaves: Sequence[Any]) -> Plain:
+        if self.is_timer and leaves[0].__class__ is int:  # perhaps one of ``interpreter/readings.py``
+            return leaves[0]
+        return self.at(int(leaves[0]) - self.least)
+
     def __str__(self) -> str:
         return "int" if self.is_open else f"Range({self.least}, {self.most + 1})"
 

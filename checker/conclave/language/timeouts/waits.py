@@ -1,4 +1,4 @@
-"""A *wait* is one step that stands for several ticks in a row. Only a model without a ``Timer`` has such steps."""
+"""A *wait* is one step that stands for several ticks in a row."""
 
 from dataclasses import replace
 from typing import Any
@@ -9,21 +9,36 @@ from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Argument, Step
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timers import bound_timers
+from conclave.language.timers import TimerLeaf, bound_timers
 
 _TICKS = IntType(1, 1 << 60)
 _MAX_COARSE_TICKS = 20
 """If a duration has more, a walk of single ticks sees few expiries, and zones are faster than ticks."""
 
 
-def has_waits(model: Any) -> bool:
+def own_timers(model: Any) -> list[TimerLeaf]:
+    """Return the timers that the author has declared. Actors and programs have none, and let time pass themselves."""
+    if hasattr(type(model), "__conclave_facets__"):
+        return []
+    of_clock = timing_of(model).variables
+    return [timer for timer in bound_timers(model) if timer.variable not in of_clock]
+
+
+def longest_waits(model: Any) -> list[int]:
+    """Return the longest duration of each timeout and of each ``Timer``, in ticks."""
     timing = timing_of(model)
-    return timing.has_durations and all(timer.variable in timing.variables for timer in bound_timers(model))
+    if timing.has_durations:
+        return [*timing.waits.values()]
+    return [model.variables[timer.variable].leaves[timer.leaf].high for timer in own_timers(model)]
+
+
+def has_waits(model: Any) -> bool:
+    """Return whether runs have waits. With a ``Timer`` and coarse ticks, they show how each tick counts it down."""
+    return has_fine_ticks(model) if own_timers(model) else timing_of(model).has_durations
 
 
 def has_fine_ticks(model: Any) -> bool:
-    timing = timing_of(model)
-    return max([timing.latency, *timing.waits.values()]) > _MAX_COARSE_TICKS and has_waits(model)
+    return max([timing_of(model).latency, *longest_waits(model)]) > _MAX_COARSE_TICKS
 
 
 def control_copy(model: Any) -> Any:

@@ -5,9 +5,10 @@ It favors simplicity over speed. Every other back end is tested against it, and 
 
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from functools import cached_property
 from itertools import product
 from types import FunctionType
-from typing import Any
+from typing import TYPE_CHECKING, Any
 from weakref import WeakKeyDictionary
 
 from conclave.base.errors import Beyond, Disabled, FailedComputation, ModelFault, ModelMistake
@@ -26,12 +27,16 @@ from conclave.language.rules import Pace
 from conclave.language.steps import Argument, LimitRecorder, Step
 from conclave.language.steps import Message as Message
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timeouts.waits import is_wait, wait
+from conclave.language.timeouts.waits import is_wait, own_timers, ticks_of, wait
+from conclave.language.timers import skip_ticks
 from conclave.semantics.interpreter import partial_sends
 from conclave.semantics.interpreter.instrumented import Instrumentation, function_that_failed, instrumentation
 
 LIVE_STEPS: WeakKeyDictionary[Model, Mapping[State, Sequence[Step]]] = WeakKeyDictionary()
 """For the model of a ``StateTable``, the steps of each state that no guard disables. A rule may have thousands."""
+
+if TYPE_CHECKING:
+    from conclave.semantics.interpreter.timer_waits import Stretches
 
 
 @dataclass(frozen=True)
@@ -62,6 +67,7 @@ class Interpreter:
         self.timing = None
         self.clocked = None
         self._ignores_pauses = False
+        self._has_timers = bool(own_timers(model))
         self._has_partial_sends = bool(last_sent_variables(model))
         if (clock := timing_of(model)).has_durations:
             from conclave.semantics.interpreter.clocked_steps import ClockedSteps
@@ -73,6 +79,18 @@ class Interpreter:
             from conclave.semantics.interpreter.timed_steps import TimedSteps
 
             self.timing = TimedSteps(model, self.steps, self._untimed_obstacle)
+
+    @cached_property
+    def stretches(self) -> "Stretches":
+        from conclave.semantics.interpreter.timer_waits import Stretches
+
+        return Stretches(Interpreter(self.model))
+
+    def next_deadline(self, state: State) -> int | None:
+        """Return the ticks until the next time runs out, if any does. If one tick can pass, so can all of these."""
+        of_clock = None if self.clocked is None else self.clocked.moment(state).next_deadline
+        of_timers = self.stretches.length(state) if self._has_timers else None
+        return min(filter(None, (of_clock, of_timers)), default=None)
 
     def initial_states(self) -> Iterator[State]:
         return self.model.initial_states()
@@ -149,11 +167,33 @@ class Interpreter:
         A false guard takes precedence even if it follows an exceeded bound or a failed assertion. The model is left in
         the state that the step produced.
         """
+        if self._has_timers and is_wait(step):
+            return self._wait_with_timers(state, step)
         if self.timing is not None:
             return self.timing.obstacle(state, step)
         if self.clocked is not None:
             return self.clocked.obstacle(state, step)
         return self._untimed_obstacle(state, step)
+
+    def _wait_with_timers(self, state: State, step: Step) -> Exception | None:
+        """Take a wait stretch by stretch; see ``timer_waits.py``."""
+        tick = Step(step.rule, ())
+        ticks_left = ticks_of(step)
+        while True:
+            ticks = min(self.next_deadline(state) or ticks_left, ticks_left)
+            self.model.load(state)
+            skip_ticks(self.model, ticks - 1)
+            state = self.model.dump()
+            if self.clocked is None:
+                obstacle = self.obstacle(state, tick)
+            else:
+                obstacle = self.clocked.obstacle(state, wait(self.model, ticks))
+            ticks_left -= ticks
+            if obstacle is not None or not ticks_left:
+                return obstacle
+            state = self.model.dump()
+            if self._has_urgent_step(state):
+                return Disabled()
 
     def _obstacle_if_awake(self, state: State, step: Step) -> Exception | None:
         self._ignores_pauses = True

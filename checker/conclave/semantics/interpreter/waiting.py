@@ -7,18 +7,21 @@ from conclave.language.model import State
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import indices_of
-from conclave.language.timeouts.waits import has_fine_ticks, tick_of, wait
+from conclave.language.timeouts.waits import has_fine_ticks, own_timers, tick_of, wait
 from conclave.semantics.interpreter.interpreter import Interpreter
 
 
 def ticks_to_wait(interpreter: Interpreter, state: State, random: Random | None = None) -> int:
     """Return the ticks until the enabled steps may change; with ``random``, perhaps others up to the next deadline."""
-    assert interpreter.clocked is not None
-    now = interpreter.clocked.moment(state)
-    latest = now.next_deadline or 1
-    running = filter(now.runs, interpreter.clocked.clock.timers.values())
-    to_expiries = (now.duration(timer).shortest - now.waited(timer) for timer in running)
-    soonest = min([latest, *(ticks for ticks in to_expiries if ticks > 0)])
+    latest = interpreter.next_deadline(state) or 1
+    changes = [latest]
+    if interpreter.clocked is not None:
+        now = interpreter.clocked.moment(state)
+        running = filter(now.runs, interpreter.clocked.clock.timers.values())
+        changes += (now.duration(timer).shortest - now.waited(timer) for timer in running)
+    if own_timers(interpreter.model):
+        changes.append(interpreter.stretches.until_change(state, interpreter.model.rules) or latest)
+    soonest = min(ticks for ticks in changes if ticks > 0)
     return soonest if random is None else random.choice((soonest, soonest, latest, random.randint(1, latest)))
 
 
@@ -32,10 +35,9 @@ def prolonged(interpreter: Interpreter, state: State, step: Step, random: Random
 
 def possible_ticks(interpreter: Interpreter, state: State, ticks: int) -> int:
     """Return how many of ``ticks`` can pass before another step is due."""
-    assert interpreter.clocked is not None
     left = ticks
     while left:
-        length = min(interpreter.clocked.moment(state).next_deadline or left, left)
+        length = min(interpreter.next_deadline(state) or left, left)
         outcome = interpreter.perform(state, wait(interpreter.model, length))
         if outcome is None or outcome.state is None:
             break

@@ -26,7 +26,7 @@ def initial_words(system: TransitionSystem, layout: StateLayout) -> Words:
     candidates = initial_candidates(system.model)
     if candidates is not None:
         columns = candidates.columns()
-        first = system.encode(candidates.first)
+        first = system.encode(candidates.first) + (0,) * len(system.attached)
         for cell in layout.places.keys() - columns.keys():
             (columns[cell],) = _columns([[first[cell]]])
         return _pack(columns, len(candidates), layout)

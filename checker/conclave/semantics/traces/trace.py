@@ -4,7 +4,7 @@ Each step records its rule and arguments, the messages that it received and sent
 in a model error. A *lasso* is an infinite run: a prefix, then a loop that repeats forever.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any, overload
@@ -17,8 +17,8 @@ from conclave.language.model import Model, Rule, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
 from conclave.language.tables import NumberedType
-from conclave.language.timeouts.waits import has_waits, tick_of, ticks_of, wait
-from conclave.semantics.interpreter.interpreter import Message
+from conclave.language.timeouts.waits import has_waits, own_timers, tick_of, ticks_of, wait
+from conclave.semantics.interpreter.interpreter import Interpreter, Message
 from conclave.semantics.interpreter.parties import node_type
 from conclave.semantics.traces.shown_variables import shown_variables
 from conclave.semantics.traces.variable_choice import ALL_VARIABLES, VariableChoice
@@ -153,8 +153,14 @@ class Trace:
         return render_picture(self)
 
 
-def with_waits(trace: Trace) -> Trace:
-    """Make one step of the ticks in a row, unless a loop begins between them."""
+StatePredicate = Callable[[Any], Any]
+
+
+def with_waits(trace: Trace, predicates: Sequence[StatePredicate] = ()) -> Trace:
+    """Make one step of the ticks in a row, unless a loop begins between them.
+
+    A ``Timer`` also ends a wait if it changes who leads, one of the predicates, or in a loop the enabled steps.
+    """
     model = trace.model
     if not has_waits(model):
         return trace
@@ -164,6 +170,9 @@ def with_waits(trace: Trace) -> Trace:
     loop_start = trace.loop_start
     for step in trace:
         goes_on = steps and steps[-1].step.rule == step.step.rule == tick
+        if goes_on and own_timers(model):
+            is_in_loop = trace.loop_start is not None and step.number > trace.loop_start
+            goes_on = _look_alike(model, steps[-1].before, step.before, predicates, is_in_loop)
         if goes_on and step.state is not None and step.number - 1 != trace.loop_start:
             last = steps[-1]
             longer = wait(model, ticks_of(last.step) + ticks_of(step.step))
@@ -174,6 +183,19 @@ def with_waits(trace: Trace) -> Trace:
         if step.number == trace.loop_start:
             loop_start = len(steps)
     return replace(trace, steps=tuple(steps), loop_start=loop_start)
+
+
+def _look_alike(model: Model, one: State, other: State, predicates: Sequence[StatePredicate], by_steps: bool) -> bool:
+    from conclave.semantics.interpreter.timer_waits import leadership
+
+    interpreter = Interpreter(model)
+    if by_steps and interpreter.enabled_steps(one) != interpreter.enabled_steps(other):
+        return False
+    evaluate = interpreter.evaluate
+    try:
+        return all(evaluate(predicate, one) == evaluate(predicate, other) for predicate in (leadership, *predicates))
+    except ModelFault:
+        return False
 
 
 def changes_between(model: Model, before: State, after: State) -> tuple[Change, ...]:

@@ -8,7 +8,7 @@ that is the same in all initial states is a constant, and occurs in no expressio
 import math
 from abc import ABC, abstractmethod
 from bisect import bisect_right
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from operator import attrgetter
@@ -449,6 +449,8 @@ class TransitionSystem(LabeledSystem):
     """Those whose messages or stalls a step or any predicate so far counts or looks at."""
     deadlines: Deadlines | None = None
     """Only the control copy for a search of zones has them, since its guards ignore the time."""
+    attached: Mapping[tuple[Hashable, tuple[int, ...]], int] = field(default_factory=dict)
+    """The last cells, which no variable has, by their role and the cells that they describe and are renamed with."""
 
     @property
     def fanout(self) -> int:

@@ -61,7 +61,9 @@ class AutoEngine(Engine):
 def _search(request: Request) -> Run:
     model = request.model
     # Counters rarely get to their spread unless a node is cut off for a while.
-    drifts_apart = model.counting and uses_zones(request) and (active_repairs(model) or model.parameters[SLOW_LINKS])
+    drifts_apart = (
+        model.counting and uses_zones(request) and (active_repairs(model) or model.parameters.get(SLOW_LINKS))
+    )
     has_unbounded_copy = timing_of(model).has_durations and (drifts_apart or has_within(model))
     if not request.is_single or request.is_bounded or not has_unbounded_copy:
         return check_with_open_sizes(request, EXPLORER)

@@ -39,9 +39,13 @@ class SimulateEngine(Engine):
         if is_sample or not Traits.of(request.model).has_editable_rules or not uses_zones(replace(request, options={})):
             return sized_check(request)
         from conclave.checking.adapters.simulate.timed import simulate_with_durations
+        from conclave.engines.zones.undecided import UnsupportedTime
 
         _validate_options(request)
-        return simulate_with_durations(request, sized_check)
+        try:
+            return simulate_with_durations(request, sized_check)
+        except UnsupportedTime:
+            return sized_check(request)
 
     def check(self, request: Request) -> Run:
         from conclave.checking.adapters.simulate.simulation import Simulation

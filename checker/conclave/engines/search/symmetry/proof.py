@@ -303,6 +303,7 @@ class SampledStates:
         """``state`` returns one of the ``count`` states of a search, by its number."""
         self._native = native
         self._node = node
+        self._attached: list[int] = []
         self._kinds = np.zeros(native.system.labels, np.int32)
         self._rule_start = np.array(native.system.rule_start)
         self._predicates = [expr for pred in native.system.predicates for expr in (pred.value, pred.error)]
@@ -312,7 +313,9 @@ class SampledStates:
     def refutes(self, permutation: Permutation) -> bool:
         """Return whether some state shows that ``permutation`` is no symmetry. May raise ``UnsupportedType``."""
         # Most variables of a successor have the values of its source.
-        rename = cache(partial(self._renamed_leaves, Renaming(Terms(), self._node, permutation)))
+        renaming = Renaming(Terms(), self._node, permutation)
+        rename = cache(partial(self._renamed_leaves, renaming))
+        self._attached = [*renaming.attached_sources(self._native.system).values()]
         for k, state in enumerate(self._states):
             if self._differs(rename, state):
                 self._states.insert(0, self._states.pop(k))  # it is likely to refute the next permutation, too
@@ -346,7 +349,7 @@ class SampledStates:
         cells = layout.unpack(state)
         places = self._native.system.places.items()
         parts = (rename(name, tuple(cells[number] for number in numbers)) for name, (_, numbers) in places)
-        return layout.pack(tuple(leaf for part in parts for leaf in part))
+        return layout.pack((*(leaf for part in parts for leaf in part), *(cells[source] for source in self._attached)))
 
     def _renamed_leaves(self, renaming: Renaming, name: str, leaves: tuple[Any, ...]) -> Sequence[Any]:
         system = self._native.system

@@ -24,7 +24,7 @@ from conclave.language.timers import AWAITS_START
 from conclave.semantics.compiler.packing import pack, queue_elements, queue_of, slot_content, unpack
 from conclave.semantics.compiler.symbolic_values import Value
 from conclave.semantics.compiler.typed_values import leaf_expr
-from conclave.semantics.transitions.expr import Expr, Op, Terms
+from conclave.semantics.transitions.expr import Expr, Op, Terms, cell_of
 from conclave.semantics.transitions.substitution import with_args
 from conclave.semantics.transitions.system import TransitionSystem
 
@@ -77,9 +77,32 @@ class Renaming:
         self.permutation = tuple(permutation)
         self._simplify = simplify
         self._queues: dict[tuple[Any, Expr], Expr] = {}
+        self._attached: dict[int, int] = {}
 
     def state(self, system: TransitionSystem, cells: Mapping[int, Expr], names: Iterable[str]) -> Cells:
         """Return the cells of the variables ``names`` after the renaming, in terms of ``cells``."""
+        renamed = self._variables(system, cells, names)
+        for (_, described), number in system.attached.items():
+            if described[0] in renamed:
+                renamed[number] = cells[self.attached_sources(system)[number]]
+        return renamed
+
+    def attached_sources(self, system: TransitionSystem) -> dict[int, int]:
+        """Return for each attached cell the one whose value it gets."""
+        if system.attached and not self._attached:
+            names = {system.cells[cell].variable for _, described in system.attached for cell in described}
+            moved = self._variables(system, cells_of(self.terms, system), sorted(names))
+            numbers: Mapping[Any, int] = system.attached
+            sources = {}
+            for (role, described), number in system.attached.items():
+                source = role, tuple(cell_of(moved[cell]) for cell in described)
+                if source not in numbers:
+                    raise UnsupportedType(f"{system.cells[number].name} has no counterpart")
+                sources[number] = numbers[source]
+            self._attached = sources
+        return self._attached
+
+    def _variables(self, system: TransitionSystem, cells: Mapping[int, Expr], names: Iterable[str]) -> Cells:
         renamed: Cells = {}
         for name in names:
             value_type, numbers = system.places[name]

@@ -21,7 +21,7 @@ from conclave.checking import budgets
 from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.findings import AUDITS, MANY_ZONES, ZoneFindings, in_scope
 from conclave.checking.adapters.explorer.zones.hulls import HullFindings, are_hulls_promising
-from conclave.checking.adapters.explorer.zones.temporal import Conditions
+from conclave.checking.adapters.explorer.zones.temporal import Conditions, compile_questions
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.log import logged_search
 from conclave.checking.asking.unknown import SMALLER, all_unknown, stop_with_remedy
@@ -42,14 +42,14 @@ from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.search import ZoneSearch
 from conclave.engines.zones.space import Undecided, ZoneSpace
 from conclave.engines.zones.symmetry import Renamed, find_renamings, identity
+from conclave.engines.zones.undecided import UnsupportedTime
 from conclave.language.data.counters import with_dead_counters_of
 from conclave.language.data.sizes import resized
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.language.rules import RuleKind
 from conclave.language.timeouts.parameters import SLOW_LINKS
-from conclave.language.timeouts.timing import timing_of
-from conclave.language.timeouts.waits import control_copy
+from conclave.language.timeouts.waits import control_copy, longest_waits, own_timers
 from conclave.semantics.frontend.class_body import unchecked_predicates
 from conclave.semantics.native.compiled import NativeSystem, compile_native
 from conclave.semantics.requests.progress import Progress
@@ -73,6 +73,8 @@ _SAMPLES = 8
 """The locations on which a symmetry is tested. More take longer than a proof that fails."""
 _SAMPLED_VALUES = 300
 """The locations in which an unknown counts the values of each variable. They take about 0.2 s."""
+_SHORT_TIMER = 300
+"""Up to so many ticks, their search has no limit of its own: a model with a ``Timer`` may lack ``resolution=``."""
 _TICKS_PER_STATE = 10
 """A zone has at least about one state for so many ticks of the longest duration. A hopeless search is not begun."""
 
@@ -83,6 +85,9 @@ def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run
         with Background.of(request) as background:
             check = _ZoneCheck(request, background)
             result = check.run()
+    except UnsupportedTime as use:
+        feature = TickFeature(str(use), "only set, copy and compare timers, or count them in a larger unit")
+        return with_tick_features(logged_search(EXPLORER, check_with_ticks, request), [feature])
     except Undecided as obstacle:
         return with_tick_features(logged_search(EXPLORER, check_with_ticks, request), [TickFeature(str(obstacle))])
     except GaveUp as problem:
@@ -93,9 +98,12 @@ def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run
 
     limit = request.max_states or budgets.TICK_STATES // (10 if result.violated else 1)
     assert result.figures is not None
-    if result.figures.states * max(timing_of(request.model).waits.values()) > _TICKS_PER_STATE * limit:
-        return result
-    rest = replace(request, properties=names, max_states=limit, on_partial_result=None)
+    longest = max(longest_waits(request.model))
+    rest = replace(request, properties=names, on_partial_result=None)
+    if longest > _SHORT_TIMER or not own_timers(request.model):
+        if result.figures.states * longest > _TICKS_PER_STATE * limit:
+            return result
+        rest = replace(rest, max_states=limit)
     found = logged_search(EXPLORER, check_with_ticks, rest)
     answers = {v.property: v for v in found.verdicts if v.trace is not None or (v.is_final and found.is_complete)}
     verdicts = (answers.get(verdict.property, verdict) for verdict in result.verdicts)
@@ -129,9 +137,14 @@ def _require_exact_stalls(automaton: Automaton) -> None:
     """
     clocks = automaton.clocks
     shares_ends = len({link.ends for link in clocks.links}) < len(clocks.links)
-    has_rivals = shares_ends or automaton.control.model.parameters[SLOW_LINKS] != 1
+    has_rivals = shares_ends or automaton.control.model.parameters.get(SLOW_LINKS) != 1
     if clocks.selective and clocks.stalls and automaton.timing.latency and has_rivals:
         raise Undecided("a guard reads the message of an unordered link, and several links may stall at once")
+
+
+def _is_usable(link: IgnoredMessages, automaton: Automaton) -> bool:
+    """Return whether a location tells which messages of a link are obsolete. It lacks the exact value of a timer."""
+    return link.obsolete is not None and not any(test.cell in automaton.clocks.phases for test in link.obsolete)
 
 
 class _ZoneCheck:
@@ -145,8 +158,12 @@ class _ZoneCheck:
         self._states = request.selection.states
         control = compile_for_search(replace(request, model=control_copy(request.model)), self._states)
         self._model = request.gaps.real if request.gaps else with_dead_counters_of(control.model, request.model)
+        self._control = control
+        temporal = [*request.selection.temporal, *lasting_recovery(request)]
+        if own_timers(control.model):
+            compile_questions(control, temporal)
         self._automaton = Automaton(control, self.is_folded)
-        self._conditions = Conditions(control, [*request.selection.temporal, *lasting_recovery(request)])
+        self._conditions = Conditions(self._automaton.control, temporal)
         self._left_out = inapplicable_properties(self._states, control)
         self._started = request.deadline.elapsed
         if self.is_folded and not can_fold(self._automaton):
@@ -194,13 +211,13 @@ class _ZoneCheck:
 
         has_new = False
         proof = Ahead("symmetry", lambda _: find_renamings(automaton, self._conditions.sets, samples))
-        if budget.drops_messages and self._ignored is None:
+        if budget.drops_messages and self._ignored is None and automaton.timing.links:
             from conclave.checking.adapters.explorer.dropping import find_obsolete
 
             if wants_renamings:
                 proof.start(self._background, self._model)
-            found = find_obsolete(request, automaton.control, wants_idle=False)
-            self._ignored = [link for link in found if link.obsolete is not None]
+            found = find_obsolete(request, self._control, wants_idle=False)
+            self._ignored = [link for link in found if _is_usable(link, automaton)]
             if self._ignored:
                 self._native = None
                 has_new = True
@@ -287,7 +304,7 @@ class _ZoneCheck:
         """
         budget = self._request.budget
         before = budget.has_many_zones, budget.drops_messages
-        has_backlogs = bool(self._model.parameters[SLOW_LINKS] or self._automaton.timing.pauses)
+        has_backlogs = bool(self._model.parameters.get(SLOW_LINKS) or self._automaton.timing.pauses)
         is_large = self._stored > threshold(4 * MANY_ZONES, low=0)
         budget.has_many_zones = True
         if self._request.zones_may_drop_messages:

@@ -160,7 +160,8 @@ class ZoneFindings:
     def _prepare_figure(self, runs: ZoneRuns, background: Background) -> None:
         """Let another process find the failover time of a large graph."""
         is_large = self.search.fields.stored > threshold(MANY_ZONES, low=0)
-        if is_large and any(prop.function is recovery for prop, _ in self._request.selection.temporal):
+        has_figure = self._space.automaton.timing.has_durations
+        if is_large and has_figure and any(prop.function is recovery for prop, _ in self._request.selection.temporal):
             runs.figure.start(background, self._model)
 
     def _limited(self) -> AbstractContextManager[None]:
@@ -186,7 +187,10 @@ class ZoneFindings:
             self.verdicts[prop.name] = unless_spurious(self._space.system, self.builder, prop, decide)
         except Undecided as problem:
             self.undecided.append(prop.name)
-            reason = f"{problem}, and ticks have too many states; resolution= searches them all, or {ROUND_DURATIONS}"
+            remedy = "count the timers in a larger unit"
+            if self._space.automaton.timing.has_durations:
+                remedy = f"resolution= searches them all, or {ROUND_DURATIONS}"
+            reason = f"{problem}, and ticks have too many states; {remedy}"
             self.verdicts[prop.name] = self.builder.unknown(prop, Stop(Cause.INCONCLUSIVE, reason))
 
     def _state_verdict(self, runs: ZoneRuns, prop: Property) -> Verdict:

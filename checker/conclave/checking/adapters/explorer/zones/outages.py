@@ -25,7 +25,7 @@ from conclave.engines.zones.space import Undecided
 from conclave.language.data.variant import variant_of
 from conclave.language.model import Model
 from conclave.semantics.results.outage import Failover
-from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace import Trace, with_waits
 
 _MAX_OUTAGE = UNBOUNDED // 2
 _FOLDED_OUTAGE = 4
@@ -60,12 +60,12 @@ class Outages:
         idle = self.is_leaderless & zones.enabling(self._space.labels_of(lambda move: move.kind is Kind.IDLING))
         if idle.any():
             schedule = schedule_to(zones.search, stay_in(self._space, int(zones.locations[idle][0])))
-            trace = run_of(self._space, self._model, schedule).trace()
+            trace = with_waits(run_of(self._space, self._model, schedule).trace())
             return Failover(
                 None, True, replace(trace, remark="Nothing is due, so any time may pass before the next step.")
             )
         if loop := LoopQuery(self.untied, is_fair=False).find(zones, self.is_leaderless):
-            return Failover(None, True, run_of(self._space, self._model, loop).trace())
+            return Failover(None, True, with_waits(run_of(self._space, self._model, loop).trace()))
 
         search, excludes_ties = self._deciding_search()
         longest = search.fields.longest_outage
@@ -190,4 +190,4 @@ class Outages:
         trace = run_of(self._space, self._model, schedule_to(search, end)).trace()
         if final_ticks(trace) < search.fields.longest_outage:  # in the zones, a stall of a refused message ends early
             raise Undecided("the longest outage of the zones could not be made a run")
-        return trace
+        return with_waits(trace)

@@ -4,10 +4,11 @@ A proof needs all of this: time cannot stop, no fair loop violates the property,
 to stop, and no bound hides a loop. Each test errs on the side of ``Undecided``.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property
+from typing import Any
 
 import numpy as np
 
@@ -88,6 +89,27 @@ class Conditions(StateFormulas):
         return self.value(to_nnf(resolve_atoms(self.system.model, formula), positive=True))
 
 
+def compile_questions(system: TransitionSystem, temporal: Sequence[tuple[TemporalProperty, Formula]]) -> None:
+    """Compile all predicates that ``ZoneRuns`` will ask, since they decide which phases a timer has."""
+    conditions = Conditions(system, temporal)
+    for occasion in _occasions(system):
+        system.compile_predicate(occasion.__name__, occasion)
+    for prop, _ in temporal:
+        with formula_errors(prop):
+            if (witness := prop.witness(system.model)) is not None:
+                for one in atoms_of(resolve_atoms(system.model, witness)).values():
+                    conditions.of(one)
+
+
+def _occasions(system: TransitionSystem) -> list[Callable[[Any], bool]]:
+    """Return what uniqueness needs in order to be put to the test."""
+    if not has_leaders(system.model):
+        return []
+    # Saturation keeps terms apart only if something compares them.
+    has_terms = not system.gaps or any(one.python is uniqueness for one in system.predicates)
+    return [elected, has_equal_terms] if has_terms else [elected]
+
+
 def _asked(formula: Formula) -> Iterator[Sequence[Formula]]:
     """Yield the state formulas that deciding a formula evaluates, in sets whose members a symmetry may permute."""
     for part in conjuncts(formula):
@@ -129,10 +151,7 @@ class ZoneRuns:
         is_folded = space.automaton.is_folded
         self.figure = Ahead(_FAILOVER, lambda _: outages.upper_bound() if is_folded else outages.failover(is_exact))
 
-        occasions = [elected] if has_leaders(model) else []
-        # Saturation keeps terms apart only if something compares them.
-        if occasions and (not space.system.gaps or any(one.python is uniqueness for one in space.system.predicates)):
-            occasions.append(has_equal_terms)
+        occasions = _occasions(space.system)
         wanted = [space.system.compile_predicate(one.__name__, one) for one in occasions]
         possible = [conditions.terms.or_(one.value, one.error) for one in wanted]
         values = zones.values([*possible, *(one for alike in conditions.sets for one in alike)])
@@ -203,7 +222,8 @@ class ZoneRuns:
 
         self._require_passing_time()
         verdict = self._with_vacuity(prop, formula, verdict)
-        return replace(verdict, failover=self._failover) if prop.function is recovery else verdict
+        has_figure = prop.function is recovery and self._space.automaton.timing.has_durations
+        return replace(verdict, failover=self._failover) if has_figure else verdict
 
     def occasions(self, prop: TemporalProperty, formula: Formula) -> tuple[bool, bool]:
         """Return whether a proof is not vacuous in this graph; for recovery, also whether a lost leader has an heir."""
@@ -326,6 +346,8 @@ class ZoneRuns:
         premise = premise_of(formula)
         is_open = ~self._where(goal)
         asked = is_open if premise is None else is_open & self._where(premise)
+        if (phases := self._space.automaton.phases) is not None:  # no run ends in the middle of a tick
+            asked = asked & ~self.zones.values([phases.is_crossing])[0]
         labels = ~self._faults if avoids_faults(formula) else None
         hopeful = self.zones.locations[exists_until(self.graph, ~is_open | self.at_horizon, labels=labels)]
         if schedule := self._schedule_to(self.zones, asked & ~np.isin(self.zones.locations, hopeful)):

@@ -1,0 +1,259 @@
+"""Reduces all that compiled expressions ask about *times* to cuts and order bits.
+
+A time is a cell that each tick decrements. A *cut* of the time a is a number k for which something asks a <= k. An
+*order bit* answers a - b <= k, which a tick does not change. Any other use of a time raises ``UnsupportedTime``.
+"""
+
+import operator
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterable, Mapping
+from itertools import product
+from typing import NamedTuple
+
+from conclave.base.deadline import check_deadlines
+from conclave.engines.zones.undecided import UnsupportedTime
+from conclave.language.data.types import Plain
+from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, cells_in, postorder
+from conclave.semantics.transitions.substitution import with_args
+
+_MAX_CUTS = 64
+"""Of one time. A step that adds to a time, again and again, would otherwise give it a cut for every value."""
+_MAX_BITS = 400
+_MAX_SUMS = 256
+_ARITHMETIC = {Op.ADD: operator.add, Op.SUB: operator.sub, Op.MUL: operator.mul}
+_USES = {Op.MUL: "multiplies", Op.FLOORDIV: "divides", Op.MOD: "takes a remainder of"}
+
+
+class TimeCell(NamedTuple):
+    """A cell that each tick decrements.
+
+    stops: whether it stays at 0, as a ``Timer`` does. If not, only its lowest cut limits what a location knows of it.
+    clock: the node whose clock it follows; None is real time.
+    """
+
+    name: str
+    value: Expr
+    stops: bool
+    clock: Plain
+
+
+class Sum(NamedTuple):
+    """The sum of some times, each a pair of a cell and its factor, and of an offset that is the same all phase long."""
+
+    times: tuple[tuple[int, int], ...]
+    offset: Expr
+
+
+Sums = dict[Sum, Expr]
+"""A number, by cases: the condition under which it equals each sum."""
+
+
+class Question(NamedTuple):
+    """Whether ``cell`` - ``other`` <= ``limit``. Without another cell, it is a cut."""
+
+    cell: int
+    other: int | None
+    limit: int
+
+
+class Comparisons:
+    """Rewrites expressions so that they have the same value for all times within a phase, and collects their questions.
+
+    new_bit: declares the cell of an order bit.
+    place: names the rule or the predicate in hand, for the message of a refusal.
+    is_closed: whether a new question comes too late.
+    """
+
+    def __init__(self, terms: Terms, times: Mapping[int, TimeCell], new_bit: Callable[[Question], Expr]) -> None:
+        self._terms = terms
+        self._times = times
+        self._new_bit = new_bit
+        self._rewritten: dict[Expr, Expr] = {}
+        self._sums: dict[Expr, Sums] = {}
+        self._values: dict[Expr, set[int] | None] = {}
+        self.cuts: dict[int, set[int]] = {cell: set() for cell in times}
+        self.bits: dict[Question, Expr] = {}
+        self.questions: list[Question] = []
+        self.place = "the model"
+        self.is_closed = False
+
+    def refusal(self, use: str, cells: Iterable[int]) -> UnsupportedTime:
+        """Return the exception for a use, in which ``{}`` stands for the times among the cells."""
+        names = " and ".join(self._times[cell].name for cell in sorted(self._times.keys() & cells))
+        return UnsupportedTime(f"{self.place} {use.format(f'the timer {names}')}")
+
+    def steady(self, root: Expr) -> Expr:
+        """Rewrite an expression whose value must not count down."""
+        new = self.rewritten(root)
+        if root in self._sums:
+            raise self.refusal("uses the value of {} as a plain number", self._times_in([root]))
+        return new
+
+    def rewritten(self, root: Expr) -> Expr:
+        """Return an expression with order bits in place of the comparisons of two times."""
+        for expr in postorder([root], self._rewritten):
+            args = [self._rewritten[arg] for arg in expr.args]
+            new = expr if tuple(args) == expr.args else with_args(self._terms, expr, args)
+            if expr.op is Op.CELL and expr.data in self._times:
+                self._sums[expr] = {Sum(((expr.data, 1),), self._terms.int(0)): self._terms.true}
+            elif any(arg in self._sums for arg in expr.args):
+                if expr.kind is Sort.BOOL and expr.op is not Op.PICK:
+                    new = self._compared(expr, new)
+                else:
+                    self._sums[expr] = self._computed(expr)
+            self._rewritten[expr] = new
+        return self._rewritten[root]
+
+    def sums(self, expr: Expr) -> Sums:
+        """Return the cases of a number."""
+        new = self.rewritten(expr)
+        return self._sums.get(expr) or {Sum((), new): self._terms.true}
+
+    def offsets(self, one: Sum) -> list[int]:
+        """Return the values that the offset of a sum may have."""
+        values = self._values_of(one.offset)
+        if values is None:
+            raise self.refusal(f"combines {{}} with a number that has more than {_MAX_CUTS} values", dict(one.times))
+        return sorted(values)
+
+    def cut(self, cell: int, limit: int) -> Expr:
+        """Return the condition ``cell`` <= ``limit``, and note the cut."""
+        condition = self._terms.le(self._times[cell].value, self._terms.int(limit))
+        if not condition.is_const and limit not in self.cuts[cell]:
+            if len(self.cuts[cell]) == _MAX_CUTS:
+                raise self.refusal(f"makes more than {_MAX_CUTS} values of {{}} matter", [cell])
+            self._ask(Question(cell, None, limit))
+            self.cuts[cell].add(limit)
+        return condition
+
+    def at_most(self, left: Expr, right: Expr, limit: int) -> Expr:
+        """Return the condition ``left`` - ``right`` <= ``limit``, in terms of cuts and bits."""
+        terms = self._terms
+        cases = []
+        for one, condition in self._added(left, right, -1).items():
+            if not one.times:
+                cases.append(terms.and_(condition, terms.le(one.offset, terms.int(limit))))
+                continue
+            for offset in self.offsets(one):
+                has_offset = terms.eq(one.offset, terms.int(offset))
+                cases.append(terms.and_(condition, has_offset, self._answer(one.times, limit - offset)))
+        return terms.or_(*cases)
+
+    def _compared(self, comparison: Expr, with_new_args: Expr) -> Expr:
+        left, right = comparison.args
+        answer = self.at_most(left, right, -1 if comparison.op is Op.LT else 0)
+        if comparison.op is Op.EQ:
+            answer = self._terms.and_(answer, self.at_most(right, left, 0))
+        needs_bits = any(len(one.times) > 1 for one in self._added(left, right, -1))
+        return answer if needs_bits else with_new_args
+
+    def _answer(self, times: tuple[tuple[int, int], ...], limit: int) -> Expr:
+        """Return the condition that a sum of times is at most ``limit``."""
+        match times:
+            case ((cell, factor),) if factor > 0:
+                return self.cut(cell, limit // factor)
+            case ((cell, factor),):
+                return self._terms.not_(self.cut(cell, (-limit - 1) // -factor))
+            case ((cell, 1), (other, -1)) | ((other, -1), (cell, 1)):
+                return self._ordered(cell, other, limit)
+        raise self.refusal("compares a sum of {}", dict(times))
+
+    def _ordered(self, cell: int, other: int, limit: int) -> Expr:
+        """Return the condition ``cell`` - ``other`` <= ``limit``. Its bit counts only while neither has stopped."""
+        terms = self._terms
+        first = self._times[cell]
+        second = self._times[other]
+        by_ranges = terms.le(terms.sub(first.value, second.value), terms.int(limit))
+        if by_ranges.is_const and first.stops and second.stops:
+            return by_ranges
+
+        question = Question(cell, other, limit)
+        if question not in self.bits:
+            if len(self.bits) == _MAX_BITS:
+                raise self.refusal("makes too many differences of {} matter", [cell, other])
+            self._ask(question)
+            self.bits[question] = self._new_bit(question)
+        answer = self.bits[question]
+        if second.stops:
+            answer = terms.ite(self.cut(other, 0), self.cut(cell, limit), answer)
+        if first.stops:
+            answer = terms.ite(self.cut(cell, 0), terms.not_(self.cut(other, -limit - 1)), answer)
+        return answer
+
+    def _ask(self, question: Question) -> None:
+        check_deadlines()
+        if self.is_closed:
+            raise self.refusal("compares {} in a way that no rule or property does", [question.cell])
+        self.questions.append(question)
+
+    def _computed(self, expr: Expr) -> Sums:
+        """Return the cases of an operation on times."""
+        terms = self._terms
+        first, *rest = expr.args
+        if expr.op is Op.NARROW:
+            return self.sums(first)
+        if expr.op in (Op.ADD, Op.SUB):
+            return self._added(first, rest[0], 1 if expr.op is Op.ADD else -1)
+        if expr.op is Op.MUL and rest[0].is_const:
+            return self._added(terms.int(0), first, rest[0].data)
+        if expr.op not in (Op.ITE, Op.PICK):
+            raise self.refusal(_USES.get(expr.op, "stores or sends the value of") + " {}", self._times_in(expr.args))
+
+        choice = self.steady(first)
+        if expr.op is Op.ITE:
+            branches = [choice, terms.not_(choice)]
+        else:
+            branches = [terms.eq(choice, terms.int(k)) for k in range(len(rest))]
+        return self._merged(
+            (one, terms.and_(is_chosen, condition))
+            for is_chosen, item in zip(branches, rest, strict=True)
+            for one, condition in self.sums(item).items()
+        )
+
+    def _added(self, left: Expr, right: Expr, factor: int) -> Sums:
+        """Return the cases of ``left`` + ``factor`` * ``right``."""
+        terms = self._terms
+        cases = []
+        for (one, if_one), (other, if_other) in product(self.sums(left).items(), self.sums(right).items()):
+            factors = Counter(dict(one.times))
+            factors.update({cell: factor * own for cell, own in other.times})
+            times = tuple(sorted((cell, total) for cell, total in factors.items() if total))
+            offset = terms.add(one.offset, terms.mul(other.offset, terms.int(factor)))
+            cases.append((Sum(times, offset), terms.and_(if_one, if_other)))
+        sums = self._merged(cases)
+        if len(sums) > _MAX_SUMS:
+            raise self.refusal("computes too much with {}", cells_in([left, right]))
+        return sums
+
+    def _merged(self, cases: Iterable[tuple[Sum, Expr]]) -> Sums:
+        conditions = defaultdict(list)
+        for one, condition in cases:
+            if condition is not self._terms.false:
+                conditions[one].append(condition)
+        return {one: self._terms.or_(*alternatives) for one, alternatives in conditions.items()}
+
+    def _times_in(self, numbers: Iterable[Expr]) -> set[int]:
+        return {cell for number in numbers for one in self._sums.get(number, ()) for cell, _ in one.times}
+
+    def _values_of(self, number: Expr) -> set[int] | None:
+        """Return a superset of the values of a number, or None if it has too many."""
+        if number not in self._values:
+            candidates = self._candidates(number)
+            if candidates is None:
+                candidates = set(range(number.low, number.high + 1)[: _MAX_CUTS + 1])
+            self._values[number] = candidates if len(candidates) <= _MAX_CUTS else None
+        return self._values[number]
+
+    def _candidates(self, number: Expr) -> set[int] | None:
+        """Return the values of a number as they follow from those of its operands, if they do."""
+        is_choice = number.op in (Op.ITE, Op.PICK)
+        if not is_choice and number.op not in (Op.NARROW, *_ARITHMETIC):
+            return None
+        operands = []
+        for operand in number.args[1:] if is_choice else number.args:
+            if (values := self._values_of(operand)) is None:
+                return None
+            operands.append(values)
+        if number.op in _ARITHMETIC:
+            return {_ARITHMETIC[number.op](left, right) for left, right in product(*operands)}
+        return set[int]().union(*operands)

@@ -1,0 +1,308 @@
+"""Timers in zones: a location knows the answer to every comparison that the model can make.
+
+A *phase* of a time lies between two of its cuts (``comparisons.py``). In a location, the cell holds the value at which
+its clock began, and so stands for its whole phase. The deadline of that clock is the next cut. From the lowest cut on,
+the time has no clock. A step that assigns one time to another copies the clock.
+
+Cuts and order bits are closed under all assignments, so the phases and bits before a step determine those after it.
+Hence no zone is ever split, and no guard compares two clocks.
+
+A tick changes all comparisons at once, before the steps of its instant. So no step is taken while a clock is at its
+cut. Silent moves mark these clocks as *due*, which no predicate sees, and one more, the *crossing*, ends their phases.
+"""
+
+from collections.abc import Hashable, Iterator, Mapping
+from dataclasses import replace
+from typing import Any
+
+from conclave.engines.liveness.graph.labels import is_tick
+from conclave.engines.search.symmetry.renaming import cells_of
+from conclave.engines.zones.clocks import Slot, owed_leader
+from conclave.engines.zones.comparisons import Comparisons, Question, TimeCell
+from conclave.engines.zones.kernels_matrix import UNBOUNDED
+from conclave.language.data.types import ScalarLeaf
+from conclave.language.rules import Pace
+from conclave.language.timeouts.clock import NO_DURATION
+from conclave.language.timeouts.waits import own_timers
+from conclave.semantics.transitions.expr import Expr, Sort, cells_in
+from conclave.semantics.transitions.substitution import substitute
+from conclave.semantics.transitions.system import (
+    Cell,
+    CellState,
+    Check,
+    Deadlines,
+    Instance,
+    Predicate,
+    TimerState,
+    TransitionSystem,
+)
+
+_DUE = "due"
+_RESET = "reset"
+_COPIED = "copied"
+
+
+def time_cells(control: TransitionSystem) -> dict[int, TimeCell]:
+    """Return the cells that count down."""
+    values = cells_of(control.terms, control)
+    timers = {control.places[timer.variable][1][timer.leaf]: timer for timer in own_timers(control.model)}
+    return {
+        cell: TimeCell(control.cells[cell].name, values[cell], stops=True, clock=timer.clock)
+        for cell, timer in timers.items()
+        if cell not in control.constants
+    }
+
+
+class Phases:
+    """The phases of a compiled control copy, ``original``, which must have compiled all predicates that will be asked.
+
+    ``system`` has the order bits and the marks as further cells, and no ticks. Raises ``UnsupportedTime``.
+    """
+
+    def __init__(self, original: TransitionSystem) -> None:
+        self.original = original
+        self.times = time_cells(original)
+        self._terms = original.terms
+        self._cells = [*original.cells]
+        self._attached: dict[tuple[Hashable, tuple[int, ...]], int] = {}
+        self._comparisons = Comparisons(self._terms, self.times, self._bit)
+        self.cuts = self._comparisons.cuts
+        self.bits = self._comparisons.bits
+        self.due = {cell: self._flag(_DUE, cell) for cell in self.times}
+        self._resets = {cell: self._flag(_RESET, cell) for cell in self.times}
+        self._copies: dict[int, dict[int, Expr]] = {cell: {} for cell in self.times}
+        self.is_crossing = self._terms.or_(*self.due.values())
+
+        self._require_plain_ticks()
+        for cell, time in self.times.items():
+            if time.stops:  # until then, a tick is enabled
+                self._comparisons.cut(cell, 0)
+        self.system = self._rewritten_system()
+        self._comparisons.is_closed = True
+
+    # What the automaton asks.
+
+    def slots(self, first: int) -> dict[int, Slot]:
+        """Return a slot for each time. They get the numbers from ``first`` on."""
+        terms = self._terms
+        numbers = {cell: number for number, cell in enumerate(self.times, start=first)}
+        slots = {}
+        for cell, time in self.times.items():
+            kept = terms.number(terms.not_(self._resets[cell]))
+            for source, is_copied in self._copies[cell].items():
+                kept = terms.ite(is_copied, terms.int(-numbers[source]), kept)
+            length = terms.sub(time.value, self._next_cut(cell))
+            slots[cell] = Slot(cell, self._has_clock(cell), kept, length, length, terms.true, self.due[cell])
+        return slots
+
+    def settled(self) -> dict[int, Expr]:
+        """Return the updates that clear the marks of a step, and forget what no comparison can tell."""
+        terms = self._terms
+        updates = {}
+        for cell, time in self.times.items():
+            updates[cell] = terms.ite(self._has_clock(cell), time.value, self._lowest_cut(cell))
+            updates |= {mark.data: terms.false for mark in (self._resets[cell], *self._copies[cell].values())}
+        for question, bit in self.bits.items():
+            updates[bit.data] = terms.and_(bit, *map(self._has_clock, self._stopping(question)))
+        return updates
+
+    def crossing(self) -> dict[int, Expr]:
+        """Return the updates by which all due times enter their next phases, and the timeouts that this stops."""
+        terms = self._terms
+        system = self.system
+        updates = {}
+        for cell, is_due in self.due.items():
+            updates[cell] = terms.ite(is_due, self._next_cut(cell), self.times[cell].value)
+            updates[self._resets[cell].data] = is_due
+            updates[is_due.data] = terms.false
+
+        values = cells_of(terms, system)
+        stopped = {}
+        for timer, state in system.deadlines.timers.items() if system.deadlines else ():
+            if cells_in([state.runs]).isdisjoint(self.times):
+                continue
+            stops = terms.and_(state.runs, terms.not_(substitute(terms, state.runs, updates, {})))
+            stopped[state.cell] = terms.ite(stops, terms.int(0), values[state.cell])
+            if timer.duration is None:
+                index = system.places[timer.timeout.waited][1].index(state.cell)
+                kept = system.places[timer.timeout.kept][1][index]
+                stopped[kept] = terms.ite(stops, terms.int(NO_DURATION), values[kept])
+        return updates | {cell: new for cell, new in stopped.items() if cell not in system.constants}
+
+    def completed(self, cells: CellState) -> CellState:
+        """Return the cells of a state of the model, followed by its order bits and cleared marks."""
+        own = len(self.original.cells)
+        values = [*cells[:own], *[0] * (len(self._cells) - own)]
+        for question, bit in self.bits.items():
+            assert question.other is not None
+            are_running = all(cells[cell] > 0 for cell in self._stopping(question))
+            values[bit.data] = int(are_running and cells[question.cell] - cells[question.other] <= question.limit)
+        return tuple(values)
+
+    def phase_of(self, cell: int, value: int) -> int:
+        """Return the number of the phase in which a value of a time lies."""
+        return sum(cut < value for cut in self.cuts[cell])
+
+    def _lowest_cut(self, cell: int) -> Expr:
+        return self._terms.int(min(self.cuts[cell], default=self.times[cell].value.high))
+
+    def _has_clock(self, cell: int) -> Expr:
+        return self._terms.lt(self._lowest_cut(cell), self.times[cell].value)
+
+    def _next_cut(self, cell: int) -> Expr:
+        terms = self._terms
+        below = self._lowest_cut(cell)
+        for cut in map(terms.int, sorted(self.cuts[cell])):
+            below = terms.ite(terms.lt(cut, self.times[cell].value), cut, below)
+        return below
+
+    def _stopping(self, question: Question) -> list[int]:
+        return [cell for cell in (question.cell, question.other) if cell is not None and self.times[cell].stops]
+
+    # The further cells.
+
+    def _flag(self, role: Hashable, *times: int) -> Expr:
+        """Return the Boolean cell that has a role for some times, and declare it if it is new."""
+        number = self._attached.setdefault((role, times), len(self._cells))
+        if number == len(self._cells):
+            name = f"{role}({', '.join(self.times[cell].name for cell in times)})"
+            self._cells.append(Cell(number, name, self._cells[times[0]].variable, ScalarLeaf(0, 1), is_bool=True))
+        return self._terms.cell(number, 0, 1, Sort.BOOL)
+
+    def _bit(self, question: Question) -> Expr:
+        assert question.other is not None
+        return self._flag(f"exceeds by at most {question.limit}", question.cell, question.other)
+
+    # The analysis.
+
+    def _require_plain_ticks(self) -> None:
+        """Raise unless the times fit into a zone, and only the tick changes them as time passes."""
+        original = self.original
+        comparisons = self._comparisons
+        for cell, time in self.times.items():
+            if time.value.high - time.value.low > UNBOUNDED // 2:
+                raise comparisons.refusal(f"lets {{}} run for more than {UNBOUNDED // 2} ticks", [cell])
+        if original.normalizer is not None:
+            normalizer = original.normalizer()
+            if read := cells_in([*normalizer.minima, *normalizer.updates.values()]) & self.times.keys():
+                raise comparisons.refusal("has a counter that is in use only while {} runs", read)
+        for step in original.instances:
+            rule = original.rules[step.rule]
+            if rule.timing is Pace.TICK and not is_tick(rule):
+                raise comparisons.refusal(f"counts down {{}} in {rule.name}", step.own_updates)
+
+    def _rewritten_system(self) -> TransitionSystem:
+        original = self.original
+        steps = [step for step in original.instances if original.rules[step.rule].timing is not Pace.TICK]
+        rewritten = [*map(self._step, steps)]
+        cut_off = []
+        for step in original.cut_off:
+            self._comparisons.place = original.rules[step.block.rule].method
+            cut_off.append(replace(step, condition=self._comparisons.steady(step.condition)))
+        deadlines = original.deadlines and self._deadlines(original.deadlines)
+        predicates = tuple(map(self._predicate, original.predicates))
+        owed_leader(original)  # it joins the later predicates
+        later = [*map(self._predicate, original.later_predicates)]
+
+        further = [dict(self._origins(step)) for step in steps]
+        for question in self._comparisons.questions:  # the list grows during the loop
+            for step, updates in zip(steps, further, strict=True):
+                updates |= self._asked_before(step, question)
+
+        def compile_predicate(*arguments: Any) -> Predicate:
+            return self._predicate(original.compile_predicate(*arguments))
+
+        return replace(
+            original,
+            cells=tuple(self._cells),
+            attached=self._attached,
+            instances=tuple(map(_with_updates, rewritten, further)),
+            cut_off=tuple(cut_off),
+            deadlines=deadlines,
+            predicates=predicates,
+            later_predicates=later,
+            compile_predicate=compile_predicate,
+        )
+
+    def _step(self, step: Instance) -> Instance:
+        self._comparisons.place = self.original.rules[step.rule].method
+        steady = self._comparisons.steady
+        return replace(
+            step,
+            guard=steady(step.guard),
+            raw_updates=step.raw_updates and self._updates(step.raw_updates),
+            updates=self._updates(step.updates),
+            sends=steady(step.sends),
+            error=steady(step.error),
+            checks=tuple(map(self._check, step.checks)),
+            advances=step.advances and steady(step.advances),
+            shifts=tuple(map(steady, step.shifts)),
+        )
+
+    def _updates(self, updates: Mapping[int, Expr]) -> dict[int, Expr]:
+        comparisons = self._comparisons
+        return {
+            cell: comparisons.rewritten(new) if cell in self.times else comparisons.steady(new)
+            for cell, new in updates.items()
+        }
+
+    def _check(self, check: Check) -> Check:
+        steady = self._comparisons.steady
+        queue = check.capacity_of and steady(check.capacity_of)
+        path, guard, holds = map(steady, (check.path, check.guard, check.holds))
+        return replace(check, path=path, guard=guard, holds=holds, capacity_of=queue)
+
+    def _predicate(self, predicate: Predicate) -> Predicate:
+        self._comparisons.place = predicate.name
+        value, error = map(self._comparisons.steady, (predicate.value, predicate.error))
+        return replace(predicate, value=value, error=error, checks=tuple(map(self._check, predicate.checks)))
+
+    def _deadlines(self, deadlines: Deadlines) -> Deadlines:
+        comparisons = self._comparisons
+        timers = {}
+        for timer, state in deadlines.timers.items():
+            comparisons.place = timer.timeout.rule.method
+            if read := cells_in([state.shortest, state.longest]) & self.times.keys():
+                raise comparisons.refusal("has a duration that depends on {}", read)
+            timers[timer] = TimerState(state.cell, *map(comparisons.steady, state[1:]))
+        receivable = {link: comparisons.steady(condition) for link, condition in deadlines.receivable.items()}
+        overdue = {link: comparisons.steady(condition) for link, condition in deadlines.overdue.items()}
+        return Deadlines(timers, receivable, overdue)
+
+    def _origins(self, step: Instance) -> Iterator[tuple[int, Expr]]:
+        """Yield the updates of the marks that tell which clocks a step resets or copies."""
+        terms = self._terms
+        self._comparisons.place = self.original.rules[step.rule].method
+        for cell in sorted(step.own_updates.keys() & self.times.keys()):
+            marks: dict[int, Expr] = {}
+            for one, condition in self._comparisons.sums(step.own_updates[cell]).items():
+                match one.times:
+                    case ():
+                        mark = self._resets[cell]
+                    case ((source, 1),) if source == cell:
+                        continue
+                    case ((source, 1),):
+                        mark = self._copies[cell][source] = self._flag(_COPIED, cell, source)
+                    case _:
+                        raise self._comparisons.refusal("stores a difference, sum or multiple of {}", dict(one.times))
+                marks[mark.data] = terms.or_(marks.get(mark.data, terms.false), condition)
+            yield from marks.items()
+
+    def _asked_before(self, step: Instance, question: Question) -> dict[int, Expr]:
+        """Add the questions that answer one after a step. Return the step's update of its bit, if there is one."""
+        comparisons = self._comparisons
+        updates = step.own_updates
+        if question.cell not in updates and question.other not in updates:
+            return {}
+        comparisons.place = self.original.rules[step.rule].method
+        left = updates.get(question.cell, self.times[question.cell].value)
+        if question.other is None:
+            comparisons.at_most(left, self._terms.int(0), question.limit)
+            return {}
+        right = updates.get(question.other, self.times[question.other].value)
+        return {self.bits[question].data: comparisons.at_most(left, right, question.limit)}
+
+
+def _with_updates(step: Instance, further: Mapping[int, Expr]) -> Instance:
+    raw_updates = None if step.raw_updates is None else {**step.raw_updates, **further}
+    return replace(step, updates={**step.updates, **further}, raw_updates=raw_updates)

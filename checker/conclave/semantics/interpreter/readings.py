@@ -1,0 +1,119 @@
+"""Finds how long the model's own Python keeps giving the same answers while its timers count down.
+
+The code runs once, on *readings* in place of the running timers. A reading is a number that knows how a tick changes
+it. Each comparison notes after how many ticks its result changes, and any other use of a reading notes a single tick.
+Until the first of these, the code takes the same path. Nothing here relies on the compiler or on the zones.
+"""
+
+import operator
+from collections.abc import Callable
+from typing import Any
+
+from conclave.language.model import Model, State
+from conclave.language.timeouts.waits import own_timers
+
+
+class Readings:
+    """``state`` has a reading for each running timer.
+
+    steady_ticks: the ticks until a timer expires, or a use of a reading so far has another result; None if none runs.
+    """
+
+    def __init__(self, model: Model, state: State) -> None:
+        self.steady_ticks: int | None = None
+        values = dict(zip(model.variables, state, strict=True))
+        leaves: dict[str, list[Any]] = {}
+        for timer in own_timers(model):
+            name = timer.variable
+            if name not in leaves:
+                leaves[name] = [*model.variables[name].split(values[name])]
+            if left := leaves[name][timer.leaf]:
+                self.note(left)
+                leaves[name][timer.leaf] = _Reading(left, -1, self)
+        values |= {name: model.variables[name].join(parts) for name, parts in leaves.items()}
+        self.state: State = tuple(values.values())
+
+    def note(self, ticks: int) -> None:
+        """Note that something changes with the last of so many ticks."""
+        self.steady_ticks = min(ticks, self.steady_ticks or ticks)
+
+
+def _comparison(compare: Callable[[Any, Any], bool]) -> Callable[..., bool]:
+    def method(reading: "_Reading", other: Any) -> bool:
+        if not isinstance(other, int):
+            return compare(reading.value if other is None else int(reading), other)
+        difference = reading - other
+        if type(difference) is not _Reading:
+            return compare(difference, 0)
+
+        result = compare(difference.value, 0)
+        before_zero = -difference.value // difference.slope
+        for ticks in (before_zero, before_zero + 1):  # only these can change the sign
+            if ticks > 0 and compare(difference.value + ticks * difference.slope, 0) != result:
+                reading.readings.note(ticks)
+        return result
+
+    return method
+
+
+def _by_value(function: Callable[..., Any]) -> Callable[..., Any]:
+    return lambda reading, *arguments: function(int(reading), *arguments)
+
+
+class _Reading:
+    """The number ``value`` + ``slope`` * t, after t further ticks.
+
+    It only claims to be an ``int``, since Python would read the value of a subclass unnoticed.
+    """
+
+    __slots__ = ("readings", "slope", "value")
+
+    def __init__(self, value: int, slope: int, readings: Readings) -> None:
+        self.value = value
+        self.slope = slope
+        self.readings = readings
+
+    __class__ = int  # type: ignore[assignment]
+
+    def _with(self, value: int, slope: int) -> Any:
+        return _Reading(value, slope, self.readings) if slope else value
+
+    def __index__(self) -> int:
+        self.readings.note(1)
+        return self.value
+
+    def __add__(self, other: Any) -> Any:
+        if type(other) is _Reading:
+            return self._with(self.value + other.value, self.slope + other.slope)
+        return self._with(self.value + other, self.slope) if isinstance(other, int) else int(self) + other
+
+    def __mul__(self, other: Any) -> Any:
+        return self._with(self.value * other, self.slope * other) if type(other) is int else int(self) * other
+
+    def __neg__(self) -> Any:
+        return self * -1
+
+    def __sub__(self, other: Any) -> Any:
+        return self + -other
+
+    def __rsub__(self, other: Any) -> Any:
+        return -self + other
+
+    def __abs__(self) -> Any:
+        return -self if self < 0 else self
+
+    def __bool__(self) -> bool:
+        return self != 0
+
+    __radd__ = __add__
+    __rmul__ = __mul__
+    __lt__ = _comparison(operator.lt)
+    __le__ = _comparison(operator.le)
+    __gt__ = _comparison(operator.gt)
+    __ge__ = _comparison(operator.ge)
+    __eq__ = _comparison(operator.eq)
+    __ne__ = _comparison(operator.ne)
+    __hash__ = _by_value(hash)
+    __repr__ = _by_value(repr)
+    __floordiv__ = _by_value(operator.floordiv)
+    __mod__ = _by_value(operator.mod)
