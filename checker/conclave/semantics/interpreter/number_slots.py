@@ -115,8 +115,9 @@ def reaches_bound(model: Model, state: State, bounds: Mapping[str, int]) -> bool
 def map_slots(model: Model, state: State, change: Callable[[Slot, int], int]) -> State:
     """Apply a function to each ``int``. It must keep their order, by which a bag is sorted."""
     values = dict(zip(model.variables, state, strict=True))
-    ints = ((slot, encoding) for slot, encoding in number_slots(model).items() if encoding.type.is_open)
-    for name, slots in groupby(ints, lambda pair: pair[0].variable):
+    for name, slots, empty in _variables_with_ints(model):
+        if values[name] == empty:  # an unordered network has a variable for each tick of the latency
+            continue
         before = list(model.variables[name].split(values[name]))
         leaves = before.copy()
         for slot, encoding in slots:
@@ -124,6 +125,27 @@ def map_slots(model: Model, state: State, change: Callable[[Slot, int], int]) ->
         if leaves != before:
             values[name] = model.variables[name].join(leaves)
     return tuple(values.values())
+
+
+class _IntVariable(NamedTuple):
+    """``empty`` is the value without any number, if all slots are in collections."""
+
+    name: str
+    slots: list[tuple[Slot, Encoding]]
+    empty: object
+
+
+def _variables_with_ints(model: Model) -> list[_IntVariable]:
+    if "__int_variables__" not in vars(model):
+        ints = ((slot, encoding) for slot, encoding in number_slots(model).items() if encoding.type.is_open)
+        variables = []
+        for name, group in groupby(ints, lambda pair: pair[0].variable):
+            slots = list(group)
+            can_be_empty = all(slot.field is not None for slot, _ in slots)
+            variables.append(_IntVariable(name, slots, model.variables[name].first if can_be_empty else object()))
+        vars(model)["__int_variables__"] = variables
+    known: list[_IntVariable] = vars(model)["__int_variables__"]
+    return known
 
 
 def _changed(leaf: Any, slot: Slot, encoding: Encoding, change: Callable[[Slot, int], int]) -> Any:
