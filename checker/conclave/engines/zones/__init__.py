@@ -15,6 +15,8 @@ The automaton differs from the textbook's in these ways:
 * If the model lets time pass a deadline, the clock *ripens*: a silent edge replaces it by a mark in the location.
 * *Free* clocks have no invariant, and are capped at their L bound. They measure the *outage* (the time without a
   leader), and the time since a random timer expired, which tells whether the next expiry is a *tie*.
+* An unordered link is a queue in the order of sending, with an edge for each place (``unordered.py``). With partial
+  sends, a location is urgent until a silent edge lets the messages of the last step *leave*.
 * Zones are merged if their convex hull adds no behaviour. So a counterexample is computed backward from its end.
 
 A search may have an ``Approximation`` (``search.py``). With one convex *hull* for each location, it has every run and
