@@ -5,9 +5,11 @@ from collections import Counter
 import pytest
 
 from conclave import Election
+from conclave.checking.loading.find_model import find_model
 from conclave.language.data.variant import copy_model
 from conclave.language.timeouts.timing import timing_of
 from tests.engines.zones.test_against_ticks import compare, generated_election, require_answers
+from tests.engines.zones.test_phases import generated
 from tests.generation.examples import batches
 
 pytestmark = pytest.mark.soundness
@@ -24,3 +26,21 @@ def compare_late_start(seed, folder):
 @batches(2, middle=16, full=300)
 def test_elections(seeds: range, tmp_path) -> None:
     require_answers(sum((compare_late_start(seed, tmp_path) for seed in seeds), Counter()))
+
+
+def compare_timers(seed, folder):
+    """In two of three models, the timers of the nodes have an initial value, which they keep until their start."""
+    model = generated(seed, folder)
+    source = (folder / f"timers_{seed}.py").read_text()
+    if seed % 3:
+        source = source.replace("Node, most=30", "Node, most=30, initial=3")
+        # Zones cannot compare such a timer with one that runs.
+        source = source.replace("self.row + ", "2 + ").replace(", self.row)", ", 2)")
+    path = folder / f"late_{seed}.py"
+    path.write_text(source)
+    return compare(copy_model(model, cls=find_model(str(path)), parameters={"start_within": 1 + seed % 5}), seed)
+
+
+@batches(3, middle=24, full=400)
+def test_timers(seeds: range, tmp_path) -> None:
+    require_answers(sum((compare_timers(seed, tmp_path) for seed in seeds), Counter()))

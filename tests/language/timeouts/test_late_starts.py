@@ -53,7 +53,7 @@ def test_the_border(body, engine):
     assert uniqueness(cls, engine, start_within=3).outcome is Outcome.VIOLATED
 
 
-@pytest.mark.parametrize("name", ["timeout"])
+@pytest.mark.parametrize("name", ["timeout", "timer", "both"])
 def test_the_border_in_zones(name):
     cls = load_class(HEAD + BODIES[name])
     proof = uniqueness(cls, unit=1000, start_within=2999)
@@ -62,7 +62,7 @@ def test_the_border_in_zones(name):
     assert uniqueness(cls, unit=1001, start_within=3003).outcome is Outcome.VIOLATED
 
 
-@pytest.mark.parametrize(("window", "longest"), [(0, 3), (1, 4), (1.25, 4.25), (9, 5)])
+@pytest.mark.parametrize(("window", "longest"), [(0, 3), (1, 4), (1.25, 4.25), (9, 5), (9001, 5)])
 def test_the_time_without_a_leader_counts_from_the_last_start(window, longest):
     result = check(load_class(HEAD + TIMEOUT), n=2, start_within=window, properties="recovery", engine="explorer")
     assert result.failover.time == longest
@@ -134,6 +134,19 @@ OWN_RESTART = """
 @pytest.mark.parametrize(("own", "restarts"), [("", 0), ("", 1), (OWN_RESTART, 1)], ids=["none", "built in", "own"])
 def test_a_start_is_no_restart(own, restarts):
     result = check(load_class(HEAD + TIMEOUT + HOOKS + own), n=2, start_within=2, restarts=restarts, engine="explorer")
+    assert all(verdict.is_proof for verdict in result.verdicts)
+
+
+def test_a_client_loses_no_connection_before_it_starts():
+    source = """
+from conclave import *
+
+class Clients(Coordination):
+    @invariant
+    def is_untouched(self):
+        return all(self.is_alive(i) or self.is_connected[i] for i in self.Node)
+"""
+    result = check(load_class(source), n=2, cuts=1, start_within=2, properties="is_untouched", engine="explorer")
     assert all(verdict.is_proof for verdict in result.verdicts)
 
 

@@ -9,6 +9,8 @@ Hence no zone is ever split, and no guard compares two clocks.
 
 A tick changes all comparisons at once, before the steps of its instant. So no step is taken while a clock is at its
 cut. Silent moves mark these clocks as *due*, which no predicate sees, and one more, the *crossing*, ends their phases.
+
+With ``start_within``, a timer may be *held* until its node starts. It has no clock, so its cell has its exact value.
 """
 
 from collections.abc import Hashable, Iterator, Mapping
@@ -24,6 +26,7 @@ from conclave.language.data.types import ScalarLeaf
 from conclave.language.rules import Pace
 from conclave.language.timeouts.clock import NO_DURATION
 from conclave.language.timeouts.waits import own_timers
+from conclave.language.timers import AWAITS_START
 from conclave.semantics.transitions.expr import Expr, Sort, cells_in
 from conclave.semantics.transitions.substitution import substitute
 from conclave.semantics.transitions.system import (
@@ -53,6 +56,15 @@ def time_cells(control: TransitionSystem) -> dict[int, TimeCell]:
     }
 
 
+def _holds(control: TransitionSystem) -> dict[int, int]:
+    """For the cell of each timer that may be held, return the cell that says whether it is."""
+    return {
+        control.places[timer.variable][1][timer.leaf]: control.places[AWAITS_START][1][timer.clock]
+        for timer in own_timers(control.model)
+        if timer.awaits_start
+    }
+
+
 class Phases:
     """The phases of a compiled control copy, ``original``, which must have compiled all predicates that will be asked.
 
@@ -62,6 +74,7 @@ class Phases:
     def __init__(self, original: TransitionSystem) -> None:
         self.original = original
         self.times = time_cells(original)
+        self._holds = {cell: hold for cell, hold in _holds(original).items() if cell in self.times}
         self._terms = original.terms
         self._cells = [*original.cells]
         self._attached: dict[tuple[Hashable, tuple[int, ...]], int] = {}
@@ -92,7 +105,10 @@ class Phases:
             for source, is_copied in self._copies[cell].items():
                 kept = terms.ite(is_copied, terms.int(-numbers[source]), kept)
             length = terms.sub(time.value, self._next_cut(cell))
-            slots[cell] = Slot(cell, self._has_clock(cell), kept, length, length, terms.true, self.due[cell])
+            runs = self._has_clock(cell)
+            if cell in self._holds:
+                runs = terms.and_(runs, terms.not_(cells_of(terms, self.original)[self._holds[cell]]))
+            slots[cell] = Slot(cell, runs, kept, length, length, terms.true, self.due[cell])
         return slots
 
     def settled(self) -> dict[int, Expr]:
@@ -171,6 +187,9 @@ class Phases:
 
     def _bit(self, question: Question) -> Expr:
         assert question.other is not None
+        if self._holds.get(question.cell) != self._holds.get(question.other):
+            use = "compares {}, of which one waits for the start of its node"
+            raise self._comparisons.refusal(use, [question.cell, question.other])
         return self._flag(f"exceeds by at most {question.limit}", question.cell, question.other)
 
     # The analysis.
@@ -282,11 +301,24 @@ class Phases:
                     case ((source, 1),) if source == cell:
                         continue
                     case ((source, 1),):
+                        self._require_started(step, cell, source)
                         mark = self._copies[cell][source] = self._flag(_COPIED, cell, source)
                     case _:
                         raise self._comparisons.refusal("stores a difference, sum or multiple of {}", dict(one.times))
                 marks[mark.data] = terms.or_(marks.get(mark.data, terms.false), condition)
             yield from marks.items()
+
+        for cell, hold in self._holds.items():
+            if hold in step.own_updates:  # only the start of the node changes it
+                yield self._resets[cell].data, terms.true
+
+    def _require_started(self, step: Instance, *times: int) -> None:
+        """Raise if a step is possible while one of the times is held, and so has no clock to copy."""
+        terms = self._terms
+        for cell in self._holds.keys() & times:
+            is_alive = self.original.places["alive"][1][self.times[cell].clock]
+            if substitute(terms, step.guard, {is_alive: terms.false}, {}) is not terms.false:
+                raise self._comparisons.refusal("may copy {} before a node has started", times)
 
     def _asked_before(self, step: Instance, question: Question) -> dict[int, Expr]:
         """Add the questions that answer one after a step. Return the step's update of its bit, if there is one."""

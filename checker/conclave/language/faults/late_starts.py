@@ -124,10 +124,14 @@ def _needs_start(model: Any, rule: Rule) -> bool:
 
 def _after_start(rule: Rule) -> Rule:
     """Add the guard from outside, since a model may have replaced the method."""
-    method: Any = rule.function
+    return replace(rule, function=_restart_if_started if rule.name == "restart" else _cut_if_started)
 
-    def guarded(self: Any, i: int) -> None:
-        when(not self._awaits_start[i])
-        method(self, i)
 
-    return replace(rule, function=guarded)
+def _restart_if_started(self: Any, i: int) -> None:
+    when(not self._awaits_start[i])
+    self.restart(i)
+
+
+def _cut_if_started(self: Any, i: int) -> None:
+    when(not self._awaits_start[i])
+    self.cut(i)

@@ -38,7 +38,9 @@ def has_waits(model: Any) -> bool:
 
 
 def has_fine_ticks(model: Any) -> bool:
-    return max([timing_of(model).latency, *longest_waits(model)]) > _MAX_COARSE_TICKS
+    timing = timing_of(model)
+    starts = (timeout.most for timeout in timing.timeouts.values() if timeout.rule.is_start)
+    return max([timing.latency, *starts, *longest_waits(model)]) > _MAX_COARSE_TICKS
 
 
 def control_copy(model: Any) -> Any:

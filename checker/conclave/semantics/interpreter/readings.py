@@ -11,6 +11,7 @@ from typing import Any
 
 from conclave.language.model import Model, State
 from conclave.language.timeouts.waits import own_timers
+from conclave.language.timers import AWAITS_START
 
 
 class Readings:
@@ -24,6 +25,8 @@ class Readings:
         values = dict(zip(model.variables, state, strict=True))
         leaves: dict[str, list[Any]] = {}
         for timer in own_timers(model):
+            if timer.awaits_start and values[AWAITS_START][timer.clock]:
+                continue
             name = timer.variable
             if name not in leaves:
                 leaves[name] = [*model.variables[name].split(values[name])]
