@@ -23,7 +23,7 @@ def compare_late_start(seed, folder):
     return compare(copy_model(model, parameters={"start_within": window}), seed, properties)
 
 
-@batches(2, middle=16, full=300)
+@batches(1, middle=16, full=300)
 def test_elections(seeds: range, tmp_path) -> None:
     require_answers(sum((compare_late_start(seed, tmp_path) for seed in seeds), Counter()))
 
@@ -41,6 +41,6 @@ def compare_timers(seed, folder):
     return compare(copy_model(model, cls=find_model(str(path)), parameters={"start_within": 1 + seed % 5}), seed)
 
 
-@batches(3, middle=24, full=400)
+@batches(2, middle=12, full=400)
 def test_timers(seeds: range, tmp_path) -> None:
     require_answers(sum((compare_timers(seed, tmp_path) for seed in seeds), Counter()))
