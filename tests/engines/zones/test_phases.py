@@ -7,8 +7,10 @@ import pytest
 
 from conclave.checking.loading.find_model import find_model
 from conclave.language.network import ANY
+from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import wait
 from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 from tests.engines.zones.test_against_ticks import compare, require_answers
 from tests.generation.examples import batches
 
@@ -71,6 +73,10 @@ def generated(seed, folder):
         durations = [least, (least, least + 2), f"lambda m, i: {least} + sum(m.at[j] == 1 for j in m.Node)"]
         if has_timeouts and (number % 3 == 0 or random.random() < 0.5):
             return f"timeout(after={random.choice(durations)}, "
+        if number != 1 and seed % 8 == 5 and random.random() < 0.6:
+            return "timeout("
+        if number != 1 and random.random() < 0.1:
+            return "rule(fair=None, "
         return f"rule(prompt={number == 1 or (number % 3 != 0 and random.random() < 0.6)}, "
 
     source = HEAD.format(initial=random.choice([0, 0, 3]))
@@ -99,9 +105,17 @@ def generated(seed, folder):
     return find_model(str(path))(n=2, **parameters)
 
 
-@batches(4, middle=32, full=800)
+def compared(seed, folder) -> Counter:
+    model = generated(seed, folder)
+    pairs = compare(model, seed)
+    if timing_of(model).waits_for_halts:
+        pairs += compare(model, seed, [NO_STARVED_TIMEOUT.name])
+    return pairs
+
+
+@batches(3, middle=32, full=800)
 def test_zones_agree_with_ticks(seeds: range, tmp_path) -> None:
-    require_answers(sum((compare(generated(seed, tmp_path), seed) for seed in seeds), Counter()))
+    require_answers(sum((compared(seed, tmp_path) for seed in seeds), Counter()))
 
 
 @batches(4, middle=32, full=400)

@@ -21,6 +21,7 @@ from conclave.semantics.results.engine_names import REPLAY
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder
+from conclave.semantics.traces.inner_states import with_inner_states
 from conclave.semantics.traces.random_loops import needs_trap, repeats_ties
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.trace import Trace
@@ -60,6 +61,8 @@ def judge(trace: Trace, name: str) -> Verdict:
 
 
 def _of_states(builder: VerdictBuilder, prop: Property, trace: Trace) -> Verdict:
+    if not prop.is_about_steps:  # with other settings, the violation may begin and end within a wait
+        trace = with_inner_states(trace, [prop.function])
     earlier = () if prop.is_about_steps else range(len(trace))
     for length in (len(trace), *earlier):
         with suppress(ReplayError):

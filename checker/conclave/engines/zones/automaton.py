@@ -16,6 +16,7 @@ from conclave.engines.zones.kernels_matrix import UNBOUNDED
 from conclave.language.classes.bound_rules import Expiry, Rule
 from conclave.language.faults.partial_sends import last_sent_variables, network_cut_by
 from conclave.language.rules import Pace, RuleKind
+from conclave.language.timeouts.expansion import DUE
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import own_timers
 from conclave.semantics.interpreter.horizon import HORIZONS
@@ -142,9 +143,13 @@ class Automaton:
         cells = self.clocks.cells
         noted = (cell for name in last_sent_variables(control.model) for cell in control.places[name][1])
         empty = {cell: terms.fifo_empty(*terms.shape(cells[cell])) for cell in noted if cell not in control.constants}
-        if not empty:
+        # A tick also ends the chance of timeouts without durations to expire together.
+        together = [cell for cell in control.variable_cells if control.cells[cell].variable == DUE]
+        if not empty and not together:
             return
-        has_sent = terms.or_(*(terms.truth(terms.length(cells[cell])) for cell in empty))
+        are_left = [*(terms.truth(terms.length(cells[cell])) for cell in empty), *(cells[cell] for cell in together)]
+        has_sent = terms.or_(*are_left)
+        empty |= dict.fromkeys(together, terms.false)
         may_leave = terms.and_(has_sent, terms.not_(self.is_urgent))
         self.moves.append(self._move(Kind.LEAVING, self._tick, may_leave, empty))
         self.moves.sort(key=lambda move: move.block.rule)

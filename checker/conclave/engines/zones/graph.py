@@ -143,9 +143,14 @@ class Components:
         """Return the inner transitions that take a further copy of a message which their component never folds."""
         space = self.zones.space
         edges = self.zones.edges[self.inner]
-        folds = np.zeros(self._component.size, np.int64)
-        np.bitwise_or.at(folds, self._of_inner, space.column(FoldedEdge.folds, edges))
-        return np.asarray(space.column(FoldedEdge.repeats, edges) & ~folds[self._of_inner] != 0)
+        folds = self.collected(space.column(FoldedEdge.folds, edges))
+        return np.asarray(space.column(FoldedEdge.repeats, edges) & ~folds != 0)
+
+    def collected(self, bits: Int64Array) -> Int64Array:
+        """Return for each inner transition the bits that are set on any one of its component."""
+        union = np.zeros(self._component.size, np.int64)
+        np.bitwise_or.at(union, self._of_inner, bits)
+        return union[self._of_inner]
 
     def without_lasting(self, bits: NDArray[Any]) -> "Components":
         """Keep the components in which no bit is set on all inner transitions."""

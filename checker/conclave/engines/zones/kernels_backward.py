@@ -1,7 +1,7 @@
 """Backward reachability: finds the *ways out* of a set of locations, the valuations that can leave it in time.
 
-A leader must be owed in each of these locations, so that clock 1 is that of the outage. A run leaves in time if that
-clock is at most ``outage_limit``. The caller repeats ``add_ways_out`` until it adds no zone, and asks ``is_in_union``.
+If a leader is owed in these locations, clock 1 is that of the outage, and a run leaves in time only if that clock
+is at most ``outage_limit``. The caller repeats ``add_ways_out`` until it adds no zone, and asks ``is_in_union``.
 
 The zones are kept in the chains ``ZoneSet.newest``, with plain inclusion as subsumption. The passed and waiting lists
 stay empty. ``kernels_matrix.py`` has the notation.
@@ -81,7 +81,8 @@ def add_predecessor_zone(zones: ZoneSet, edge: Edge, slot: int, later: int, stac
         for j in range(size):
             dbm[i * size + j] = UNBOUNDED if location.invariant[j] == UNBOUNDED else deadline
         dbm[i * size + i] = 0
-    constrain(dbm, size, 1, 0, zones.outage_limit)
+    if location.first_clock[1] > 1:
+        constrain(dbm, size, 1, 0, zones.outage_limit)
     apply_guard(zones.space, location, edge.label, dbm)
     first_timer = max(location.first_clock[slot], 2)  # the outage has no deadline
     for clock in range(first_timer, location.first_clock[slot + 1]):

@@ -19,6 +19,7 @@ from conclave.engines.zones.kernels_locations import Edge
 from conclave.engines.zones.kernels_matrix import Location
 from conclave.engines.zones.schedule import Schedule, schedule_loop
 from conclave.engines.zones.space import Undecided
+from conclave.language.rules import Fairness
 from conclave.language.timeouts.expansion import fairness_for_starvation
 from conclave.semantics.transitions.expr import Expr
 
@@ -26,6 +27,10 @@ _MAX_EXACT_WORK = 200_000_000
 """About two seconds. Without covers, timers that drift apart have a zone for each distance."""
 _ATTEMPTS = 8
 """The cycles of a graph that are tried."""
+_ATTEMPTS_WITH_PHASES = 128
+"""Each phase has a fixed length, so that few cycles can repeat."""
+_TRANSITIONS_OF_ATTEMPTS = 3_000_000
+"""Each attempt looks at the whole graph. So many take about two seconds."""
 
 
 @dataclass(frozen=True)
@@ -47,6 +52,13 @@ class LoopQuery:
             found = found.without_lasting(zones.neglected_groups(found.inner))
         for wanted in self._wanted_vertices(zones) if found else ():
             found = found.with_vertex(wanted)
+        if found and (strong := self._strong_groups(zones)):
+            # A run that never takes such a step eventually avoids the locations that enable it.
+            is_unfair = _enabled_groups(found) & strong & ~found.collected(_taken_groups(found)) != 0
+            if is_unfair.any():
+                remaining = found.vertices
+                remaining[zones.sources[found.inner[is_unfair]]] = False
+                return self.suspects(zones, remaining)
         return found
 
     def find(self, zones: ZoneGraph, vertices: BoolArray) -> Schedule | None:
@@ -61,6 +73,10 @@ class LoopQuery:
         if not (is_symmetric and (self.is_fair or self.recurring)) and (schedule := self._scheduled(suspects)):
             return schedule
         for is_exact in (False, True) if is_symmetric else (True,):
+            if is_exact and suspects and zones.space.automaton.phases is not None:
+                attempts = min(_TRANSITIONS_OF_ATTEMPTS // suspects.zones.graph.transitions + 1, _ATTEMPTS_WITH_PHASES)
+                if schedule := self._scheduled(suspects, attempts):
+                    return schedule
             if suspects:
                 suspects = self.suspects(self._searched_again(suspects, region, is_exact))
             if schedule := self._scheduled(suspects):
@@ -85,9 +101,17 @@ class LoopQuery:
             around = tied.suspects(tied._searched_again(calm, region, is_exact))
         return bool(_loops_among_ties(untied, around, ties))
 
-    def _scheduled(self, suspects: Components) -> Schedule | None:
+    def _strong_groups(self, zones: ZoneGraph) -> int:
+        """Return the bits of the groups that count as strongly fair. That needs steps without durations or renaming."""
+        space = zones.space
+        if not self.is_fair or zones.search.fields.is_symmetric or space.automaton.timing.has_durations:
+            return 0
+        is_strong = space.labels_of(lambda move: move.rule.fairness is Fairness.STRONG and move.block.message is None)
+        return int(np.bitwise_or.reduce(space.groups.view(np.int64) * is_strong))
+
+    def _scheduled(self, suspects: Components, attempts: int = _ATTEMPTS) -> Schedule | None:
         """Return a lasso for the first of some cycles in the components that a run can repeat, or None."""
-        for cycle in self._cycles(suspects):
+        for cycle in self._cycles(suspects, attempts):
             if schedule := schedule_loop(suspects.zones.search, cycle):
                 return schedule
         return None
@@ -106,18 +130,29 @@ class LoopQuery:
             recurring = [np.any(recurring, axis=0)]
         return [~zones.is_urgent, *recurring]
 
-    def _cycles(self, suspects: Components) -> Iterator[list[Edge]]:
+    def _cycles(self, suspects: Components, attempts: int) -> Iterator[list[Edge]]:
         """Yield cycles that meet all demands, the first one near the start of the search."""
         zones = suspects.zones
         vertices = np.flatnonzero(suspects.vertices)
-        for start in vertices[:: vertices.size // _ATTEMPTS + 1].tolist():
+        for start in vertices[:: vertices.size // attempts + 1].tolist():
             inner = suspects.with_transition(zones.sources[suspects.inner] == start).inner
             demands = [wanted[zones.sources[inner]] for wanted in self._wanted_vertices(zones)]
             for bits in (zones.kept_clocks(inner), zones.neglected_groups(inner, self.is_fair)):
                 demands += (bits >> bit & 1 == 0 for bit in range(64) if (bits >> bit & 1).any())
+            taken = zones.space.groups.view(np.int64)[zones.graph.labels[inner]] & self._strong_groups(zones)
+            demands += (taken == group for group in np.unique(taken) if group)
             demands.append(zones.graph.targets[inner] == start)
             transitions = inner[_tour(zones, inner, start, demands)]
             yield [zones.space.record(Edge, edge) for edge in zones.edges[transitions]]
+
+
+def _enabled_groups(found: Components) -> Int64Array:
+    zones = found.zones
+    return zones.space.column(Location.enabled, zones.locations[zones.sources[found.inner]])
+
+
+def _taken_groups(found: Components) -> Int64Array:
+    return found.zones.space.groups.view(np.int64)[found.zones.graph.labels[found.inner]]
 
 
 def _loops_among_ties(untied: LoopQuery, around: Components, ties: BoolArray) -> Components:

@@ -166,7 +166,7 @@ class ZoneSpace:
     def _fairness_groups(self) -> Iterator[int]:
         """Yield for each label the bit of its fairness group, or 0.
 
-        Strong fairness counts as weak, and a timeout with a deadline needs none. On an unordered link, only the
+        ``loops.py`` says which are strong. A timeout with a deadline needs none. On an unordered link, only the
         oldest message keeps its place, so only that is owed a step.
         """
         timing = self.automaton.timing

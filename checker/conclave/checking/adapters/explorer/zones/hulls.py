@@ -8,8 +8,10 @@ assume of a graph, since one with subsumption also has paths that no run follows
 * Liveness. The edges that a run takes infinitely often lie in one component. A component is dismissed only for what
   *all* its edges do: they keep one clock with a deadline, or neglect one fair step, or miss a recurring condition.
   Then the run does so, too. A fair step has no clock guard, so the location alone tells whether it is enabled.
+  A strongly fair step that no edge of the component takes is enabled only finitely often in the run.
 * Stopped time and lasting ties are ruled out by such tests, too. That chance can avoid ties depends on locations alone.
 * *No dead end* follows from two such claims: time can pass, and each run without faults and ties reaches the goal.
+  A loop does no harm if an exact backward search finds a way to the goal for each valuation of its hulls.
 * A further search begins in hulls, which include all real beginnings. Its longest outage is thus an upper bound.
   It may join zones that the first search has only covered. If a model error then stops it, it decides nothing.
 

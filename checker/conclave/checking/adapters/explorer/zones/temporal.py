@@ -49,14 +49,15 @@ from conclave.language.formulas.formula import TRUE, Atom, Formula, atom, atoms_
 from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.model import Model
 from conclave.language.properties import Property, TemporalProperty
-from conclave.language.rules import RuleKind
+from conclave.language.rules import Pace, RuleKind
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results import refutation
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.outage import Failover
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder
 from conclave.semantics.traces.replay import ReplayError
-from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
+from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT, none_starves
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.transitions.expr import Expr
 from conclave.semantics.transitions.state_formulas import StateFormulas
@@ -82,6 +83,8 @@ class Conditions(StateFormulas):
                     names = (name for text in steps_of(formula) for name in parse_step_names(system.model, text))
                     self.names_nodes |= any(name.required for name in names)
                     self.sets += ([*map(self.of, alike)] for alike in _asked(resolve_atoms(system.model, formula)))
+        if timing_of(system.model).waits_for_halts:
+            self.sets += ([*map(self.of, alike)] for alike in _asked(none_starves(system.model)))
         self.sets.append([self.error])
 
     def of(self, formula: Formula) -> Expr:
@@ -177,8 +180,11 @@ class ZoneRuns:
     def passing_of_time(self, builder: VerdictBuilder) -> Verdict:
         """Return the verdict that no fair run without faults is Zeno, or raise ``Undecided``.
 
-        The questions about ties need the figure even if recovery is not checked.
+        The questions about ties need the figure even if recovery is not checked. A timeout without a duration can
+        starve even while time passes.
         """
+        if self._space.automaton.timing.waits_for_halts:
+            return self._of_formula(NO_STARVED_TIMEOUT, none_starves(self.model), builder)
         self._require_passing_time()
         needs_figure = self._space.automaton.timing.leader_within is not None and self._ties.any()
         return builder.build(NO_STARVED_TIMEOUT, Outcome.HOLDS, failover=self._failover if needs_figure else None)
@@ -200,6 +206,9 @@ class ZoneRuns:
         """Decide a temporal property. A counterexample is replayed, and a proof requires that time passes."""
         if prop is NO_STARVED_TIMEOUT:
             return self.passing_of_time(builder)
+        return self._of_formula(prop, formula, builder)
+
+    def _of_formula(self, prop: TemporalProperty, formula: Formula, builder: VerdictBuilder) -> Verdict:
         if self.zones.values([self._conditions.error])[0].any():
             raise Undecided("a predicate cannot be evaluated")
 
@@ -305,6 +314,8 @@ class ZoneRuns:
         rules = {rule.name: rule for rule in self.model.rules}
         names = {name.rule for step in shape.ceasing for name in parse_step_names(self.model, step.name)}
         ties = {name for name, rule in rules.items() if rule.is_clocked_tie}
+        if not self._space.automaton.timing.has_durations:  # then each step but the tick has its own moves
+            names = {name for name in names if rules[name].timing is Pace.TICK}
         if not all(rules[name].kind is RuleKind.FAULT for name in (names - ties if ties <= names else names)):
             raise Undecided("zones do not decide a formula about these steps")
         masks = [np.zeros_like(self._ties), *(self.step_mask(step.name) for step in shape.ceasing)]
@@ -355,7 +366,13 @@ class ZoneRuns:
 
         untied = ~self._faults & ~self._ties
         on_the_way = is_open & (paths_from(self.graph.part(is_open, ~self._faults), np.flatnonzero(asked)).depth >= 0)
-        if LoopQuery(untied).find(self.zones, on_the_way):
+        can_leave = False
+        if phases is not None and (loops := LoopQuery(untied).suspects(self.zones, on_the_way)):
+            from conclave.engines.zones.ways_out import can_always_leave
+
+            # A fair run that misses the goal gets to one of these loops, and lets time pass there.
+            can_leave = can_always_leave(self.zones, loops.vertices & ~self.zones.is_urgent, is_open, untied)
+        if not can_leave and LoopQuery(untied).find(self.zones, on_the_way):
             raise Undecided("zones do not tell whether a loop can be left")
         self._require_avoidable_ties()
         self._require_room(self.zones, on_the_way, LoopQuery(untied))
