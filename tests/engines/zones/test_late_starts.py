@@ -5,9 +5,12 @@ from collections import Counter
 import pytest
 
 from conclave import Election
+from conclave.checking.dispatch import dispatch
 from conclave.checking.loading.find_model import find_model
 from conclave.language.data.variant import copy_model
 from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.request import Request
 from tests.engines.zones.test_against_ticks import compare, generated_election, require_answers
 from tests.engines.zones.test_phases import generated
 from tests.generation.examples import batches
@@ -44,3 +47,15 @@ def compare_timers(seed, folder):
 @batches(2, middle=12, full=400)
 def test_timers(seeds: range, tmp_path) -> None:
     require_answers(sum((compare_timers(seed, tmp_path) for seed in seeds), Counter()))
+
+
+@pytest.mark.middle
+def test_nodes_that_start_late_are_symmetric() -> None:
+    model = find_model("kubernetes")(n=3, start_within=100)
+    whole, reduced = (
+        dispatch(Request(model, properties=("uniqueness",), budget=Budget(has_many_zones=is_large)), "explorer")
+        for is_large in (False, True)
+    )
+    assert reduced.figures.has_zones
+    assert reduced.verdict("uniqueness").is_proof
+    assert 2 * reduced.figures.states < whole.figures.states
