@@ -48,6 +48,8 @@ from conclave.semantics.traces.trace import Trace
 
 _FIRST_CAPACITY = 16
 """Of a link without a backlog. Each step copies the whole state, so spare room slows the runs down."""
+_UNORDERED_PLACES = 4
+"""An unordered link gets so many places at a time, since each compiles to its own steps."""
 _FIRST_INT_SIZES = (16, 8)
 _MIN_OVERFLOWS = 4
 _RUNS_PER_OVERFLOW = 8
@@ -124,7 +126,7 @@ class TimedRuns:
         reject_open_iteration(self._request.model)
         model = with_room_for_nodes(self._request.model)
         sizes = {size.name: value for size, value in open_sizes(model).items()}
-        links = {name: max(value, _first_capacity(model)) for name, value in sizes.items() if name in model.networks}
+        links = {name: max(sizes[name], _first_capacity(model, name)) for name in sizes if name in model.networks}
         for values in _FIRST_INT_SIZES:
             if sizes.get(INT_SIZE, values) < values:
                 with suppress(ModelMistake):  # a message has only so many bits
@@ -204,6 +206,8 @@ class TimedRuns:
         is_frequent = self._ends[MODEL_ERROR] >= max(_MIN_OVERFLOWS, (self.runs - self._first_run) / _RUNS_PER_OVERFLOW)
         size = overflow.size
         roomy = min(3 * overflow.needed, MAX_CAPACITY) if size.keyword else min(4 * overflow.needed, MAX_VALUE)
+        if size.name in self._model.networks and not self._model.networks[size.name].keeps_order:
+            roomy = min(roomy, overflow.needed - 1 + _UNORDERED_PLACES)
         if not is_frequent or roomy < overflow.needed or self._enlargements == _MAX_ENLARGEMENTS:
             return
         self._enlargements += 1
@@ -224,8 +228,10 @@ class TimedRuns:
             self._reported_at = time.perf_counter()
 
 
-def _first_capacity(model: Model) -> int:
+def _first_capacity(model: Model, network: str) -> int:
     """Guess the room that a link needs, from how often the shortest timeout expires during a stall."""
+    if not model.networks[network].keeps_order:
+        return _UNORDERED_PLACES
     timing = timing_of(model)
     period = min(filter(None, timing.waits.values()), default=0)
     if not period or not (model.parameters[SLOW_LINKS] or timing.pauses):
