@@ -14,6 +14,7 @@ Start with ``decision.py``, which says what ✓ and ◐ need, and ``plan.py``, w
 5. After *violated*, ``shrinking/`` rids the run of needless faults and steps, and ``saved/`` writes it to a file, or
    replays such a file in a changed model. ``advice/`` suggests what to change, and tries it.
 
+If clocks drift, ``drift/`` takes several copies of the model through steps 2 to 4.
 ``cross_check.py`` holds engines against each other, and ``verify_certificate.py`` checks a stored proof.
 
 What nobody has asked for has a limit in ``budgets.py``. Give a new search ``max_states``, or run it within

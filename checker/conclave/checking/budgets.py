@@ -40,6 +40,10 @@ EARLY_TIMEOUTS_STATES = 1_000_000
 """A second or two, which a larger model loses. With a third, ``benchmarks/drafts/vote.py crashes=1`` covers less."""
 EARLY_TIMEOUTS_GRAPH_STATES = 5_000
 """Temporal properties need the graph of each search, and so take part only if the first has at most so many states."""
+FIXED_RATES_STATES = (20_000, 500_000)
+"""For each setting of the clocks' rates, in a first and a second round. Periods that drift apart have many zones."""
+DRIFT_TICKS_STATES = 300_000
+"""For the single ticks of a model with ``drift``, before its durations are widened."""
 NEAR_TIES_STATES = 500_000
 """The finer search may take this many, or four times as many as the first."""
 RIVALS_STATES = 500_000

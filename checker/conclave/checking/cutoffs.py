@@ -11,7 +11,7 @@ from conclave.checking.decision import decide
 from conclave.checking.evidence import BoundedBy
 from conclave.checking.questions import has_default_stall, longest_stall
 from conclave.language.data.sizes import describe_sizes
-from conclave.language.faults.clocks import Clocks
+from conclave.language.faults.clocks import has_drift_steps
 from conclave.language.model import Model
 from conclave.language.network import fifo_networks
 from conclave.language.timeouts.budget import has_unstated_budget
@@ -79,7 +79,7 @@ def _of_early_timeouts(model: Model, proof: Verdict) -> Iterator[Cutoff]:
 def _of_ticks(model: Model, proof: Verdict) -> Iterator[Cutoff]:
     """Whole ticks lose no run, except with drift and with timers that nearly tie; see ``docs/time.md``."""
     timing = timing_of(model)
-    has_drift = timing.has_durations and isinstance(model, Clocks) and model.drift
+    has_drift = timing.has_durations and has_drift_steps(model)
     if proof.skips_near_ties or (has_drift and model.parameters[RESOLUTION] == AUTOMATIC):
         yield Cutoff(CutoffKind.RESOLUTION, f"in ticks of {timing.resolution}")
 

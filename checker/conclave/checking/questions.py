@@ -61,7 +61,7 @@ def has_default_stall(model: Model) -> bool:
 def longest_stall(model: Model) -> Time:
     """Return how long a link may stall, or a node be paused, in the unit of the model's durations."""
     timing = timing_of(model)
-    return timing.longest_stall * timing.resolution
+    return (timing.longest_stall - timing.slack) * timing.resolution
 
 
 def with_longer_stall(model: Model, time: Time) -> Model:

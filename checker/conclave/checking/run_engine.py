@@ -14,8 +14,11 @@ from conclave.checking.engine import engines
 from conclave.checking.hints.replaced_faults import faults_without_super
 from conclave.checking.plan import follow_plan
 from conclave.checking.scopes.beside import SideSearches
+from conclave.language.data.variant import variant_of
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
+from conclave.language.faults.clocks import has_drift_steps
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_fine_ticks
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import listed_claims
@@ -41,10 +44,30 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
         request = replace(request, zones_may_drop_messages=False)
 
     with Supervisor.of(request).supervising() as supervisor:
-        result = call_on_large_stack(partial(_check, request, name, supervisor))
+        result = call_on_large_stack(partial(_check_any_clocks, request, name, supervisor))
     warnings = sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)])
     lints = [note for note in faults_without_super(request.model) if note not in result.notes]
     return replace(result, notes=(*lints, *result.notes), unchecked=_unchecked(request, result), warnings=warnings)
+
+
+def _check_any_clocks(request: Request, name: str, supervisor: Supervisor) -> Run:
+    """Hand a model whose clocks drift to ``drift/``, which checks copies of it."""
+    check = partial(_check, supervisor=supervisor)
+    model = request.model
+    if not timing_of(model).has_durations or variant_of(model).clocks is not None:
+        return check(request, name)
+    from conclave.language.timeouts.rates import drift_rate_of
+
+    if drift_rate_of(model):
+        from conclave.checking.drift.rate import check_with_rate
+
+        return check_with_rate(request, name, check)
+    if has_drift_steps(model) and has_fine_ticks(model):
+        from conclave.checking.drift.budget import can_widen, check_with_budget
+
+        if can_widen(request, name):
+            return check_with_budget(request, name, check)
+    return check(request, name)
 
 
 def _check(request: Request, name: str, supervisor: Supervisor) -> Run:

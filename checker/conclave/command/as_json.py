@@ -121,6 +121,7 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
     }
 
     if verdict.trace is not None:
+        from conclave.language.timeouts.stretching import fixed_rates
         from conclave.semantics.traces.time_axis import TimeAxis
 
         if verdict.trace.loop_start is not None:
@@ -128,6 +129,8 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
         data["initial"] = initial_as_dict(verdict.trace)
         if times := TimeAxis(verdict.trace).times:
             data["times"] = list(times[1:])
+        if rates := fixed_rates(verdict.trace.model):
+            data["clock_rates"] = {name: float(rate) for name, rate in rates.items()}
         if any(step.output for step in verdict.trace):
             data["output"] = [list(step.output) for step in verdict.trace]
 

@@ -87,8 +87,8 @@ class Model(Namespace):
             raise ModelMistake(problem, remedy, position_of(getattr(cls, self.initial_names[0])))
         self.load(first)
         reject_ignored_cuts(self)
-        if variant.removed_rules:  # last, since the checks above are about the rules as written
-            vars(self)["rules"] = tuple(rule for rule in self.rules if rule.name not in variant.removed_rules)
+        if variant.absent_rules:  # last, since the checks above are about the rules as written
+            vars(self)["rules"] = tuple(rule for rule in self.rules if rule.name not in variant.absent_rules)
 
     def check_environment(self) -> None:
         """Hook for the environment classes: raise ``UsageError`` for parameters that have no effect on this model."""

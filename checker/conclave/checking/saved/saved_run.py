@@ -3,7 +3,7 @@
 import json
 import os
 import re
-from dataclasses import asdict, dataclass, replace
+from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -15,6 +15,7 @@ from conclave.language.parameter_text import parse_parameters, shown_parameters
 from conclave.language.rules import Pace
 from conclave.language.steps import Step
 from conclave.language.tables import NumberedType
+from conclave.language.timeouts.stretching import fixed_rates
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_waits, is_wait, ticks_of
 from conclave.semantics.interpreter.subject import Traits
@@ -25,6 +26,7 @@ from conclave.semantics.traces.replayer import Replayer
 _FORMAT = "conclave run 1"
 TIME = "time"
 """The argument with the length of a wait or a drift, in the author's unit."""
+_RATE = re.compile(r"[1-9][0-9]{0,17}(/[1-9][0-9]{0,17})?")
 _MODEL_FILE = re.compile(r"\.py(:[^/]*)?$")
 
 
@@ -51,6 +53,8 @@ class SavedRun:
     initial: dict[str, Any]
     loop_start: int | None
     steps: list[SavedStep]
+    clock_rates: dict[str, str] = field(default_factory=dict)
+    """With a ``drift_rate``, the rate of each clock as a fraction."""
 
     def parameters_for(self, cls: type[Model]) -> dict[str, str]:
         """Leave out those that the model has lost since the run was saved."""
@@ -61,6 +65,8 @@ class SavedRun:
         fields = {"format": _FORMAT, **asdict(self)}
         if _MODEL_FILE.search(self.model):
             fields["model"] = os.path.relpath(self.model, folder)
+        if not self.clock_rates:
+            del fields["clock_rates"]
         steps = ",\n".join(f"    {json.dumps(step)}" for step in fields.pop("steps"))
         head = "".join(f'  "{key}": {json.dumps(value)},\n' for key, value in fields.items())
         return f'{{\n{head}  "steps": [\n{steps}\n  ]\n}}\n'
@@ -94,6 +100,7 @@ def save(result: Run, verdict: Verdict) -> SavedRun:
         initial=initial,
         loop_start=trace.loop_start,
         steps=[saved_step(model, step.rule, step.step) for step in trace],
+        clock_rates={name: str(rate) for name, rate in fixed_rates(model).items()},
     )
 
 
@@ -148,4 +155,7 @@ def _parse(data: Any) -> SavedRun:
     start = data.get("loop_start")
     if start is not None and not (isinstance(start, int) and 0 <= start <= len(steps)):
         raise ValueError('"loop_start" is not the number of a step')
-    return SavedRun(**{key: data[key] for key in kinds}, loop_start=start, steps=steps)
+    rates = data.get("clock_rates", {})
+    if not isinstance(rates, dict) or not all(_RATE.fullmatch(str(rate)) for rate in rates.values()):
+        raise ValueError('"clock_rates" does not give each clock a fraction, such as "99/100"')
+    return SavedRun(**{key: data[key] for key in kinds}, loop_start=start, steps=steps, clock_rates=rates)

@@ -3,18 +3,30 @@
 import re
 from contextlib import suppress
 from dataclasses import replace
-from decimal import Decimal
 from fractions import Fraction
 
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.checking.saved.saved_run import TIME, SavedRun, SavedStep
-from conclave.language.data.variant import AS_WRITTEN, copy_model
+from conclave.language.data.variant import ClockSetting, copy_model, variant_of
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table
 from conclave.language.rules import Pace
 from conclave.language.timeouts.parameters import RESOLUTION
+from conclave.language.timeouts.rates import drift_rate_of
+from conclave.language.timeouts.stretching import clocks_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_waits
+
+
+def with_saved_rates(model: Model, saved: SavedRun) -> Model:
+    """Return the model with the run's clocks, if its ``drift_rate`` allows them, and else with exact ones."""
+    bound = drift_rate_of(model)
+    if not bound or variant_of(model).clocks is not None:
+        return model
+    rates = {name: Fraction(saved.clock_rates.get(name, 1)) for name in clocks_of(model)}
+    if any(abs(rate - 1) > bound for rate in rates.values()):
+        rates = dict.fromkeys(rates, Fraction(1))
+    return copy_model(model, variant=replace(variant_of(model), clocks=ClockSetting(tuple(rates.items()))))
 
 
 def with_common_tick(model: Model, saved: SavedRun) -> tuple[Model, SavedRun]:
@@ -36,8 +48,8 @@ def with_common_tick(model: Model, saved: SavedRun) -> tuple[Model, SavedRun]:
         while rest:
             tick, rest = rest, tick % rest
     if tick != _tick_length(model):
-        finer = parameters_from_table(cls, {RESOLUTION: f"{Decimal(tick.numerator) / tick.denominator:f}"})[RESOLUTION]
-        model = copy_model(model, parameters={RESOLUTION: finer}, variant=AS_WRITTEN, keeps_sizes=False)
+        variant = variant_of(model).with_clocks_only()
+        model = copy_model(model, parameters={RESOLUTION: tick}, variant=variant, keeps_sizes=False)
     return model, replace(saved, steps=steps)
 
 

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from conclave.base.exact import Time
 from conclave.checking.questions import FIRST_BUDGET, has_default_stall, longest_stall, with_longer_stall
-from conclave.language.data.variant import AS_WRITTEN, copy_model
+from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import RuleKind
@@ -44,7 +44,8 @@ class EasierScope(NamedTuple):
     def model(self, original: Model) -> Model:
         if self.stall is not None:  # it remains a limit of the search, which a verdict names
             return with_longer_stall(original, self.stall - longest_stall(original))
-        return copy_model(original, parameters=self.changes, variant=AS_WRITTEN, keeps_sizes=False)
+        variant = variant_of(original).with_clocks_only()
+        return copy_model(original, parameters=self.changes, variant=variant, keeps_sizes=False)
 
 
 def shorter_stalls(model: Model) -> list[EasierScope]:

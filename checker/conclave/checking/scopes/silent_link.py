@@ -15,7 +15,7 @@ from conclave.base.work import Allowance, spending
 from conclave.checking.asking.follow_up import follow_up, widening_work, with_limits_of
 from conclave.checking.asking.search import Check, search
 from conclave.checking.evidence import Answer, Carries, CutShort, Evidence
-from conclave.language.data.variant import AS_WRITTEN, copy_model
+from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.election import Election
 from conclave.language.properties import Scope
 from conclave.language.timeouts.parameters import SLOW_LINKS
@@ -53,7 +53,8 @@ def _question(check: Check) -> Request | None:
     if not names or not can_cut or not model.parameters[SLOW_LINKS]:
         return None
 
-    silent = copy_model(model, parameters={"cut_links": 1, SLOW_LINKS: 0}, variant=AS_WRITTEN, keeps_sizes=False)
+    variant = variant_of(model).with_clocks_only()
+    silent = copy_model(model, parameters={"cut_links": 1, SLOW_LINKS: 0}, variant=variant, keeps_sizes=False)
     return follow_up(request, with_limits_of(check.result.model, silent), names)
 
 

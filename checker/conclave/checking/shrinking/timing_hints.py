@@ -4,6 +4,7 @@ from conclave.base.numerals import plural
 from conclave.checking.shrinking.changes import Change
 from conclave.checking.shrinking.fault_counts import count_faults
 from conclave.checking.shrinking.variant_search import VariantSearch
+from conclave.language.data.variant import variant_of
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
@@ -15,6 +16,9 @@ def describe_timing_faults(verdict: Verdict, search: VariantSearch) -> str:
     """Say how many early timeouts and slow links a violation needs, if the property holds with one less."""
     trace = verdict.trace
     if trace is None or budget_of(trace.model) is None:
+        return ""
+
+    if variant_of(trace.model).clocks is not None:  # what holds at these rates may fail at others
         return ""
 
     early = _describe_need(trace, verdict.property, search, EARLY_TIMEOUTS)

@@ -69,8 +69,8 @@ def _assumptions_on_clock(model: Model, clock: Timing) -> Iterator[Assumption]:
 def assumptions_on_links(model: Model, has_any_stall: bool = False) -> Iterator[Assumption]:
     clock = timing_of(model)
     slow_links = model.parameters[SLOW_LINKS]
-    latency = clock.latency * clock.resolution
-    stall = clock.longest_stall * clock.resolution
+    latency = (clock.latency - clock.slack) * clock.resolution
+    stall = (clock.longest_stall - clock.slack) * clock.resolution
 
     text = f"messages take at most {latency}" if latency else "messages arrive at once (latency=0)"
     if has_any_stall:

@@ -25,6 +25,7 @@ from conclave.command.reports.trace_data import trace_data
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.probabilistic_results import Chances, Distribution, format_percent, format_rounded
 from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.traces.clock_rates import footnote
 from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import describe_irrelevant_steps, describe_loop, doc_summary, format_position
@@ -184,7 +185,7 @@ def trace_player(trace: Trace, data_id: str, caption: str, explorer: EmbeddedExp
 
     checkbox = _fold_checkbox(len(idle), is_folded, bool(routine)) if can_fold else ""
     pale = paragraph(f"Pale: {describe_irrelevant_steps(trace)}." if trace.aside else "", "muted")
-    figure = element("div", diagram, checkbox, _legend(flow), pale, paragraph(trace.remark, "muted"))
+    figure = element("div", diagram, checkbox, _legend(flow), pale, paragraph(footnote(trace), "muted"))
     player = element("div", figure, element("div", class_="panel"), class_="player", data_source=data_id)
 
     text = element("pre", trace_text(trace), class_="words")

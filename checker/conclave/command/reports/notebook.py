@@ -14,6 +14,7 @@ from conclave.command.reports.page import paragraph, warning_boxes
 from conclave.command.reports.sequence.svg import sequence_svg
 from conclave.command.reports.text import trace_text
 from conclave.semantics.results.verdict import Run, Verdict
+from conclave.semantics.traces.clock_rates import footnote
 from conclave.semantics.traces.display_hooks import picture_renderers, text_renderers
 
 
@@ -47,7 +48,7 @@ def _verdict_markup(verdict: Verdict) -> Markup:
     diagram = EMPTY
     if trace is not None:
         picture = _image(sequence_svg(trace, trace_caption(verdict), is_light=True))
-        diagram = join([picture, paragraph(trace.remark)])
+        diagram = join([picture, paragraph(footnote(trace))])
 
     name = element("strong", verdict.property)
     return join(

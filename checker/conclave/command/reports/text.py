@@ -15,6 +15,7 @@ from conclave.language.rules import Pace
 from conclave.semantics.results.probabilistic_results import Average, Chances, Value, format_exact, format_rounded
 from conclave.semantics.results.verdict import Bound, Cost
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
+from conclave.semantics.traces.clock_rates import footnote
 from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.time_axis import TimeAxis
@@ -90,8 +91,8 @@ def _lines(trace: Trace, folded: frozenset[int]) -> Iterator[tuple[str, int]]:
         yield describe_irrelevant_steps(trace), 0
     if trace.fault is not None:
         yield printable(f"model error: {trace.fault}"), 4
-    if trace.remark:
-        yield trace.remark, 0
+    if note := footnote(trace):
+        yield note, 0
 
 
 def _partition_changes(trace: Trace) -> dict[int, str]:

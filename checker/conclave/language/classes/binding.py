@@ -244,6 +244,11 @@ def _bind_rules(model: BoundModel, initializers: _Initializers) -> None:
     rules += unsent_rules(model)
     if start_window(model):
         rules += _bind_late_starts(model, initializers)
+    if model._timers and model.parameters.get("drift_rate"):
+        from conclave.language.timeouts.rates import drift_rate_of
+
+        if drift_rate_of(model):
+            raise UsageError("drift_rate does not work with a Timer: give drift=")
     if timing_of(model).has_durations:
         _bind_clock(model, rules, initializers)
     elif leader_limit(model) is not None:

@@ -121,6 +121,10 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
         declare_time_parameters(cls)
     if getattr(cls, "__may_start_late__", False) and (has_durations(cls) or declares_timer(variables)):
         declare_start_window(cls)
+    if has_durations(cls) or (getattr(cls, "__may_start_late__", False) and declares_timer(variables)):
+        from conclave.language.timeouts.rates import declare_drift_rate
+
+        declare_drift_rate(cls)
 
 
 def trailing_comma(member: object) -> ModelMistake | None:

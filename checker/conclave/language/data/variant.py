@@ -11,6 +11,7 @@ To add a variant, add a field, and read it with ``variant_of``. Copies, caches a
 
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
+from fractions import Fraction
 from typing import Any, NamedTuple, Self, TypeVar
 
 from conclave.base.exact import Time
@@ -29,6 +30,23 @@ class LeafCeiling(NamedTuple):
     leaf: int
     slot: str
     limit: int
+
+
+DRIFT_RULES = ("gain_tick", "miss_tick")
+
+
+class ClockSetting(NamedTuple):
+    """How the clocks run in one search of ``checking/drift/``; see ``language/timeouts/stretching.py``.
+
+    rates: the name of each clock with its fixed rate. Without them, the durations are widened.
+    replaces_drift: whether the copy lacks the steps of ``drift``. A node's timers are then widened by all of it.
+    halves_drift: whether all times are widened by half of it instead, latencies too. That covers every run: if a step
+        of drift counts as half a tick, each clock and real time deviate by half a tick in it.
+    """
+
+    rates: tuple[tuple[str, Fraction], ...] | None = None
+    replaces_drift: bool = False
+    halves_drift: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -57,6 +75,7 @@ class Variant:
 
     # The runs that count, and what is asked of them.
     removed_rules: frozenset[str] = frozenset()
+    clocks: ClockSetting | None = None
     has_lasting_faults: bool = False
     """Whether the rules have ``fairness_for_starvation``."""
     has_endless_ties: bool = False
@@ -78,6 +97,15 @@ class Variant:
         """Return the variant with these chosen bounds. Other slots keep theirs."""
         merged = {**dict(self.chosen_bounds), **bounds}
         return replace(self, chosen_bounds=tuple(merged.items()))
+
+    def with_clocks_only(self) -> "Variant":
+        """Return the model as it is written, but with these clocks."""
+        return Variant(clocks=self.clocks)
+
+    @property
+    def absent_rules(self) -> frozenset[str]:
+        has_no_drift = self.clocks is not None and self.clocks.replaces_drift
+        return self.removed_rules.union(DRIFT_RULES if has_no_drift else ())
 
     def with_limits_of(self, other: "Variant") -> Self:
         """Return the variant with each limit that ``other`` sets. Its question and its representation stay."""

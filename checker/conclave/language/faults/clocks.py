@@ -11,6 +11,7 @@ from conclave.language.classes.marks import RULE_MARK, put_mark
 from conclave.language.classes.referenced_names import names_in_user_code
 from conclave.language.compatibility import flags
 from conclave.language.data.domains import Bool, Map, Range, Set, Var, as_domain
+from conclave.language.data.variant import variant_of
 from conclave.language.faults.crashes import Crashes
 from conclave.language.faults.links import NoEffect
 from conclave.language.params import UNLIMITED, Param
@@ -85,6 +86,12 @@ def _drift_budget(model: Clocks) -> int:
             "no timer runs on the clock of a node",
         )
     return _whole_drift(model)
+
+
+def has_drift_steps(model: Any) -> bool:
+    """Return whether clocks may gain and miss ticks. In some copies, widened durations stand for that."""
+    clocks = variant_of(model).clocks
+    return isinstance(model, Clocks) and model.drift != 0 and (clocks is None or not clocks.replaces_drift)
 
 
 class Clocks(Crashes):

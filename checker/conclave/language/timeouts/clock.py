@@ -10,8 +10,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from fractions import Fraction
 from functools import cached_property
 from itertools import product
+from math import ceil, floor
 from typing import Any, NamedTuple
 
 from conclave.language.classes.bound_rules import Rule
@@ -36,6 +38,35 @@ NO_DURATION = 0
 """As the code of a duration: it is invalid, or none is kept."""
 RESTARTED = -1
 """As the kept duration, until the step ends: ``restart_timer`` was called."""
+
+
+class Stretch(NamedTuple):
+    """The least and the greatest factor from a duration to real time, and the ticks that widen it on each side."""
+
+    least: Fraction = Fraction(1)
+    most: Fraction = Fraction(1)
+    slack: int = 0
+
+    @property
+    def grain(self) -> int:
+        """The ticks of which a duration must be a multiple, so that a fixed rate rounds nothing."""
+        return self.most.denominator if self.least == self.most else 1
+
+    def of(self, duration: Duration) -> Duration:
+        shortest = max(floor(duration.shortest * self.least) - self.slack, 0)
+        return Duration(shortest, ceil(duration.longest * self.most) + self.slack)
+
+    @property
+    def margin(self) -> int:
+        """The ticks at each end of a stretched duration that may be due to slack and rounding."""
+        return self.slack + (self.least != self.most)
+
+    def is_wider(self, stretched: Duration, ticks: int) -> bool:
+        """Return whether a range spans more than ``ticks`` even on the fastest clock. Drift is no chance."""
+        return (stretched.longest - self.margin) * self.least > (stretched.shortest + self.margin + ticks) * self.most
+
+
+UNSTRETCHED = Stretch()
 
 
 class HiddenVariable(NamedTuple):
@@ -107,6 +138,10 @@ class RuleTimer:
     process: Argument | None
     node: int | None
     """The index of the node on whose clock it runs; None for real time."""
+    clock: str = ""
+    """The name of the clock to which ``drift_rate`` applies; empty if the timer only limits a fault."""
+    stretch: Stretch = UNSTRETCHED
+    """``duration`` includes it."""
 
     @cached_property
     def indices(self) -> tuple[int, ...]:

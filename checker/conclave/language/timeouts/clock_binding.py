@@ -11,7 +11,7 @@ from itertools import chain, product
 from typing import Any
 
 from conclave.base.errors import ModelMistake
-from conclave.base.exact import exact
+from conclave.base.exact import Time, exact
 from conclave.language.classes.bound_rules import Rule
 from conclave.language.classes.marks import mark_value
 from conclave.language.classes.referenced_names import is_mentioned, names_in_user_code
@@ -31,8 +31,10 @@ from conclave.language.timeouts.clock import (
     NODE_CLOCK_RUNS,
     REAL_TIME_RUNS,
     SLOW_LINKS_LEFT,
+    UNSTRETCHED,
     HiddenVariable,
     RuleTimer,
+    Stretch,
     TimedLinks,
     Timeout,
     timer_keys,
@@ -58,7 +60,15 @@ from conclave.language.timeouts.parameters import (
     start_window,
 )
 from conclave.language.timeouts.python_draws import RANGE_REMEDY, find_draw
-from conclave.language.timeouts.resolution import choose_resolution
+from conclave.language.timeouts.resolution import choose_resolution, common_factor
+from conclave.language.timeouts.stretching import (
+    SHARED_CLOCK,
+    clock_name,
+    drifting_resolution,
+    on_slowest_clock,
+    slack_of_real_time,
+    stretch_of,
+)
 from conclave.language.timeouts.timing import Clock, timing_of
 
 _SAMPLED_NUMBERS = range(12)
@@ -69,7 +79,7 @@ _FINEST_GUESS = 1000
 
 _GUESSED_TICKS = 1000
 """The least room for a duration whose values are too many to try."""
-_MAX_TICKS = 1 << 29
+MAX_TICKS = 1 << 29
 """Both ends of a duration have to fit into one number, and the bounds of a zone into 32 bits."""
 _MAX_LATENCY = 1000
 """In ticks. Each one adds a number for every link to the state, so that compiling more would take minutes."""
@@ -92,7 +102,7 @@ def build_clock(model: Any, rules: Sequence[Rule]) -> Clock:
     further = {rule.name: _further_ends(model, rule) for rule in timed if not _is_complete(durations[rule.name])}
 
     clock = _empty_clock(model, timed, durations, further)
-    _fitting(clock, LATENCY, clock.latency, _MAX_LATENCY if _has_unordered_links(model) else _MAX_TICKS)
+    _fitting(clock, LATENCY, clock.latency, _MAX_LATENCY if _has_unordered_links(model) else MAX_TICKS)
     _add_links(clock, model, {rule.name for rule in rules})
     for rule in timeouts:
         if rule.name in durations:
@@ -113,11 +123,11 @@ def build_clock(model: Any, rules: Sequence[Rule]) -> Clock:
 
     for rule in rules:
         if rule.is_start:
-            ticks = _fitting(clock, START_WITHIN, start_window(model) // clock.resolution)
+            ticks = _fitting(clock, START_WITHIN, start_window(model) // clock.resolution + clock.slack)
             _add_alike(clock, model, Timeout(rule, ticks), Duration(0, ticks))
 
     if (limit := outage_limit(model)) is not None:
-        _limit_outages(clock, model, rules, _fitting(clock, LONGEST_OUTAGE, limit // clock.resolution))
+        _limit_outages(clock, model, rules, _fitting(clock, LONGEST_OUTAGE, limit // clock.resolution + clock.slack))
     if (limit := leader_limit(model)) is not None:
         clock.leader_within = _fitting(clock, LEADER_WITHIN, limit // clock.resolution)
         least = AFTER_TIE if any(timeout.can_tie for timeout in clock.timeouts.values()) else 0
@@ -130,7 +140,7 @@ def build_clock(model: Any, rules: Sequence[Rule]) -> Clock:
     return clock
 
 
-def _fitting(clock: Clock, name: str, ticks: int, limit: int = _MAX_TICKS) -> int:
+def _fitting(clock: Clock, name: str, ticks: int, limit: int = MAX_TICKS) -> int:
     """Return ``ticks``, and note the first number that has too many."""
     if ticks > limit and not clock.too_long:
         length = f"{name} is {ticks * clock.resolution}, or {ticks} ticks of {clock.resolution}"
@@ -215,21 +225,43 @@ def _empty_clock(
     extra_stall = variant_of(model).extra_stall
     if reads_state and (is_lifted(model) or is_saturated(model)):
         # Such a copy has wider types, but its runs must be those of the original.
-        variant = Variant(extra_stall=extra_stall, absolute_limit=variant_of(model).absolute_limit)
+        own = variant_of(model)
+        variant = Variant(extra_stall=extra_stall, absolute_limit=own.absolute_limit, clocks=own.clocks)
         original = timing_of(copy_model(model, variant=variant, keeps_sizes=False))
-        return Clock(original.resolution, original.latency, original.longest_stall, waits=original.waits)
+        return Clock(
+            original.resolution,
+            original.latency,
+            original.longest_stall,
+            waits=original.waits,
+            common_duration=original.common_duration,
+            parts=original.parts,
+            slack=original.slack,
+        )
 
     # A back-off over an ``int`` has no longest duration, so its first few stand for it.
     longest = {rule.name: max(most for _, most in _all(_durations(model, rule, range(INITIAL_SIZE)))) for rule in rules}
     ends = {end for name in durations.keys() - further for end in chain(*_all(durations[name]))}
     guesses = {end for name in further for end in chain(*_all(durations[name]))}
-    guesses |= {end for end in chain(*further.values()) if end < _MAX_TICKS and end * _FINEST_GUESS % 1 == 0}
-    resolution = choose_resolution(model, ends if model.parameters[RESOLUTION] else ends | guesses)
+    guesses |= {end for end in chain(*further.values()) if end < MAX_TICKS and end * _FINEST_GUESS % 1 == 0}
+    exact_tick = choose_resolution(model, ends if model.parameters[RESOLUTION] else ends | guesses)
 
     longest |= {timer.variable: model.variables[timer.variable].leaves[timer.leaf].high for timer in model._timers}
-    stall = exact(model.parameters[LONGEST_STALL]) or sum(longest.values()) + exact(extra_stall) + resolution
+    all_waits = on_slowest_clock(model, sum(longest.values()), exact_tick)
+    stall = exact(model.parameters[LONGEST_STALL]) or all_waits + exact(extra_stall) + exact_tick
+
+    unit = common_factor(ends | guesses)
+    resolution = drifting_resolution(model, exact_tick, unit, max(longest.values(), default=0))
+    slack = slack_of_real_time(model, resolution)
     waits = {name: time // resolution for name, time in longest.items()}
-    return Clock(resolution, exact(model.parameters[LATENCY]) // resolution, stall // resolution, waits=waits)
+    return Clock(
+        resolution,
+        latency=exact(model.parameters[LATENCY]) // resolution + slack,
+        longest_stall=stall // resolution + slack,
+        waits=waits,
+        common_duration=max(exact(unit) // resolution, 1),
+        parts=exact_tick // resolution,
+        slack=slack,
+    )
 
 
 def _add_timeout(clock: Clock, model: Any, rule: Rule, durations: _Durations, further: set[int]) -> None:
@@ -242,19 +274,34 @@ def _add_timeout(clock: Clock, model: Any, rule: Rule, durations: _Durations, fu
     is_guess = not _is_complete(durations) or (reads_state and (is_lifted(model) or is_saturated(model)))
     most = max(longest for _, longest in known)
     if is_guess:
-        most = min(
-            max(most, _GUESSED_TICKS, *clock.waits.values(), max(further, default=0) // clock.resolution), _MAX_TICKS
-        )
+        largest = max(further, default=0) // clock.resolution
+        most = max(most, _GUESSED_TICKS * clock.parts, *clock.waits.values(), largest)
+
+    clocks = {keys: _clock_of(model, _process(rule, keys), clock.resolution) for keys in durations}
+    stretches = {stretch for _, stretch in clocks.values()}
+    stretched = [(stretch, stretch.of(duration)) for stretch in stretches for duration in known]
+    most = max(most, *(stretch.of(Duration(most, most)).longest for stretch in stretches))
+    if is_guess:
+        most = min(most, MAX_TICKS)
     timeout = Timeout(
         rule=rule,
         most=_fitting(clock, f"the duration of {rule.name}", most),
         function=mark.after if reads_state else None,
-        can_tie=mark.is_random and (reads_state or any(most - least > clock.latency for least, most in known)),
-        can_be_instant=reads_state or any(0 == least < most for least, most in known),
+        can_tie=mark.is_random and (reads_state or any(by.is_wider(one, clock.latency) for by, one in stretched)),
+        can_be_instant=reads_state or any(0 == least < most for _, (least, most) in stretched),
     )
     _add_variables(clock, model, timeout)
     for keys, possible in durations.items():
-        _add_timer(clock, model, timeout, keys, None if reads_state else in_ticks(*possible.durations))
+        name, stretch = clocks[keys]
+        duration = None if reads_state else stretch.of(in_ticks(*possible.durations))
+        _add_timer(clock, model, timeout, keys, duration, name, stretch)
+
+
+def _clock_of(model: Any, process: Argument | None, resolution: Time) -> tuple[str, Stretch]:
+    """Return the name and the stretch of a process's clock."""
+    is_node = _node_index(model, process) is not None
+    name = SHARED_CLOCK if process is None else clock_name(process.type.show(process.value), is_node)
+    return name, stretch_of(model, name, is_node, resolution)
 
 
 def _add_alike(clock: Clock, model: Any, timeout: Timeout, duration: Duration) -> None:
@@ -265,15 +312,25 @@ def _add_alike(clock: Clock, model: Any, timeout: Timeout, duration: Duration) -
 
 
 def _add_timer(
-    clock: Clock, model: Any, timeout: Timeout, keys: tuple[Argument, ...], duration: Duration | None
+    clock: Clock,
+    model: Any,
+    timeout: Timeout,
+    keys: tuple[Argument, ...],
+    duration: Duration | None,
+    name: str = "",
+    stretch: Stretch = UNSTRETCHED,
 ) -> None:
     rule = timeout.rule
     process = _process(rule, keys)
+    timer = RuleTimer(timeout, keys, duration, process, _node_index(model, process), name, stretch)
+    clock.timers[rule.name, *(key.value for key in keys)] = timer
+
+
+def _node_index(model: Any, process: Argument | None) -> int | None:
     nodes = _nodes(model)
-    node = None
-    if process is not None and nodes is not None and process.value in nodes:
-        node = nodes.index(process.value)
-    clock.timers[rule.name, *(key.value for key in keys)] = RuleTimer(timeout, keys, duration, process, node)
+    if process is None or nodes is None or process.value not in nodes:
+        return None
+    return int(nodes.index(process.value))
 
 
 def _nodes(model: Any) -> Any:
@@ -319,7 +376,7 @@ def _add_links(clock: Clock, model: Any, taken: set[str]) -> None:
             timed = TimedLinks(tuple(f"_{name}_older_{k}" for k in ages), f"_{name}_stall", slow_link)
         else:
             timed = TimedLinks((), f"_{name}_stall", slow_link, f"_{name}_ages")
-            queue = FifoType(IntType(0, min(clock.latency, _MAX_TICKS)), links.capacity)
+            queue = FifoType(IntType(0, min(clock.latency, MAX_TICKS)), links.capacity)
             clock.variables[timed.ages] = _for_each_link(model, name, queue)
         if budget and (links.losses or _can_empty_working_link(model)):
             timed = replace(timed, stall_ends=f"{slow_link}_recovers")

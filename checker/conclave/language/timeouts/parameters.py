@@ -97,7 +97,7 @@ def declare_start_window(cls: Any) -> None:
     if hasattr(cls, START_WITHIN):
         declared = getattr(cls, START_WITHIN)
         is_number = type(declared) in _SCALARS and type(declared.default) in (int, float, Fraction)
-        if not is_number or declared.unlimited or START_WITHIN in _names_read(cls, START_WITHIN):
+        if not is_number or declared.unlimited or START_WITHIN in names_read(cls, START_WITHIN):
             return
         parameter.default = declared.default
         parameter.least = max(declared.least or 0, 0)
@@ -106,7 +106,7 @@ def declare_start_window(cls: Any) -> None:
     cls.declared_parameters[START_WITHIN] = parameter
 
 
-def _names_read(cls: Any, excluded: str) -> set[str]:
+def names_read(cls: Any, excluded: str) -> set[str]:
     """Return the names in the author's methods, decorators and declarations, except for one declaration."""
     classes = [base for base in cls.__mro__ if not is_environment_class(base)]
     skipped = (excluded, "declared_parameters")

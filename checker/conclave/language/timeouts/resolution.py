@@ -22,6 +22,12 @@ from conclave.language.timeouts.parameters import (
 )
 
 
+def common_factor(times: Collection[Time]) -> Fraction:
+    """Return the longest time that divides all; 1 if all are 0."""
+    fractions = [*map(as_fraction, times)]
+    return Fraction(gcd(*(f.numerator for f in fractions)) or 1, lcm(*(f.denominator for f in fractions)))
+
+
 def choose_resolution(model: Any, durations: Collection[float]) -> Time:
     """Return the length of a tick in the author's unit."""
     parameters = model.parameters
@@ -31,8 +37,7 @@ def choose_resolution(model: Any, durations: Collection[float]) -> Time:
         numbers.add(max(parameters["drift"], 0))
     if model._timers:
         numbers.add(1)  # rules compute with the value of a ``Timer``, so it has to take every number
-    fractions = [*map(as_fraction, numbers)]
-    common = exact(Fraction(gcd(*(f.numerator for f in fractions)) or 1, lcm(*(f.denominator for f in fractions))))
+    common = exact(common_factor(numbers))
 
     given = exact(parameters[RESOLUTION])
     if model._timers and (given or common) < 1:

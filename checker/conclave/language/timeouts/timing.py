@@ -51,6 +51,12 @@ class Timing:
     """The longest duration of each timeout with ``after=``, and of each ``Timer``."""
     outages: list[str] = field(default_factory=list)
     """The rules that end a fault after at most ``longest_outage``. Each is among ``timeouts``."""
+    common_duration: int = 1
+    """The greatest common factor of the durations as they are written."""
+    parts: int = 1
+    """The ticks into which drifting clocks divide the tick of exact ones."""
+    slack: int = 0
+    """The part of ``latency`` and ``longest_stall`` that stands for drift."""
     too_long: str = ""
     """Says which time has too many ticks. Such a model can be bound, since a proof for every n ignores them."""
 

@@ -199,7 +199,13 @@ class ClockedSteps:
         if not timer.timeout.can_tie or not timer.timeout.has_deadline:
             return terms.bool(timer.timeout.can_tie)
         shortest, longest = self._duration(context, timer)
-        return terms.lt(terms.int(self._clock.latency), terms.sub(longest, shortest))
+        stretch = timer.stretch
+        if not stretch.margin:
+            return terms.lt(terms.int(self._clock.latency), terms.sub(longest, shortest))
+        least, most = map(terms.int, (stretch.least / stretch.most).as_integer_ratio())
+        earliest = terms.add(shortest, terms.int(stretch.margin + self._clock.latency))
+        latest = terms.sub(longest, terms.int(stretch.margin))
+        return terms.lt(terms.mul(earliest, most), terms.mul(latest, least))
 
     def _expires(self, context: Context, timer: RuleTimer, expiry: Expiry) -> Expr:
         terms = self._terms

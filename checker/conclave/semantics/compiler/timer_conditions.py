@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 
 from conclave.base.errors import Disabled
 from conclave.base.exact import as_fraction
-from conclave.language.timeouts.clock import NO_DURATION, RuleTimer
+from conclave.language.timeouts.clock import NO_DURATION, UNSTRETCHED, RuleTimer, Stretch
 from conclave.language.timeouts.timing import Timing
 from conclave.semantics.compiler.access_log import StepLog
 from conclave.semantics.compiler.context import Context
@@ -24,7 +24,7 @@ from conclave.semantics.compiler.kinds import is_none, is_sequence
 from conclave.semantics.compiler.symbolic_values import Opaque, SelfReference, Static, Value
 from conclave.semantics.compiler.typed_values import as_rule_value, constant, integer
 from conclave.semantics.frontend.lowering import lower
-from conclave.semantics.transitions.expr import Expr, cells_in
+from conclave.semantics.transitions.expr import Expr, Terms, cells_in
 
 _Question = Callable[[RuleTimer, Context], Expr]
 
@@ -127,13 +127,18 @@ class TimerConditions:
             shortest, longest = (evaluator.number(evaluator.map_cases(end, whole, node), node) for end in ends)
 
             tick = terms.int(length)
+            grain = terms.int(length * timer.stretch.grain)
             is_valid = terms.and_(
                 terms.le(terms.int(0), shortest),
                 terms.le(shortest, longest),
                 terms.le(longest, terms.int(timeout.most * length)),
-                *(terms.eq(terms.mod(end, tick), terms.int(0)) for end in (shortest, longest)),
+                *(terms.eq(terms.mod(end, grain), terms.int(0)) for end in (shortest, longest)),
             )
-            ticks = (terms.narrow(terms.floordiv(end, tick), 0, timeout.most) for end in (shortest, longest))
+            ticks = [terms.narrow(terms.floordiv(end, tick), 0, timeout.most) for end in (shortest, longest)]
+            if timer.stretch != UNSTRETCHED:
+                shortest, longest = stretched(terms, timer.stretch, *ticks)
+                is_valid = terms.and_(is_valid, terms.le(longest, terms.int(timeout.most)))
+                ticks = [terms.narrow(end, 0, timeout.most) for end in (shortest, longest)]
             code = terms.concat([(terms.int(1), 1), *((end, timeout.bits) for end in ticks)])
             return integer(terms.ite(is_valid, code, terms.int(NO_DURATION)))
 
@@ -143,3 +148,16 @@ class TimerConditions:
         if not state.changes:
             self.duration_logs[timer] = StepLog(timeout.rule, timer.process, evaluator.context.accesses, [code], {})
         return terms.ite(evaluator.context.error(), terms.int(NO_DURATION), code)
+
+
+def stretched(terms: Terms, stretch: Stretch, shortest: Expr, longest: Expr) -> tuple[Expr, Expr]:
+    """Return ``Stretch.of`` as expressions."""
+
+    def scaled(ticks: Expr, factor: Fraction, rounding: int) -> Expr:
+        product = terms.mul(ticks, terms.int(factor.numerator))
+        return terms.floordiv(terms.add(product, terms.int(rounding)), terms.int(factor.denominator))
+
+    slack = terms.int(stretch.slack)
+    earliest = terms.sub(scaled(shortest, stretch.least, 0), slack)
+    latest = terms.add(scaled(longest, stretch.most, stretch.most.denominator - 1), slack)
+    return terms.ite(terms.lt(earliest, terms.int(0)), terms.int(0), earliest), latest

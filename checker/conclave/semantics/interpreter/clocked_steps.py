@@ -317,18 +317,18 @@ class Moment:
 
         tick = self._clock.resolution
         for end in (shortest, longest):
-            if end % tick:
+            if end % (tick * timer.stretch.grain):
                 return f"{end} is no multiple of the resolution {tick}; give a smaller {RESOLUTION}="
-        if longest > timer.timeout.most * tick:
+        stretched = timer.stretch.of(Duration(shortest // tick, longest // tick))
+        if max(longest // tick, stretched.longest) > timer.timeout.most:
             return f"{longest} is more than {timer.timeout.most} ticks; limit it with min(...)"
-        return Duration(shortest // tick, longest // tick)
+        return stretched
 
     def is_random(self, timer: RuleTimer) -> bool:
         """Return whether chance can separate two expiries by more than a message takes."""
         if not timer.timeout.can_tie:
             return False
-        shortest, longest = self.duration(timer)
-        return not timer.timeout.has_deadline or longest - shortest > self._clock.latency
+        return not timer.timeout.has_deadline or timer.stretch.is_wider(self.duration(timer), self._clock.latency)
 
     def expiry(self, timer: RuleTimer) -> Expiry:
         """Return the one way in which a running timer can expire."""

@@ -141,6 +141,11 @@ def _fault_phrases(model: Model) -> list[str]:
     phrases.append(_describe_early_timeouts(model))
     phrases = [phrase for phrase in phrases if phrase]
 
+    if model.parameters.get("drift_rate"):
+        from conclave.language.timeouts.rates import drift_rate_of, show_rate
+
+        if rate := drift_rate_of(model):
+            phrases.append(f"clocks up to {show_rate(rate)} fast or slow")
     if model.parameters.get("order") is Order.ANY:
         phrases.append("reordering links")
     if model.parameters.get("links") is Topology.ANY:

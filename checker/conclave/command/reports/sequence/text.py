@@ -25,6 +25,7 @@ from conclave.command.reports.text import trace_text
 from conclave.command.reports.timeline.diagram import timeline_diagram
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome
+from conclave.semantics.traces.clock_rates import footnote
 from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import (
@@ -139,7 +140,7 @@ class _TextDiagram:
             yield "still in transit:"
             yield from in_transit
 
-        yield from textwrap.wrap(trace.remark, self.width)
+        yield from textwrap.wrap(footnote(trace), self.width)
 
     def _in_transit(self) -> Iterator[str]:
         """Yield one line for a broadcast, and one for a message that was sent again and again."""

@@ -1,0 +1,126 @@
+"""Checks a model with ``drift`` and long durations by zones, and leaves to ticks what these do not decide."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from fractions import Fraction
+from functools import partial
+from itertools import islice
+from math import ceil
+
+from conclave.base.deadline import Cause
+from conclave.base.exact import as_fraction
+from conclave.checking import budgets
+from conclave.checking.asking.follow_up import Ask
+from conclave.checking.decision import decide
+from conclave.checking.drift.candidates import lateness
+from conclave.checking.drift.retiming import with_drift_steps
+from conclave.checking.drift.searches import DriftSearches, with_clocks
+from conclave.checking.evidence import if_cut_short
+from conclave.checking.questions import uses_zones
+from conclave.language.classes.referenced_names import is_mentioned, names_in_user_code
+from conclave.language.data.variant import DRIFT_RULES, ClockSetting
+from conclave.language.faults.clocks import Clocks
+from conclave.language.model import Model
+from conclave.language.timeouts.timing import timing_of
+from conclave.language.timers import bound_timers
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import AUTO, EXPLORER
+from conclave.semantics.results.outage import TIME_LIMIT
+from conclave.semantics.results.verdict import Outcome, Run, Stop
+from conclave.semantics.traces.trace import Trace
+
+_WIDENED = ClockSetting(replaces_drift=True)
+_HALVED = ClockSetting(replaces_drift=True, halves_drift=True)
+_EXACT = ClockSetting(rates=(), replaces_drift=True)
+_OF_DRIFT = (*DRIFT_RULES, "spend_drift", "drifted", "drift_left")
+_MAX_CANDIDATES = 8
+_FEW_TICKS = 200
+"""If no duration has more, single ticks get the first try: they give shortest runs, and an exact failover time."""
+
+_BORDER = Stop(
+    Cause.INCONCLUSIVE,
+    "the setting lies at the border for this drift: such a run exists if each timer may drift by all of it, "
+    "but none was found in which the clocks share it; give the durations that race a wider margin",
+)
+
+
+def can_widen(request: Request, engine: str) -> bool:
+    """Return whether zones with widened durations can stand for the steps that gain and miss ticks."""
+    model = request.model
+    cls = type(model)
+    if engine not in (AUTO, EXPLORER) or not isinstance(model, Clocks) or model.drift <= 0:
+        return False
+    is_changed = any(getattr(cls, name) is not getattr(Clocks, name) for name in (*DRIFT_RULES, "spend_drift"))
+    is_observed = any(name in names_in_user_code(cls) or is_mentioned(cls, name) for name in _OF_DRIFT)
+    is_named = any(name in str(formula) for _, formula in request.selection.temporal for name in DRIFT_RULES)
+    has_timer = any(timer.variable not in timing_of(model).variables for timer in bound_timers(model))
+    if is_changed or is_observed or is_named or has_timer:
+        return False
+    return uses_zones(replace(request, model=with_clocks(model, _WIDENED)))
+
+
+def check_with_budget(request: Request, engine: str, check: Ask) -> Run:
+    """Return the verdicts of a model that ``can_widen``. ``check`` takes a copy to its final verdicts."""
+    model = request.model
+    if max(timing_of(model).waits.values()) <= _FEW_TICKS:
+        brief = replace(request, max_states=request.max_states or budgets.DRIFT_TICKS_STATES, is_single=False)
+        by_ticks = check(brief, EXPLORER)
+        if not _undecided(by_ticks) or by_ticks.is_complete or by_ticks.interrupted:
+            return by_ticks
+
+    searches = DriftSearches(request, engine, check, with_clocks(model, _WIDENED), _BORDER)
+    confirm = partial(with_drift_steps, model)
+    for suspect in searches.suspects:
+        searches.accept(confirm(suspect))
+
+    invariants = {prop.name for prop in request.selection.states} - {TIME_LIMIT}
+    if names := [suspect.property for suspect in searches.suspects if suspect.property in invariants]:
+        halved = DriftSearches(_about(request, names), engine, check, with_clocks(model, _HALVED), _BORDER)
+        searches.result = _with_answers(searches.result, halved.result)
+        for suspect in halved.suspects:
+            searches.accept(confirm(suspect))
+
+    if suspects := searches.suspects:
+        assert suspects[0].trace is not None
+        searches.refute(islice(_with_fixed_rates(model, suspects[0].trace), _MAX_CANDIDATES), confirm)
+    if searches.lacks_failover:
+        searches.confirm_failover(with_clocks(model, _EXACT))
+    return _completed_by_ticks(request, engine, check, searches.result)
+
+
+def _undecided(result: Run) -> list[str]:
+    return [v.property for v in result.verdicts if not v.is_final and v.cause is not Cause.NOT_NEEDED]
+
+
+def _about(request: Request, names: list[str]) -> Request:
+    return replace(request, properties=names, on_partial_result=None)
+
+
+def _with_answers(result: Run, found: Run) -> Run:
+    """Add the final verdicts of another search, each with its assumptions."""
+    unknown = {verdict.property for verdict in result.verdicts if verdict.outcome is Outcome.UNKNOWN}
+    for verdict in found.verdicts:
+        if verdict.property in unknown and verdict.is_final:
+            result = result.with_proof(verdict)
+    return decide(result, if_cut_short(found))
+
+
+def _with_fixed_rates(model: Model, suspect: Trace) -> Iterator[Model]:
+    """Yield copies in which one node's clock spends the whole drift during one of the timeouts."""
+    yield with_clocks(model, _EXACT)
+    timing = timing_of(model)
+    drift = model.parameters["drift"] / as_fraction(timing.resolution)
+    scores = lateness(suspect)
+    clocks = sorted({timer.clock for timer in timing.timers.values() if timer.clock and timer.node is not None})
+    for ticks in sorted(filter(None, {*timing.waits.values()}), reverse=True):
+        share = min(Fraction(ceil(1000 * drift / ticks), 1000), Fraction(9, 10))
+        for clock, sign in ((max(clocks, key=scores.__getitem__), 1), (min(clocks, key=scores.__getitem__), -1)):
+            yield with_clocks(model, ClockSetting(((clock, 1 / (1 + sign * share)),), replaces_drift=True))
+
+
+def _completed_by_ticks(request: Request, engine: str, check: Ask, result: Run) -> Run:
+    names = _undecided(result)
+    has_error = any(verdict.outcome is Outcome.MODEL_ERROR for verdict in result.verdicts)
+    if not names or has_error or result.interrupted or request.deadline.is_over:
+        return result
+    return _with_answers(result, check(_about(request, names), engine))

@@ -1,0 +1,100 @@
+"""Checks a model with a ``drift_rate``."""
+
+from collections.abc import Iterator
+from math import ceil
+
+from conclave.base.deadline import Cause
+from conclave.base.errors import UsageError
+from conclave.base.exact import as_fraction
+from conclave.checking.asking.follow_up import Ask, follow_up
+from conclave.checking.drift.candidates import EXACT, RateChoice, Rates, slow_sets
+from conclave.checking.drift.searches import DriftSearches, with_clocks
+from conclave.checking.tick_features import tick_features
+from conclave.language.data.variant import ClockSetting, copy_model
+from conclave.language.model import Model
+from conclave.language.timeouts.parameters import RESOLUTION
+from conclave.language.timeouts.rates import DRIFT_RATE, drift_rate_of, show_rate
+from conclave.language.timeouts.stretching import clocks_of, fixed_rates
+from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EVERY_N, SIMULATE
+from conclave.semantics.results.verdict import Run, Stop, Verdict
+from conclave.semantics.traces.trace import Trace
+
+_QUANTITIES = {"bounds": "--count-messages", "chances": "--chances"}
+_COARSE_TICKS = 20
+"""A search of single ticks divides the longest duration into at least so many."""
+
+
+def check_with_rate(request: Request, engine: str, check: Ask) -> Run:
+    """Return the verdicts for clocks within the model's rate. ``check`` takes a copy to its final verdicts."""
+    for option, flag in _QUANTITIES.items():
+        if request.options.get(option):
+            raise UsageError(f"{flag} does not work with {DRIFT_RATE}: give drift=, whose runs can be counted")
+
+    model = request.model
+    needs_ticks = engine not in (SIMULATE, EVERY_N) and any(tick_features(request, engine))
+    widened = with_clocks(_in_coarse_ticks(model) if needs_ticks else model, ClockSetting())
+    searches = DriftSearches(request, engine, check, widened, _border(widened))
+    for suspect in searches.suspects:
+        if suspect.trace is not None and not timing_of(suspect.trace.model).has_durations:
+            searches.accept(suspect)  # the engine has asked about any timing
+
+    if suspects := searches.suspects:
+        assert suspects[0].trace is not None
+        if any(tick_features(follow_up(request, model, [suspect.property for suspect in suspects]))):
+            model = _in_coarse_ticks(model)
+        searches.refute(_with_fixed_rates(model, suspects[0].trace), _if_real)
+    if searches.lacks_failover:
+        rates = _choice(model).with_parts(1) if model.parameters[RESOLUTION] else _choice(model).readable()
+        searches.confirm_failover(with_clocks(model, ClockSetting(rates.of(clocks_of(model), clocks_of(model)))))
+    return searches.result
+
+
+def _border(widened: Model) -> Stop:
+    finer = f"a finer {RESOLUTION}= than {timing_of(widened).resolution}"
+    remedy = finer if widened.parameters[RESOLUTION] else "the durations that race a wider margin"
+    return Stop(
+        Cause.INCONCLUSIVE,
+        f"the setting lies at the border for {DRIFT_RATE}={show_rate(drift_rate_of(widened))}: such a run exists if "
+        f"each timer drifts by itself, but none was found with one rate for each clock; give {remedy}",
+    )
+
+
+def _with_exact_clocks(model: Model) -> Model:
+    return with_clocks(model, ClockSetting(EXACT.of(clocks_of(model), ())))
+
+
+def _choice(model: Model) -> RateChoice:
+    return RateChoice(_with_exact_clocks(model), drift_rate_of(model))
+
+
+def _in_coarse_ticks(model: Model) -> Model:
+    if model.parameters[RESOLUTION]:
+        return model
+    timing = timing_of(_with_exact_clocks(model))
+    needed = ceil(_COARSE_TICKS / max(1, *timing.waits.values()))
+    parts = next(parts for parts in (1, 2, 5, 10, _COARSE_TICKS) if parts >= needed)
+    return copy_model(model, parameters={RESOLUTION: as_fraction(timing.resolution) / parts})
+
+
+def _with_fixed_rates(model: Model, suspect: Trace) -> Iterator[Model]:
+    """Yield the copies to search. Exact clocks come first, so that a run has drift only if it needs that."""
+    yield _with_exact_clocks(model)
+    clocks = clocks_of(model)
+    choice = _choice(model)
+    splits = slow_sets(clocks, suspect)
+
+    def copies(rates: Rates, slow_clocks: list[frozenset[str]]) -> Iterator[Model]:
+        return (with_clocks(model, ClockSetting(rates.of(clocks, slow))) for slow in slow_clocks if rates != EXACT)
+
+    if model.parameters[RESOLUTION]:
+        yield from copies(choice.with_parts(1), splits)
+        return
+    yield from copies(choice.readable(), splits)
+    if (closest := choice.closest()) != choice.readable():
+        yield from copies(closest, splits)
+
+
+def _if_real(verdict: Verdict) -> Verdict | None:
+    return verdict if verdict.trace is not None and fixed_rates(verdict.trace.model) else None

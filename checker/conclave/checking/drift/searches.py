@@ -1,0 +1,176 @@
+"""The two searches of a model whose clocks drift, and what carries over from each."""
+
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
+from dataclasses import replace
+
+from conclave.base.deadline import Cause
+from conclave.base.errors import UsageError
+from conclave.checking import budgets
+from conclave.checking.asking.follow_up import Ask, follow_up
+from conclave.checking.asking.log import asking_all
+from conclave.checking.asking.search import sample
+from conclave.checking.asking.unknown import out_of_time, stop_with_remedy
+from conclave.checking.decision import decide, has_run
+from conclave.checking.dispatch import dispatch
+from conclave.checking.evidence import Answer, Carries, CutShort, Doubt
+from conclave.language.data.sizes import size_overrides
+from conclave.language.data.variant import ClockSetting, copy_model, variant_of
+from conclave.language.formulas.formula import is_ctl
+from conclave.language.model import Model
+from conclave.language.parameter_text import shown_parameters
+from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.outage import Failover
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+
+_NEEDS_A_RUN = Stop(
+    Cause.UNSUPPORTED,
+    "this CTL formula asks which runs exist, and durations that are widened by the drift have too many; "
+    "state it with @reachable, or with eventually",
+)
+_TIME_ENDED = "durations that are widened by the drift give no proof, and the search for a real run"
+
+Confirm = Callable[[Verdict], Verdict | None]
+"""Returns the verdict with a real run, if there is one like the given."""
+
+
+def with_clocks(model: Model, clocks: ClockSetting | None) -> Model:
+    """Return a copy with this setting of its clocks."""
+    return copy_model(model, variant=replace(variant_of(model), clocks=clocks))
+
+
+def proofs_of(request: Request, widened: Run, border: Stop) -> Run:
+    """Return what a result of widened durations says about real clocks. Each run becomes the unknown ``border``."""
+    branching = {prop.name for prop, formula in request.selection.temporal if is_ctl(formula)}
+
+    def carried(verdict: Verdict) -> Verdict:
+        if has_run(verdict):
+            return verdict.as_unknown(border, keeps_trace=False)
+        if verdict.outcome is Outcome.UNKNOWN:
+            holding = tuple(answer for answer in verdict.weaker if answer.holds and verdict.property not in branching)
+            return replace(verdict, trace=None, is_hint=False, weaker=holding)
+        # Zones prove such a formula by claims about all runs; see ``adapters/explorer/zones/hulls.py``.
+        if verdict.property in branching and not (verdict.is_proof and verdict.extent.unit == "zone"):
+            return verdict.as_unknown(_NEEDS_A_RUN)
+        narrower = None if verdict.narrower is None else carried(verdict.narrower)
+        return replace(verdict, failover=_upper_bound(verdict.failover), narrower=narrower)
+
+    return replace(
+        widened,
+        model=with_clocks(widened.model, None),
+        parameters=shown_parameters(request.model),
+        verdicts=tuple(map(carried, widened.verdicts)),
+    )
+
+
+def _upper_bound(failover: Failover | None) -> Failover | None:
+    if failover is None or failover.time is None:
+        return None
+    is_bound = failover.is_exact or failover.is_upper_bound
+    return replace(failover, is_exact=False, is_upper_bound=True, trace=None, explanation="") if is_bound else None
+
+
+class DriftSearches:
+    """Checks ``model``, a copy with widened durations, and then looks for real runs.
+
+    check: takes a request to its final verdicts.
+    result: what is known about real clocks.
+    """
+
+    def __init__(self, request: Request, engine: str, check: Ask, model: Model, border: Stop) -> None:
+        self._request = request
+        self._check = check
+        quiet = replace(request, model=model, on_verdict=None, on_easier_answer=None, on_progress=self._report)
+        self._widened = check(quiet.revising_partial_results(lambda run: proofs_of(request, run, border)), engine)
+        self.result = proofs_of(request, self._widened, border)
+
+    def _report(self, progress: Progress) -> None:
+        self._request.report_progress(replace(progress, violated=()))
+
+    @property
+    def suspects(self) -> list[Verdict]:
+        """The runs of widened durations, for the properties that are still undecided."""
+        undecided = {verdict.property for verdict in self.result.verdicts if not verdict.is_final}
+        return [verdict for verdict in self._widened.with_traces if verdict.property in undecided]
+
+    def accept(self, verdict: Verdict | None) -> None:
+        """Take over a verdict with a real run."""
+        if verdict is None:
+            return
+        shown = replace(verdict, is_shortest=False)  # other rates may have a shorter run
+        self.result = decide(self.result, [Answer(shown, Carries.RUNS | Carries.DOUBTS)])
+
+    def refute(self, models: Iterable[Model], confirm: Confirm) -> None:
+        """Search copies with fixed rates. Each gets a short search before any gets a long one."""
+        for max_states in budgets.FIXED_RATES_STATES:
+            limit = min(filter(None, [max_states, self._request.max_states]), default=None)
+            models = [*self._unfinished(models, confirm, limit)]
+        if (stop := self._stop(has_unfinished=bool(models))) is not None and self.suspects:
+            names = [verdict.property for verdict in self.suspects]
+            self.result = decide(self.result, [Doubt(names, stop), CutShort(stop.cause is Cause.INTERRUPT)])
+
+    def _stop(self, has_unfinished: bool = False) -> Stop | None:
+        if self.result.interrupted:
+            return stop_with_remedy(Cause.INTERRUPT, f"{_TIME_ENDED} was interrupted")
+        if self._request.deadline.is_over:
+            return out_of_time(self._request.deadline)
+        return (
+            Stop(Cause.INCONCLUSIVE, f"{_TIME_ENDED} has too many states; try fewer nodes") if has_unfinished else None
+        )
+
+    def _unfinished(self, models: Iterable[Model], confirm: Confirm, max_states: int | None) -> Iterator[Model]:
+        """Search the copies while a property is undecided, and yield those with more states."""
+        for model in models if self.suspects else ():
+            if self._stop() is not None:
+                return
+            question = self._question(model, max_states)
+            with asking_all("fixed rates"):
+                found = self._check(question, EXPLORER)
+                self._take(found, confirm)
+                is_unfinished = any(not v.is_final for v in found.verdicts if v.property in question.properties)
+                if is_unfinished and self.suspects and not found.is_complete and self._stop() is None:
+                    self._take(sample(dispatch, self._question(model, None)), confirm)
+                    yield model
+            if not self.suspects:
+                return
+
+    def _question(self, model: Model, max_states: int | None) -> Request:
+        suspects = self.suspects
+        stall = max(variant_of(verdict.trace.model).extra_stall for verdict in suspects if verdict.trace is not None)
+        sizes = size_overrides(self._widened.model)
+        with suppress(UsageError):
+            copy = copy_model(model, sizes=sizes, variant=replace(variant_of(model), extra_stall=stall))
+            model = model if timing_of(copy).too_long else copy
+        question = follow_up(self._request, model, [verdict.property for verdict in suspects], max_states)
+        if any(verdict.needs_wider_limits or verdict.widening > 1 for verdict in suspects):
+            question = replace(question, widening_seconds=self._request.widening_seconds, wider=self._request.wider)
+        return replace(question, is_follow_up=False, on_progress=self._report)
+
+    def _take(self, found: Run, confirm: Confirm) -> None:
+        if found.interrupted:
+            self.result = decide(self.result, [CutShort(True)])
+        names = {verdict.property for verdict in self.suspects}
+        doubted = {verdict.property for verdict in self.suspects if not has_run(verdict)}
+        for verdict in found.with_traces:
+            if verdict.property in (names if has_run(verdict) else doubted):
+                self.accept(confirm(verdict))
+
+    @property
+    def lacks_failover(self) -> bool:
+        return self._widened.failover is not None and self.result.failover is None
+
+    def confirm_failover(self, model: Model) -> None:
+        """Take the time without a leader from a copy whose runs are real, if widened durations give no upper bound."""
+        for proof in self._widened.verdicts:
+            if proof.failover is None or _upper_bound(proof.failover) is not None or self._stop() is not None:
+                continue
+            question = follow_up(self._request, model, [proof.property], budgets.FIXED_RATES_STATES[0])
+            with asking_all("fixed rates"):
+                real = self._check(replace(question, is_follow_up=False), EXPLORER).failover
+            if real is not None and not real.is_upper_bound:
+                known = self.result.verdict(proof.property)
+                failover = real if real.time is None else replace(real, is_exact=False)
+                self.result = self.result.with_proof(replace(known, failover=failover))

@@ -1,0 +1,71 @@
+"""The parameter ``drift_rate``. ``stretching.py`` applies it to the durations."""
+
+from fractions import Fraction
+from typing import Any
+
+from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.exact import exact
+from conclave.language.params import FractionParameter, Parameter, exact_number
+from conclave.language.timeouts.parameters import names_read
+
+DRIFT_RATE = "drift_rate"
+
+_DOC = "how much the clock of each process may run fast or slow, as in 1% or 500ppm"
+_UNITS = {"%": Fraction(1, 100), "ppm": Fraction(1, 10**6)}
+_MAX_DENOMINATOR = 10**9
+"""Its product with the ticks of a duration must fit into a word."""
+
+
+class RateParameter(FractionParameter):
+    """``drift_rate``, unless the model has its own of that name."""
+
+    def accept(self, value: Any) -> Fraction:
+        rate = _parse_rate(value)
+        if rate is None or not 0 <= rate < 1:
+            raise UsageError(f"parameter {self.name} takes {self.describe_values()}, not {value!r}")
+        if rate.denominator > _MAX_DENOMINATOR:
+            raise UsageError(f"parameter {self.name} has too many digits: round {value} to a multiple of 0.001ppm")
+        return rate
+
+    def describe_values(self) -> str:
+        return "a rate of at least 0 and below 100%, written as 1%, 500ppm or 0.01"
+
+    def show(self, value: Any) -> str:
+        return show_rate(self.accept(value))
+
+
+def _parse_rate(value: Any) -> Fraction | None:
+    for name, unit in _UNITS.items():
+        if isinstance(value, str) and value.endswith(name):
+            number = exact_number(value.removesuffix(name))
+            return None if number is None else number * unit
+    return exact_number(value)
+
+
+def show_rate(rate: Fraction) -> str:
+    """Format a rate as ``1%`` or ``500ppm``."""
+    name = "%" if rate >= Fraction(1, 1000) else "ppm"
+    return f"{exact(rate / _UNITS[name])}{name}" if rate else "0"
+
+
+def declare_drift_rate(cls: Any) -> None:
+    """Add the parameter to a class. A ``Param`` of that name sets the default, unless the class reads it."""
+    parameter = RateParameter(Fraction(0), _DOC, least=0, most=None, unlimited=False)
+    parameter.name = DRIFT_RATE
+    if hasattr(cls, DRIFT_RATE):
+        own = getattr(cls, DRIFT_RATE)
+        if type(own) not in (Parameter, FractionParameter) or DRIFT_RATE in names_read(cls, DRIFT_RATE):
+            return
+        try:
+            parameter.default = parameter.accept(own.default)
+        except UsageError as error:
+            if str(own.default).endswith(tuple(_UNITS)):
+                raise ModelMistake(str(error), "correct its default", own.position) from None
+            return
+    cls.declared_parameters[DRIFT_RATE] = parameter
+
+
+def drift_rate_of(model: Any) -> Fraction:
+    """Return the bound on the rates of a model's clocks; 0 if it has no such parameter."""
+    is_declared = isinstance(model.declared_parameters.get(DRIFT_RATE), RateParameter)
+    return Fraction(model.parameters[DRIFT_RATE] if is_declared else 0)

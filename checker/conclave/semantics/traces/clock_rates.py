@@ -1,0 +1,33 @@
+"""States the rates at which the clocks run in a trace."""
+
+from fractions import Fraction
+
+from conclave.language.model import Model
+from conclave.language.timeouts.rates import show_rate
+from conclave.language.timeouts.stretching import fixed_rates
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import join_with_and
+
+
+def footnote(trace: Trace) -> str:
+    """Return what reports print below a run: its remark, and the rates of its clocks."""
+    return f"{trace.remark} {_describe_rates(trace.model)}".strip()
+
+
+def _describe_rates(model: Model) -> str:
+    """Return text such as "Clocks: node 0 runs 1% slow; node 1 and store run 1% fast."; empty without rates."""
+    clocks: dict[Fraction, list[str]] = {}
+    for name, rate in fixed_rates(model).items():
+        clocks.setdefault(rate, []).append(name)
+    if not clocks:
+        return ""
+    if clocks.keys() == {1}:
+        return "All clocks are exact: this run needs no drift."
+    clauses = (_clause(names, rate) for rate, names in sorted(clocks.items()))
+    return f"Clocks: {'; '.join(clauses)}. Times are in real time."
+
+
+def _clause(names: list[str], rate: Fraction) -> str:
+    deviation = show_rate(Fraction(f"{float(abs(rate - 1)):.4g}"))
+    pace = "on time" if rate == 1 else f"{deviation} {'fast' if rate > 1 else 'slow'}"
+    return f"{join_with_and(names)} {'runs' if len(names) == 1 else 'run'} {pace}"
