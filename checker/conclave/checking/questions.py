@@ -72,6 +72,9 @@ def with_longer_stall(model: Model, time: Time) -> Model:
 
 def first_question(model: Model) -> Model:
     """Return the model for a command that has room for one question only. Its title then shows what is covered."""
+    from conclave.language.timeouts.rates import refuse_drift_rate
+
+    refuse_drift_rate(model, "this command")
     return TimingQuestion(model, FIRST_BUDGET).model if has_unstated_budget(model) else model
 
 

@@ -62,7 +62,7 @@ def _check_any_clocks(request: Request, name: str, supervisor: Supervisor) -> Ru
         from conclave.checking.drift.rate import check_with_rate
 
         return check_with_rate(request, name, check)
-    if has_drift_steps(model) and has_fine_ticks(model):
+    if has_drift_steps(model) and (request.prefers_zones or has_fine_ticks(model)):
         from conclave.checking.drift.budget import can_widen, check_with_budget
 
         if can_widen(request, name):

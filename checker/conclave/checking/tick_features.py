@@ -7,6 +7,7 @@ from typing import NamedTuple
 from conclave.base.deadline import Cause
 from conclave.base.errors import UsageError
 from conclave.base.text import join_sentences
+from conclave.language.faults.clocks import has_drift_steps
 from conclave.language.formulas.formula import steps_of
 from conclave.language.model import Model
 from conclave.language.rules import FairnessGroup
@@ -67,8 +68,8 @@ def _names_message(model: Model, text: str) -> bool:
 
 def _of_model(model: Model) -> Iterator[TickFeature]:
     timing = timing_of(model)
-    if hasattr(type(model), "spend_drift") and model.parameters["drift"]:
-        yield TickFeature("clocks drift")
+    if has_drift_steps(model):
+        yield TickFeature("drift= counts them", "give the drift as a rate, as in drift_rate=1%")
     for name, links in model.networks.items():
         if links.is_monotonic:
             yield TickFeature(f"{name} keeps every message forever", "give duplicates= a number")

@@ -64,7 +64,7 @@ def _parameter(model: type[Model], name: str) -> Parameter:
     hint = did_you_mean(name.lower(), declared)
     if name == "leader_within":
         hint = "; in a Program, declare leader_within = Param(3); in an Election, give the timeouts after="
-    if name == "start_within":
+    if name in ("start_within", "drift_rate"):
         hint = "; it needs an Election with time: give a @timeout a duration with after=, or declare a Timer"
     listed = ", ".join(f"{p.name}={p.show(p.default)}" for p in declared.values()) or "none"
     raise UsageError(f"{model.__name__} has no parameter {name}{hint}\n    its parameters and defaults: {listed}")

@@ -36,6 +36,8 @@ class Parameter(Expression):
 
     is_time = False
     """It takes decimals, even if its default is whole."""
+    is_rate = False
+    """It is the ``drift_rate`` of the clocks."""
 
     def __init__(
         self,

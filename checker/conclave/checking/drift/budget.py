@@ -40,7 +40,8 @@ _FEW_TICKS = 200
 _BORDER = Stop(
     Cause.INCONCLUSIVE,
     "the setting lies at the border for this drift: such a run exists if each timer may drift by all of it, "
-    "but none was found in which the clocks share it; give the durations that race a wider margin",
+    "but none was found in which the clocks share it; give the durations that race a wider margin, "
+    "or give resolution= to search every tick",
 )
 
 
@@ -62,7 +63,7 @@ def can_widen(request: Request, engine: str) -> bool:
 def check_with_budget(request: Request, engine: str, check: Ask) -> Run:
     """Return the verdicts of a model that ``can_widen``. ``check`` takes a copy to its final verdicts."""
     model = request.model
-    if max(timing_of(model).waits.values()) <= _FEW_TICKS:
+    if max(timing_of(model).waits.values()) <= _FEW_TICKS and not request.prefers_zones:
         brief = replace(request, max_states=request.max_states or budgets.DRIFT_TICKS_STATES, is_single=False)
         by_ticks = check(brief, EXPLORER)
         if not _undecided(by_ticks) or by_ticks.is_complete or by_ticks.interrupted:
@@ -123,4 +124,8 @@ def _completed_by_ticks(request: Request, engine: str, check: Ask, result: Run) 
     has_error = any(verdict.outcome is Outcome.MODEL_ERROR for verdict in result.verdicts)
     if not names or has_error or result.interrupted or request.deadline.is_over:
         return result
-    return _with_answers(result, check(_about(request, names), engine))
+    rest = _about(request, names)
+    if max(timing_of(request.model).waits.values()) > _FEW_TICKS:
+        rest = replace(rest, max_states=request.max_states or budgets.TICK_STATES, is_single=False)
+        engine = EXPLORER
+    return _with_answers(result, check(rest, engine))

@@ -4,7 +4,6 @@ from collections.abc import Iterator
 from math import ceil
 
 from conclave.base.deadline import Cause
-from conclave.base.errors import UsageError
 from conclave.base.exact import as_fraction
 from conclave.checking.asking.follow_up import Ask, follow_up
 from conclave.checking.drift.candidates import EXACT, RateChoice, Rates, slow_sets
@@ -13,7 +12,7 @@ from conclave.checking.tick_features import tick_features
 from conclave.language.data.variant import ClockSetting, copy_model
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import RESOLUTION
-from conclave.language.timeouts.rates import DRIFT_RATE, drift_rate_of, show_rate
+from conclave.language.timeouts.rates import DRIFT_RATE, drift_rate_of, refuse_drift_rate, show_rate
 from conclave.language.timeouts.stretching import clocks_of, fixed_rates
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
@@ -30,7 +29,7 @@ def check_with_rate(request: Request, engine: str, check: Ask) -> Run:
     """Return the verdicts for clocks within the model's rate. ``check`` takes a copy to its final verdicts."""
     for option, flag in _QUANTITIES.items():
         if request.options.get(option):
-            raise UsageError(f"{flag} does not work with {DRIFT_RATE}: give drift=, whose runs can be counted")
+            refuse_drift_rate(request.model, flag)
 
     model = request.model
     needs_ticks = engine not in (SIMULATE, EVERY_N) and any(tick_features(request, engine))

@@ -143,10 +143,19 @@ class _Schedule:
         """Return the run with the least drift, or None if the budget allows none."""
         import z3
 
-        deviations = [z3.Abs(wait[node] - wait[None]) for wait in self._waits.values() for node in self._nodes]
-        drift = z3.Sum([z3.IntVal(0), *deviations])
+        deviations = {
+            number: z3.Sum([z3.Abs(wait[node] - wait[None]) for node in self._nodes])
+            for number, wait in self._waits.items()
+        }
+        drift = z3.Sum([z3.IntVal(0), *deviations.values()])
         self._solver.add(drift <= exact(self._model.parameters["drift"]) // self._timing.resolution)
         self._solver.minimize(drift)
+        # A reader expects the drift in the long waits, and of one kind.
+        longest_first = sorted(self._waits, key=lambda number: -ticks_of(self._trace[number - 1].step))
+        weighted = (rank * deviations[number] for rank, number in enumerate(longest_first))
+        self._solver.minimize(z3.Sum([z3.IntVal(0), *weighted]))
+        missed = (wait[None] - wait[node] for wait in self._waits.values() for node in self._nodes)
+        self._solver.maximize(z3.Sum([z3.IntVal(0), *missed]))
         if self._solver.check() != z3.sat:
             return None
 

@@ -69,7 +69,7 @@ def _assumptions_on_clock(model: Model, clock: Timing) -> Iterator[Assumption]:
 def assumptions_on_links(model: Model, has_any_stall: bool = False) -> Iterator[Assumption]:
     clock = timing_of(model)
     slow_links = model.parameters[SLOW_LINKS]
-    latency = (clock.latency - clock.slack) * clock.resolution
+    latency = max(clock.latency - clock.slack, 0) * clock.resolution
     stall = (clock.longest_stall - clock.slack) * clock.resolution
 
     text = f"messages take at most {latency}" if latency else "messages arrive at once (latency=0)"

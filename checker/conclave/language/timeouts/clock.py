@@ -173,7 +173,7 @@ class TimedLinks:
     stall_ends: the name of the step that ends a stall without a receipt. A model has none if only a receipt or a
         permanent fault can empty a link. Such a fault then ends the stall, which would only add states.
     ages: in place of ``older`` if the latency has too many ticks, the ages above 0 from the head of a FIFO link on.
-        Only the interpreter keeps them.
+        An unordered link has an age for each message of its sorted bag. Only the interpreter keeps them.
     """
 
     older: tuple[str, ...]

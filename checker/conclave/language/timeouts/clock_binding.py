@@ -83,6 +83,8 @@ MAX_TICKS = 1 << 29
 """Both ends of a duration have to fit into one number, and the bounds of a zone into 32 bits."""
 _MAX_LATENCY = 1000
 """In ticks. Each one adds a number for every link to the state, so that compiling more would take minutes."""
+_MAX_DIVIDED_LATENCY = 20
+"""The same if drift has added the ticks. Only zones can search such a model, and the numbers would slow the audit."""
 
 _REPEATS = 4
 _REPEATS_WITH_DRAW = 2000
@@ -102,7 +104,7 @@ def build_clock(model: Any, rules: Sequence[Rule]) -> Clock:
     further = {rule.name: _further_ends(model, rule) for rule in timed if not _is_complete(durations[rule.name])}
 
     clock = _empty_clock(model, timed, durations, further)
-    _fitting(clock, LATENCY, clock.latency, _MAX_LATENCY if _has_unordered_links(model) else MAX_TICKS)
+    _fitting(clock, LATENCY, clock.latency)
     _add_links(clock, model, {rule.name for rule in rules})
     for rule in timeouts:
         if rule.name in durations:
@@ -154,10 +156,6 @@ def _limit_outages(clock: Clock, model: Any, rules: Sequence[Rule], ticks: int) 
         if rule.name in repairs - clock.timeouts.keys() and rule.is_fair and rule.actor is None:
             clock.outages.append(rule.name)
             _add_alike(clock, model, Timeout(rule, ticks), Duration(0, ticks))
-
-
-def _has_unordered_links(model: Any) -> bool:
-    return any(links.order is not FIFO for links in model.networks.values())
 
 
 def _key_choices(rule: Rule) -> Iterator[tuple[Argument, ...]]:
@@ -251,11 +249,12 @@ def _empty_clock(
 
     unit = common_factor(ends | guesses)
     resolution = drifting_resolution(model, exact_tick, unit, max(longest.values(), default=0))
+    latency = exact(model.parameters[LATENCY]) // resolution
     slack = slack_of_real_time(model, resolution)
     waits = {name: time // resolution for name, time in longest.items()}
     return Clock(
         resolution,
-        latency=exact(model.parameters[LATENCY]) // resolution + slack,
+        latency=latency + slack if latency else 0,  # no clock drifts while a message is due
         longest_stall=stall // resolution + slack,
         waits=waits,
         common_duration=max(exact(unit) // resolution, 1),
@@ -372,7 +371,7 @@ def _add_links(clock: Clock, model: Any, taken: set[str]) -> None:
             continue  # its messages need never arrive
         slow_link = "slow_link" if len(model.networks) == 1 and "slow_link" not in taken else f"slow_link_{name}"
         ages = range(2 if variant_of(model).is_control else clock.latency)
-        if ages.stop <= _MAX_LATENCY:
+        if ages.stop <= (_MAX_LATENCY if clock.parts == 1 and not clock.slack else _MAX_DIVIDED_LATENCY):
             timed = TimedLinks(tuple(f"_{name}_older_{k}" for k in ages), f"_{name}_stall", slow_link)
         else:
             timed = TimedLinks((), f"_{name}_stall", slow_link, f"_{name}_ages")

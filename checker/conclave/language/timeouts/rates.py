@@ -11,13 +11,15 @@ from conclave.language.timeouts.parameters import names_read
 DRIFT_RATE = "drift_rate"
 
 _DOC = "how much the clock of each process may run fast or slow, as in 1% or 500ppm"
-_UNITS = {"%": Fraction(1, 100), "ppm": Fraction(1, 10**6)}
+RATE_UNITS = {"%": Fraction(1, 100), "ppm": Fraction(1, 10**6)}
 _MAX_DENOMINATOR = 10**9
 """Its product with the ticks of a duration must fit into a word."""
 
 
 class RateParameter(FractionParameter):
     """``drift_rate``, unless the model has its own of that name."""
+
+    is_rate = True
 
     def accept(self, value: Any) -> Fraction:
         rate = _parse_rate(value)
@@ -35,7 +37,7 @@ class RateParameter(FractionParameter):
 
 
 def _parse_rate(value: Any) -> Fraction | None:
-    for name, unit in _UNITS.items():
+    for name, unit in RATE_UNITS.items():
         if isinstance(value, str) and value.endswith(name):
             number = exact_number(value.removesuffix(name))
             return None if number is None else number * unit
@@ -45,7 +47,7 @@ def _parse_rate(value: Any) -> Fraction | None:
 def show_rate(rate: Fraction) -> str:
     """Format a rate as ``1%`` or ``500ppm``."""
     name = "%" if rate >= Fraction(1, 1000) else "ppm"
-    return f"{exact(rate / _UNITS[name])}{name}" if rate else "0"
+    return f"{exact(rate / RATE_UNITS[name])}{name}" if rate else "0"
 
 
 def declare_drift_rate(cls: Any) -> None:
@@ -59,7 +61,7 @@ def declare_drift_rate(cls: Any) -> None:
         try:
             parameter.default = parameter.accept(own.default)
         except UsageError as error:
-            if str(own.default).endswith(tuple(_UNITS)):
+            if str(own.default).endswith(tuple(RATE_UNITS)):
                 raise ModelMistake(str(error), "correct its default", own.position) from None
             return
     cls.declared_parameters[DRIFT_RATE] = parameter
@@ -67,5 +69,14 @@ def declare_drift_rate(cls: Any) -> None:
 
 def drift_rate_of(model: Any) -> Fraction:
     """Return the bound on the rates of a model's clocks; 0 if it has no such parameter."""
-    is_declared = isinstance(model.declared_parameters.get(DRIFT_RATE), RateParameter)
-    return Fraction(model.parameters[DRIFT_RATE] if is_declared else 0)
+    return Fraction(model.parameters[DRIFT_RATE] if has_rate_parameter(type(model)) else 0)
+
+
+def has_rate_parameter(cls: Any) -> bool:
+    return isinstance(cls.declared_parameters.get(DRIFT_RATE), RateParameter)
+
+
+def refuse_drift_rate(model: Any, subject: str) -> None:
+    """Raise ``UsageError`` if clocks have a rate. Widened durations have runs that no clocks have."""
+    if drift_rate_of(model):
+        raise UsageError(f"{subject} does not work with {DRIFT_RATE}: give drift= instead, which drifts by whole ticks")

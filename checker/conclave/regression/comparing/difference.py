@@ -24,6 +24,7 @@ from conclave.engines.audit.by_coverage import audit_search
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.search.exploration import explore
 from conclave.language.rules import Pace
+from conclave.language.timeouts.rates import drift_rate_of
 from conclave.regression.comparing.observations import (
     MESSAGES,
     PROPERTIES,
@@ -205,6 +206,8 @@ def behavior_difference(
     ``observed`` selects what is compared; see ``observations.py``. Like the explorer, this may raise ``ModelMistake``
     and ``UsageError``.
     """
+    if drift_rate_of(old.model) or drift_rate_of(new.model):
+        return BehaviorDifference(unknown="with a drift_rate, runs cannot be compared one by one")
     table = ValueTable()
     try:
         with interruptible(old.deadline):

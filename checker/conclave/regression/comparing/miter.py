@@ -27,6 +27,7 @@ from conclave.language.lemmas import needs_history
 from conclave.language.model import Model
 from conclave.language.rules import FairnessGroup
 from conclave.language.steps import Argument
+from conclave.language.timeouts.rates import drift_rate_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.regression.comparing.correspondence import renamed_rules, scheduling, split_rules
 from conclave.regression.comparing.observations import observed_atoms, temporal_titles
@@ -392,7 +393,8 @@ def _deadlines(system: TransitionSystem, names: Mapping[str, str], cells: Mappin
     for timer, state in system.deadlines.timers.items():
         timeout = timer.timeout
         rules = frozenset((names.get(r.name, r.name), r.expiry) for r in system.rules if r.method == timeout.rule.name)
-        yield (cells.get(state.cell, state.cell), rules, timer.node, timeout.can_tie, timeout.has_deadline), state[1:]
+        owner = timer.clock if drift_rate_of(system.model) else timer.node
+        yield (cells.get(state.cell, state.cell), rules, owner, timeout.can_tie, timeout.has_deadline), state[1:]
 
 
 def _updates(step: Instance, is_raw: bool) -> Mapping[int, Expr]:

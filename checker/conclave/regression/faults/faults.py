@@ -9,6 +9,7 @@ fault. ``switched_off`` gives the configuration without faults, from which each 
 
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
+from fractions import Fraction
 from itertools import combinations
 from typing import Any
 
@@ -35,9 +36,10 @@ from conclave.language.partitions import Topology
 from conclave.language.party import party_argument
 from conclave.language.rules import RuleKind, RuleMark
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
-from conclave.language.timeouts.parameters import SLOW_LINKS, START_WITHIN, has_start_parameter
+from conclave.language.timeouts.parameters import SLOW_LINKS, START_WITHIN, has_durations, has_start_parameter
+from conclave.language.timeouts.rates import DRIFT_RATE, has_rate_parameter
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timers import bound_timers
+from conclave.language.timers import bound_timers, declares_timer
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.systems.programs.program import SHARED_PARTY
 
@@ -96,6 +98,7 @@ GENERAL = (
 """The faults of the environment. The common ones come first, since rows get their time in this order."""
 
 _STAGGERED_START = Fault("staggered start", {START_WITHIN: 1})
+_CLOCK_RATE = Fault("clock rate", {DRIFT_RATE: Fraction(1, 100)})
 
 _TIMING = {SLOW_LINKS: "slow link", EARLY_TIMEOUTS: "early timeout"}
 """The faults of the models with ``@timeout``. In others, a parameter of such a name is the model's own."""
@@ -128,6 +131,8 @@ def faults_of(cls: type[Model]) -> list[Fault]:
     faults += [Fault(_TIMING[name], {name: 1}) for name in default_timing(cls)]
     if has_start_parameter(cls):
         faults.append(_STAGGERED_START)
+    if has_rate_parameter(cls) and has_durations(cls) and not declares_timer(cls.declared_variables):
+        faults.append(_CLOCK_RATE)
     own = (*_of_parties(cls), *_of_networks(cls), *_of_rules(cls))
     for fault in sorted(own, key=lambda fault: fault.is_variant):
         if not general & fault.values.keys() and all(fault.values != known.values for known in faults):

@@ -13,6 +13,7 @@ from conclave.base.exact import exact
 from conclave.base.text import Text
 from conclave.language.model import Model
 from conclave.language.parameter_text import parse_parameters
+from conclave.language.timeouts.rates import RATE_UNITS
 from conclave.regression.suites.evidence import skipped_properties
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import Configuration
@@ -38,21 +39,29 @@ def parse_ranges(model: type[Model], assignments: Sequence[str]) -> dict[str, li
         default = getattr(model.declared_parameters.get(name), "default", None)
         if ".." not in text or not isinstance(default, int | Fraction) or type(default) is bool:
             continue  # a word may contain dots
-        match = _RANGE.fullmatch(text)
+        unit = _unit_of(text) if model.declared_parameters[name].is_rate else ""
+        match = _RANGE.fullmatch(text.replace(unit, ""))
         if match is None or float(match[3] or 1) == 0:
             raise UsageError(f"{assignment} is no range: write {name}=2..5, or with a step, {name}=100..400:50")
         first, last, step = (exact(Fraction(number or 1)) for number in match.groups())
         if first > last:
-            raise UsageError(f"{assignment} is reversed: write {name}={last}..{first}{text[match.end(2) :]}")
+            turned = f"{last}{unit}..{first}{unit}{match.string[match.end(2) :]}"
+            raise UsageError(f"{assignment} is reversed: write {name}={turned}")
         if match[3] is None and (last - first) % 1:
             raise UsageError(f"{assignment} needs a step, as in {name}=0.1..0.5:0.1")
-        ranges[name] = first, step, (last - first) // step + 1
+        scale = exact(RATE_UNITS.get(unit, 1))
+        ranges[name] = first * scale, step * scale, (last - first) // step + 1
 
     count = prod(length for _, _, length in ranges.values())
     if count > MAX_CELLS:
         problem = f"the ranges have {count} cells, and at most {MAX_CELLS} are checked"
         raise UsageError(f"{problem}: add a step, as in 100..400:50")
     return {name: [first + k * step for k in range(length)] for name, (first, step, length) in ranges.items()}
+
+
+def _unit_of(rates: str) -> str:
+    """Return the unit of a range such as ``1%..5%:2%``, which applies to all its numbers."""
+    return next((unit for unit in RATE_UNITS if unit in rates), "")
 
 
 @dataclass

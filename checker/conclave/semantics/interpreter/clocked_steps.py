@@ -12,6 +12,7 @@ when it has waited its longest duration. A message is due when it has waited the
 ``language/timeouts/clock.py`` describes the variables.
 """
 
+from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property
 from itertools import chain, compress, repeat, takewhile
@@ -97,6 +98,8 @@ class ClockedSteps:
         self.attempt_awake = attempt_awake
         self.evaluate = evaluate
         self._rules = {rule.name: rule for rule in model.rules}
+        with_ages = (network for network, links in clock.links.items() if links.ages)
+        self._unordered_with_ages = [network for network in with_ages if model.networks[network].order is not FIFO]
         self._last: Moment | None = None
 
     def moment(self, state: State) -> "Moment":
@@ -138,6 +141,8 @@ class ClockedSteps:
         if rule.timing is Pace.TICK:
             self._pass_time(before, after, ticks)
         self._update_link(before, after, rule, step)
+        for network in self._unordered_with_ages:
+            self._align_ages(before, after, network, rule, step)
         for timer in self.clock.timers.values():
             self._update_timer(before, after, timer, has_expired=timer is expired)
         if expired is not None and rule.expiry is not Expiry.EARLY and before.is_random(expired):
@@ -211,7 +216,7 @@ class ClockedSteps:
         # Of equal messages, the step is about the oldest. That leaves the others the most time.
         place = len(before.read(rule.network, link)) - 1 - step.arguments[2].value if is_queued else 0
         is_copied = rule.action is RuleAction.DUPLICATE
-        if links.ages:
+        if links.ages and rule.network not in self._unordered_with_ages:
             after.write(links.ages, link, after_fault(after.read(links.ages, link), place, rule.action))
         for name in links.older:
             older = after.read(name, link)
@@ -222,6 +227,20 @@ class ClockedSteps:
                 k = older.index(message.value)
                 copies = (message.value, message.value) if is_copied else ()
                 after.write(name, link, (*older[:k], *copies, *older[k + 1 :]))
+
+    def _align_ages(self, before: "Moment", after: "Moment", network: str, rule: Rule, step: Step) -> None:
+        """Give each message of an unordered link the age that it has had, and 0 if it is new."""
+        name = self.clock.links[network].ages
+        for link, _ in before.ages(network):
+            ages: defaultdict[Plain, tuple[int, ...]] = defaultdict(tuple)
+            for message, age in zip(before.read(network, link), after.read(name, link), strict=False):
+                ages[message] += (age,)
+            if rule.network == network and indices_of(step.arguments[1::-1]) == link:
+                taken = step.arguments[2].value
+                ages[taken] = after_fault(ages[taken], 0, rule.action)
+            oldest_first = {message: iter(ages[message]) for message in after.read(network, link)}
+            aligned = tuple(next(oldest_first[message], 0) for message in after.read(network, link))
+            after.write(name, link, aligned if any(aligned) else ())
 
     def _update_timer(self, before: "Moment", after: "Moment", timer: RuleTimer, has_expired: bool) -> None:
         timeout = timer.timeout
@@ -358,7 +377,7 @@ class Moment:
         return self.values[network]
 
     def ages(self, network: str) -> Iterator[tuple[Link, tuple[int, ...]]]:
-        """Yield the links that hold messages, with the ages of these, the oldest first. None exceeds the latency."""
+        """Yield the links that hold messages, with the ages of these. None exceeds the latency."""
         links = self._clock.links[network]
         for source, row in enumerate(self.values[network]):
             for target in compress(range(len(row)), row):
@@ -396,6 +415,9 @@ class Moment:
         links = self._clock.links[network]
         if self.read(links.stall, link):
             return False
+        if links.ages and self._model.networks[network].order is not FIFO:
+            aged = zip(self.read(network, link), self.read(links.ages, link), strict=False)
+            return (message, self._clock.latency) in aged
         if links.ages:
             return self._clock.latency in self.read(links.ages, link)
         if not links.older:

@@ -1,0 +1,281 @@
+"""Clocks that drift: borders that are computed by hand, and zones against ticks on generated models."""
+
+import json
+from collections import Counter
+from dataclasses import replace
+from fractions import Fraction
+
+import pytest
+
+from conclave import (
+    Election,
+    Map,
+    Network,
+    Param,
+    Party,
+    Var,
+    check,
+    invariant,
+    reachable,
+    receive,
+    timeout,
+    when,
+)
+from conclave.checking.drift.budget import can_widen
+from conclave.checking.run_engine import run_engine
+from conclave.command.main import main
+from conclave.errors import UsageError
+from conclave.language.data.variant import ClockSetting, Variant, copy_model
+from conclave.language.timeouts.stretching import fixed_rates
+from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
+from tests.engines.zones.test_against_ticks import compare, generated_election, require_answers
+from tests.generation.examples import batches
+
+
+class Handover(Election):
+    """Node 0 leads for ``hold`` from the arrival of a grant, and node 1 takes over ``ttl`` after it has sent that."""
+
+    n = Param(2)
+    slow_links = Param(0)
+    hold = Param(9000)
+    ttl = Param(10000)
+    claims = ("uniqueness",)
+
+    net = Network(Election.Node, carries=bool)
+    has_granted = Var(bool)
+    leads = Map(Election.Node, bool)
+
+    @timeout(i=Election.Node, after=1000)
+    def grant(self, i):
+        when(i == 1 and not self.has_granted)
+        self.has_granted = True
+        self.net.send(1, 0, True)
+
+    @receive(net)
+    def on_grant(self, i, sender, message):
+        self.leads[i] = True
+
+    @timeout(i=Election.Node, after=hold)
+    def step_down(self, i):
+        when(i == 0 and self.leads[0])
+        self.leads[0] = False
+
+    @timeout(i=Election.Node, after=ttl)
+    def take_over(self, i):
+        when(i == 1 and self.has_granted and not self.leads[1])
+        self.leads[1] = True
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+    @reachable
+    def both_lead(self):
+        return self.leads[0] and self.leads[1]
+
+
+class StoreHandover(Handover):
+    store = Party("store")
+
+    @timeout(s=store, after=Handover.ttl)
+    def take_over(self, s):
+        when(self.has_granted and not self.leads[1])
+        self.leads[1] = True
+
+
+class ComputedHandover(Handover):
+    @timeout(i=Election.Node, after=lambda m, i: m.hold if m.has_granted else 500)
+    def step_down(self, i):
+        when(i == 0 and self.leads[0])
+        self.leads[0] = False
+
+
+class OwnRace(Election):
+    """Both timers run on one clock, so the shorter one wins at any rate."""
+
+    n = Param(1)
+    claims = ("recovery",)
+    has_renewed = Var(bool)
+    has_lapsed = Var(bool)
+
+    @timeout(i=Election.Node, after=9900)
+    def renew(self, i):
+        when(not self.has_renewed)
+        self.has_renewed = True
+
+    @timeout(i=Election.Node, after=10000)
+    def lapse(self, i):
+        when(not self.has_renewed)
+        self.has_lapsed = True
+
+    def is_leader(self, i):
+        return self.has_renewed
+
+    @invariant
+    def stays(self):
+        return not self.has_lapsed
+
+    @reachable
+    def lapses(self):
+        return self.has_lapsed
+
+
+def verdict_on(name, model, engine="explorer"):
+    return run_engine(Request(model, properties=[name], threads=1), engine).verdict(name)
+
+
+# The lease is safe while latency + hold / (1 - r) < ttl / (1 + r).
+@pytest.mark.soundness
+@pytest.mark.parametrize(
+    ("cls", "parameters", "last_safe"),
+    [
+        (Handover, {"drift_rate": "5%"}, 9047),  # 9047.6
+        (Handover, {"drift_rate": 0.01, "latency": 50}, 9752),  # 9752.5
+        (Handover, {"drift_rate": "500ppm", "ttl": 10500}, 10489),  # 10489.5
+        (StoreHandover, {"drift_rate": "5%"}, 9047),
+        (ComputedHandover, {"drift_rate": "5%"}, 9047),
+    ],
+)
+def test_the_border_of_a_rate(cls, parameters, last_safe) -> None:
+    assert verdict_on("uniqueness", cls(hold=last_safe, **parameters)).sign == "✓"
+
+    model = cls(hold=last_safe + 1, **parameters)
+    violation = verdict_on("uniqueness", model)
+    assert violation.outcome is Outcome.VIOLATED
+    rates = fixed_rates(violation.trace.model)
+    assert all(abs(rate - 1) <= model.parameters["drift_rate"] for rate in rates.values())
+    assert model.latency + model.hold / rates["node 0"] >= model.ttl / rates.get("store", rates["node 1"])
+
+
+# The lease is safe while hold + drift < ttl.
+@pytest.mark.parametrize("cls", [Handover, StoreHandover, ComputedHandover])
+def test_the_border_of_a_budget(cls) -> None:
+    proof = verdict_on("uniqueness", cls(hold=9849, drift=150))
+    assert (proof.sign, proof.extent.unit) == ("✓", "zone")
+    assert "at most 150 units of drift" in proof.scope
+
+    violation = verdict_on("uniqueness", cls(hold=9851, drift=150))
+    assert (violation.sign, violation.extent.unit) == ("✗", "zone")
+    assert sum(step.rule.name in ("gain_tick", "miss_tick") for step in violation.trace) == 149
+
+
+def test_the_border_with_reordering() -> None:
+    settings = {"drift_rate": "1%", "latency": 50, "order": "any", "properties": "uniqueness"}
+    assert check(Handover, hold=9752, **settings).holds
+    assert check(Handover, hold=9753, **settings).violated
+
+
+@pytest.mark.parametrize("parameters", [{"drift_rate": "5%"}, {"drift": 501}])
+def test_a_witness_needs_real_clocks(parameters) -> None:
+    assert verdict_on("both lead", Handover(hold=9500, **parameters)).has_witness
+    assert verdict_on("both lead", Handover(hold=8000, **parameters)).lacks_witness
+
+
+@pytest.mark.parametrize("engine", ["explorer", "auto", "simulate", "bmc"])
+@pytest.mark.parametrize("name", ["stays", "lapses"])
+def test_no_run_of_widened_durations_is_shown(name, engine) -> None:
+    announced = []
+    request = Request(OwnRace(drift_rate="5%"), properties=[name], on_verdict=announced.append, is_single=True)
+    verdict = run_engine(request, engine).verdict(name)
+    assert (verdict.outcome, verdict.trace, announced) == (Outcome.UNKNOWN, None, [])
+    assert "lies at the border" in verdict.reason
+
+
+def test_the_failover_time_includes_the_drift() -> None:
+    assert verdict_on("recovery", OwnRace(drift_rate="10%")).failover.time == 11000
+
+
+def test_reports_and_saved_runs_state_the_rates(tmp_path, capsys) -> None:
+    command = ["run", f"{__file__}:Handover", "hold=9500", "drift_rate=5%", "--property", "uniqueness"]
+    saved = str(tmp_path / "run.json")
+    page = tmp_path / "page.html"
+    sentence = "node 0 runs 5% slow; node 1 runs 5% fast"
+    main([*command, "--json", "--save", saved, "--report", str(page)])
+    verdict = json.loads(capsys.readouterr().out)["properties"]["uniqueness"]
+    assert verdict["clock_rates"] == pytest.approx({"node 0": 0.95, "node 1": 1.05}, abs=1e-4)
+    assert sentence in page.read_text()
+
+    main(["replay", saved])
+    output = " ".join(capsys.readouterr().out.split())
+    assert sentence in output
+    assert "still violated" in output
+    main(["replay", saved, "drift_rate=1%"])
+    assert "still violated" not in capsys.readouterr().out
+
+
+def test_a_grid_of_rates(capsys) -> None:
+    main(["run", f"{__file__}:Handover", "drift_rate=5%..6%", "--property", "uniqueness"])
+    rows = [line.split()[:2] for line in capsys.readouterr().out.splitlines()]
+    assert ["drift_rate=0.05", "✓"] in rows
+    assert ["drift_rate=0.06", "✗"] in rows
+
+
+@pytest.mark.parametrize("rate", ["100%", 1, "-1%", -0.01, "1 percent", "%", "nan", True, "1e-30"])
+def test_an_invalid_rate_is_refused(rate) -> None:
+    with pytest.raises(UsageError, match="parameter drift_rate"):
+        Handover(drift_rate=rate)
+
+
+@pytest.mark.parametrize("option", ["chances", "bounds"])
+def test_quantities_are_refused(option) -> None:
+    with pytest.raises(UsageError, match="does not work with drift_rate"):
+        run_engine(Request(Handover(drift_rate="1%"), options={option: True}))
+
+
+@pytest.mark.parametrize("default", ["6%", 0.06])
+def test_a_class_sets_the_default(default) -> None:
+    class Drifting(Handover):
+        drift_rate = Param(default)
+
+    assert Drifting().parameters["drift_rate"] == Fraction(6, 100)
+    assert verdict_on("uniqueness", Drifting()).outcome is Outcome.VIOLATED
+
+
+def test_a_model_keeps_its_own_drift_rate() -> None:
+    class Own(Handover):
+        drift_rate = Param(0.5)
+
+        @timeout(i=Election.Node, after=lambda m, i: m.ttl * (1 - m.drift_rate))
+        def step_down(self, i):
+            when(i == 0 and self.leads[0])
+            self.leads[0] = False
+
+    assert verdict_on("uniqueness", Own()).outcome is Outcome.HOLDS
+
+
+def compare_rate(seed, folder):
+    model, properties = generated_election(seed, folder)
+    if not timing_of(model).has_durations or "drift_rate" not in model.declared_parameters:
+        return Counter()
+    clocks = ClockSetting((("node 0", Fraction(1, 2)),) if seed % 3 == 2 else None)
+    parameters = {"drift_rate": "50%" if clocks.rates else "10%", "resolution": timing_of(model).resolution}
+    return compare(copy_model(model, parameters=parameters, variant=Variant(clocks=clocks)), seed, properties)
+
+
+@pytest.mark.soundness
+@batches(1, middle=12, full=200)
+def test_stretched_zones_agree_with_ticks(seeds: range, tmp_path) -> None:
+    require_answers(sum((compare_rate(seed, tmp_path) for seed in seeds), Counter()))
+
+
+def compare_budget(seed, folder):
+    """Compare the two searches with the steps that gain and miss ticks."""
+    model, _ = generated_election(seed, folder)
+    if not isinstance(model, Election) or all(timer.node is None for timer in timing_of(model).timers.values()):
+        return Counter()
+    model = copy_model(model, parameters={"drift": (1 + seed % 2) * timing_of(model).resolution})
+    request = Request(model, properties=["uniqueness"], threads=1, max_states=300_000, widening_seconds=0)
+    by_zones = replace(request, prefers_zones=True)
+    expected = run_engine(replace(request, prefers_zones=False)).verdict("uniqueness")
+    if not expected.is_final or not can_widen(by_zones, "explorer"):
+        return Counter()
+    found = run_engine(by_zones).verdict("uniqueness")
+    assert found.outcome is expected.outcome, f"seed {seed}"
+    return Counter([found.extent.unit])
+
+
+@pytest.mark.soundness
+@batches(1, middle=12, full=200)
+def test_a_budget_agrees_with_ticks(seeds: range, tmp_path) -> None:
+    assert sum((compare_budget(seed, tmp_path) for seed in seeds), Counter())["zone"]
