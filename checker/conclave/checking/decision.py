@@ -15,6 +15,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 from functools import reduce
 
+from conclave.base.deadline import Cause
 from conclave.checking.evidence import (
     Answer,
     Assumed,
@@ -34,13 +35,20 @@ from conclave.checking.evidence import (
     Vacuous,
     Weaker,
     Widened,
+    WidenedByDrift,
 )
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.covering import withdraw_uncovered
 from conclave.semantics.results.limits import Limit
 from conclave.semantics.results.missing_run import stop_for_missing_run
 from conclave.semantics.results.notes import NeverEnabledNote
-from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+
+_NEEDS_A_RUN = Stop(
+    Cause.UNSUPPORTED,
+    "this CTL formula asks which runs exist, and durations that are widened by the drift have too many; "
+    "state it with @reachable, or with eventually",
+)
 
 
 def covered(answered: Run) -> Run:
@@ -130,4 +138,21 @@ def _revised(verdict: Verdict, evidence: Evidence) -> Verdict:
             return replace(verdict, failover=failover)
         case Limit() if evidence not in verdict.limits:
             return verdict.with_limit(evidence)
+        case WidenedByDrift():
+            return _for_real_clocks(verdict, evidence)
     return verdict
+
+
+def _for_real_clocks(verdict: Verdict, widened: WidenedByDrift) -> Verdict:
+    """Keep what a verdict says about all runs, and take back whatever says that a run exists."""
+    is_branching = verdict.property in widened.branching
+    if has_run(verdict):
+        return verdict.as_unknown(widened.border, keeps_trace=False)
+    if verdict.outcome is Outcome.UNKNOWN:
+        holding = tuple(answer for answer in verdict.weaker if answer.holds and not is_branching)
+        return replace(verdict, trace=None, is_hint=False, weaker=holding)
+    # Zones prove such a formula by claims about all runs; see ``adapters/explorer/zones/hulls.py``.
+    if is_branching and not (verdict.is_proof and verdict.extent.unit == "zone"):
+        return verdict.as_unknown(_NEEDS_A_RUN)
+    narrower = None if verdict.narrower is None else _for_real_clocks(verdict.narrower, widened)
+    return replace(verdict, failover=verdict.failover and verdict.failover.as_upper_bound(), narrower=narrower)

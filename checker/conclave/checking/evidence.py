@@ -104,6 +104,16 @@ class Unreached(NamedTuple):
     lines: tuple[UnreachedLines, ...]
 
 
+class WidenedByDrift(NamedTuple):
+    """The verdicts are about widened durations, whose runs become the unknown ``border``.
+
+    branching: the properties that are CTL formulas.
+    """
+
+    border: Stop
+    branching: Collection[str]
+
+
 class Figure(NamedTuple):
     """Replaces the known time without a leader."""
 
@@ -157,6 +167,7 @@ Evidence = (
     | CutShort
     | Limit
     | Figure
+    | WidenedByDrift
     | str
 )
 """A ``Limit`` applies to all verdicts, and a string is a note."""

@@ -254,7 +254,7 @@ def compare_rate(seed, folder):
 
 
 @pytest.mark.soundness
-@batches(1, middle=12, full=200)
+@batches(2, middle=12, full=200)
 def test_stretched_zones_agree_with_ticks(seeds: range, tmp_path) -> None:
     require_answers(sum((compare_rate(seed, tmp_path) for seed in seeds), Counter()))
 
@@ -276,6 +276,6 @@ def compare_budget(seed, folder):
 
 
 @pytest.mark.soundness
-@batches(1, middle=12, full=200)
+@batches(2, middle=12, full=200)
 def test_a_budget_agrees_with_ticks(seeds: range, tmp_path) -> None:
     assert sum((compare_budget(seed, tmp_path) for seed in seeds), Counter())["zone"]

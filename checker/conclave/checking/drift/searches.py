@@ -13,7 +13,7 @@ from conclave.checking.asking.search import sample
 from conclave.checking.asking.unknown import out_of_time, stop_with_remedy
 from conclave.checking.decision import decide, has_run
 from conclave.checking.dispatch import dispatch
-from conclave.checking.evidence import Answer, Carries, CutShort, Doubt
+from conclave.checking.evidence import Answer, Carries, CutShort, Doubt, WidenedByDrift
 from conclave.language.data.sizes import size_overrides
 from conclave.language.data.variant import ClockSetting, copy_model, variant_of
 from conclave.language.formulas.formula import is_ctl
@@ -23,14 +23,8 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.outage import Failover
-from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.semantics.results.verdict import Run, Stop, Verdict
 
-_NEEDS_A_RUN = Stop(
-    Cause.UNSUPPORTED,
-    "this CTL formula asks which runs exist, and durations that are widened by the drift have too many; "
-    "state it with @reachable, or with eventually",
-)
 _TIME_ENDED = "durations that are widened by the drift give no proof, and the search for a real run"
 
 Confirm = Callable[[Verdict], Verdict | None]
@@ -45,32 +39,8 @@ def with_clocks(model: Model, clocks: ClockSetting | None) -> Model:
 def proofs_of(request: Request, widened: Run, border: Stop) -> Run:
     """Return what a result of widened durations says about real clocks. Each run becomes the unknown ``border``."""
     branching = {prop.name for prop, formula in request.selection.temporal if is_ctl(formula)}
-
-    def carried(verdict: Verdict) -> Verdict:
-        if has_run(verdict):
-            return verdict.as_unknown(border, keeps_trace=False)
-        if verdict.outcome is Outcome.UNKNOWN:
-            holding = tuple(answer for answer in verdict.weaker if answer.holds and verdict.property not in branching)
-            return replace(verdict, trace=None, is_hint=False, weaker=holding)
-        # Zones prove such a formula by claims about all runs; see ``adapters/explorer/zones/hulls.py``.
-        if verdict.property in branching and not (verdict.is_proof and verdict.extent.unit == "zone"):
-            return verdict.as_unknown(_NEEDS_A_RUN)
-        narrower = None if verdict.narrower is None else carried(verdict.narrower)
-        return replace(verdict, failover=_upper_bound(verdict.failover), narrower=narrower)
-
-    return replace(
-        widened,
-        model=with_clocks(widened.model, None),
-        parameters=shown_parameters(request.model),
-        verdicts=tuple(map(carried, widened.verdicts)),
-    )
-
-
-def _upper_bound(failover: Failover | None) -> Failover | None:
-    if failover is None or failover.time is None:
-        return None
-    is_bound = failover.is_exact or failover.is_upper_bound
-    return replace(failover, is_exact=False, is_upper_bound=True, trace=None, explanation="") if is_bound else None
+    carried = decide(widened, [WidenedByDrift(border, branching)])
+    return replace(carried, model=with_clocks(widened.model, None), parameters=shown_parameters(request.model))
 
 
 class DriftSearches:
@@ -165,7 +135,7 @@ class DriftSearches:
     def confirm_failover(self, model: Model) -> None:
         """Take the time without a leader from a copy whose runs are real, if widened durations give no upper bound."""
         for proof in self._widened.verdicts:
-            if proof.failover is None or _upper_bound(proof.failover) is not None or self._stop() is not None:
+            if proof.failover is None or not self.result.verdict(proof.property).is_proof or self._stop() is not None:
                 continue
             question = follow_up(self._request, model, [proof.property], budgets.FIXED_RATES_STATES[0])
             with asking_all("fixed rates"):

@@ -22,7 +22,10 @@ from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.faults.partial_sends import unsent
 from conclave.language.model import RuleAction, State
 from conclave.language.network import Order
+from conclave.language.rules import Pace
 from conclave.language.timeouts.expansion import slow_link
+from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import has_fine_ticks
 from conclave.semantics.interpreter.interpreter import Message
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome
@@ -356,6 +359,11 @@ class BlameAnalysis:
             yield Hypothesis(text, (without,))
         elif step.rule.function is slow_link:
             yield Hypothesis(faults.describe_stall(step), (without,))
+        elif step.rule.timing is Pace.TICK and has_fine_ticks(self.trace.model):
+            same = [other.number for other in self.trace if other.step == step.step]
+            if number == same[0]:
+                time = len(same) * timing_of(self.trace.model).resolution
+                yield Hypothesis(f"clocks drift by {time} in {step.step}, from step {number} on", (without,))
         elif step.rule.network is None:
             summary = (step.rule.function.__doc__ or "").strip().partition("\n")[0].partition(". ")[0].rstrip(".")
             meaning = f' ("{summary}")' if summary else ""

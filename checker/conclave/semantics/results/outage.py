@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from conclave.base.text import Context, Phrase, Text, join_clauses
@@ -88,6 +88,12 @@ class Failover:
 
     def __str__(self) -> str:
         return self.length + self.caveat
+
+    def as_upper_bound(self) -> Failover | None:
+        """Return what the time says about a model with fewer runs, if anything."""
+        if self.time is None or not (self.is_exact or self.is_upper_bound):
+            return None
+        return replace(self, is_exact=False, is_upper_bound=True, trace=None, explanation="")
 
     @property
     def text(self) -> str:

@@ -28,6 +28,6 @@ def _describe_rates(model: Model) -> str:
 
 
 def _clause(names: list[str], rate: Fraction) -> str:
-    deviation = show_rate(Fraction(f"{float(abs(rate - 1)):.4g}"))
+    deviation = show_rate(Fraction(f"{float(abs(rate - 1)):.3g}"))
     pace = "on time" if rate == 1 else f"{deviation} {'fast' if rate > 1 else 'slow'}"
     return f"{join_with_and(names)} {'runs' if len(names) == 1 else 'run'} {pace}"
