@@ -249,7 +249,8 @@ def compare_rate(seed, folder):
     if not timing_of(model).has_durations or "drift_rate" not in model.declared_parameters:
         return Counter()
     clocks = ClockSetting((("node 0", Fraction(1, 2)),) if seed % 3 == 2 else None)
-    parameters = {"drift_rate": "50%" if clocks.rates else "10%", "resolution": timing_of(model).resolution}
+    tick = Fraction(timing_of(model).resolution) / 2  # a period of one tick would be widened to 0, and flood its link
+    parameters = {"drift_rate": "50%" if clocks.rates else "10%", "resolution": tick}
     return compare(copy_model(model, parameters=parameters, variant=Variant(clocks=clocks)), seed, properties)
 
 
