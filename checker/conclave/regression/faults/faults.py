@@ -181,7 +181,8 @@ def _longest_wait(model: Model) -> float:
     """Return the longest duration of any timer. Starts within that time put the timers into every phase."""
     clock = timing_of(model)
     of_timers = (model.variables[timer.variable].leaves[timer.leaf].high for timer in bound_timers(model))
-    return max([1, *clock.waits.values(), *of_timers]) * clock.resolution
+    longest: float = max([1, *clock.waits.values(), *of_timers]) * clock.resolution
+    return longest
 
 
 def accepts(parameter: Parameter, value: Any) -> bool:
