@@ -70,9 +70,6 @@ def _of_model(model: Model) -> Iterator[TickFeature]:
     timing = timing_of(model)
     if has_drift_steps(model):
         yield TickFeature("drift= counts them", "give the drift as a rate, as in drift_rate=1%")
-    for name, links in model.networks.items():
-        if links.is_monotonic:
-            yield TickFeature(f"{name} keeps every message forever", "give duplicates= a number")
     if timing.waits_for_halts:
         yield TickFeature("the model has a Timer, but its timeouts have no durations", "give them after=")
     for name, timeout in timing.timeouts.items():

@@ -5,9 +5,11 @@ from random import Random
 
 import pytest
 
-from conclave import ANY
+from conclave import ANY, UNLIMITED
 from conclave.base.errors import UsageError
+from conclave.checking.dispatch import dispatch
 from conclave.checking.loading.find_model import find_model
+from conclave.semantics.requests.request import Request
 from tests.engines.zones.test_against_ticks import compare, require_answers
 from tests.generation.examples import batches
 from tests.laws.subjects import TIMED_FAMILIES, subject
@@ -74,7 +76,7 @@ GUARDS = ["True", "True", "number != self.last[i]", "number != 0 or self.leads[i
 OBSERVED = ["self.leads[i]", "not self.leads[i]", "self.net.count(0, i) == 0", "1 in self.net.between(0, i)"]
 
 
-def bursts(seed, folder):
+def bursts(seed, folder, **further):
     """Return a model whose invariants ask which messages can have arrived by which time."""
     random = Random(seed)
     n = random.choice([2, 2, 3])
@@ -94,17 +96,18 @@ def bursts(seed, folder):
     faults = {"slow_links": 0} | FEATURES[seed % len(FEATURES)] | random.choice(FAULTS)
     if faults["slow_links"]:
         faults["longest_stall"] = random.randint(1, 4)
-    return find_model(str(path))(n=n, latency=random.randrange(4), **faults)
+    parameters = {"n": n, "latency": random.randrange(4)} | faults | further
+    return find_model(str(path))(**parameters)
 
 
-def compare_election(seed, folder):
+def compare_election(seed, folder, **further):
     random = Random(seed)
     question = subject(f"{random.choice(TIMED_FAMILIES)}-{seed}")
     path = folder / f"model_{seed}.py"
     path.write_text(question.source)
     faults = {"slow_links": 0} | FEATURES[seed % len(FEATURES)] | random.choice(FAULTS)
     try:
-        model = find_model(f"{path}:{question.class_name}")(**dict(question.parameters) | faults)
+        model = find_model(f"{path}:{question.class_name}")(**dict(question.parameters) | faults | further)
     except UsageError:  # the family has no such fault
         return Counter()
     return compare(model, seed)
@@ -119,3 +122,23 @@ def test_bursts(seeds: range, tmp_path) -> None:
 @batches(12, full=600)
 def test_elections(seeds: range, tmp_path) -> None:
     require_answers(sum((compare_election(seed, tmp_path) for seed in seeds), Counter()))
+
+
+@pytest.mark.middle
+@batches(7, full=200)
+def test_links_that_keep_every_message(seeds: range, tmp_path) -> None:
+    faults = {"order": ANY, "losses": UNLIMITED, "duplicates": UNLIMITED}
+    require_answers(sum((compare_election(seed, tmp_path, **faults) for seed in seeds), Counter()))
+
+
+@pytest.mark.middle
+@batches(4, full=100)
+def test_a_latency_of_thousands_of_ticks(seeds: range, tmp_path) -> None:
+    """The interpreter then keeps the ages of messages in another form."""
+    for seed in seeds:
+        coarse = bursts(seed, tmp_path, order=ANY, latency=2)
+        fine = bursts(seed, tmp_path, order=ANY, latency=2, resolution=0.001)
+        ticks = dispatch(Request(coarse, threads=1, prefers_zones=False), "explorer")
+        zones = dispatch(Request(fine, threads=1, prefers_zones=True), "explorer")
+        assert zones.figures.has_zones
+        assert zones.violated.keys() == ticks.violated.keys(), seed

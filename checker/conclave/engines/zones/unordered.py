@@ -34,9 +34,13 @@ def unordered_step(
     assert network is not None
     links = model.networks[network]
     if move.rule.network is None:
-        variable, ends, place = links.last_sent, arguments[:2], -1 - arguments[2].value
+        variable = links.last_sent
+        ends = arguments[:2]
+        place = -1 - arguments[2].value
     else:
-        variable, ends, place = network, arguments[1::-1], move.block.place
+        variable = network
+        ends = arguments[1::-1]
+        place = move.block.place
     stored = entry(_queues(space, location, nodes, variable), indices_of(ends))[place]
 
     gaps = space.system.gaps
