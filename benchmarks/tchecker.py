@@ -15,12 +15,12 @@ from itertools import count
 from pathlib import Path
 
 from benchmarks import automata, page
-from benchmarks.drafts.vrrp import PRIORITY
 from benchmarks.peers import Conclave
 from benchmarks.process import ROOT, Failed, run
 
 PROGRAM = "tck-reach"
 _ALGORITHM = "aLU-covreach"
+_VRRP_PRIORITIES = (200, 100, *range(50, 0, -4))
 _MINUTE = 60
 _TIMED_OUT = 124
 """The exit status of ``timeout``."""
@@ -50,7 +50,7 @@ def heartbeat(n: int, latency: int = 7, verdict: str = "holds") -> Case:
 
 
 def vrrp(n: int, latency: int = 5, verdict: str = "holds") -> Case:
-    timeouts = [3000 + round(1000 * (256 - priority) / 256) for priority in PRIORITY[:n]]
+    timeouts = [3000 + round(1000 * (256 - priority) / 256) for priority in _VRRP_PRIORITIES[:n]]
     source = partial(automata.ranked, timeouts, 1000, latency, announces=True)
     return Case(f"VRRP n={n}, latency {latency}", f"benchmarks/drafts/vrrp.py n={n} latency={latency}", source, verdict)
 

@@ -1,12 +1,13 @@
 """The features that zones cannot take, so that the explorer searches tick by tick. An *unknown* names them."""
 
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
 from typing import NamedTuple
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import UsageError
 from conclave.base.text import join_sentences
+from conclave.checking.decision import decide
+from conclave.checking.evidence import Weaker
 from conclave.language.faults.clocks import has_drift_steps
 from conclave.language.formulas.formula import steps_of
 from conclave.language.model import Model
@@ -15,7 +16,7 @@ from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
-from conclave.semantics.results.verdict import Run, Verdict
+from conclave.semantics.results.verdict import Run
 
 ROUND_DURATIONS = "round all times to multiples of a longer tick"
 
@@ -86,10 +87,5 @@ def with_tick_features(result: Run, features: Iterable[TickFeature]) -> Run:
     if not clauses:
         return result
     sentence = f"Time passes in single ticks of {timing_of(result.model).resolution}, {'; and '.join(clauses)}"
-
-    def explained(verdict: Verdict) -> Verdict:
-        if not verdict.lacked_resources and verdict.cause is not Cause.INTERRUPT:
-            return verdict
-        return replace(verdict, reason=join_sentences(verdict.reason, sentence))
-
-    return replace(result, verdicts=tuple(map(explained, result.verdicts)))
+    stopped = (one for one in result.verdicts if one.lacked_resources or one.cause is Cause.INTERRUPT)
+    return decide(result, (Weaker(one.property, one.weaker, join_sentences(one.reason, sentence)) for one in stopped))
