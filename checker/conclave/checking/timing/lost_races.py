@@ -9,6 +9,7 @@ from conclave.checking.timing.sums import LATE_MESSAGE, Chains, Wait, continued,
 from conclave.checking.timing.unordered import is_heartbeat
 from conclave.engines.counterexamples.counterfactual import Counterfactual
 from conclave.language.properties import Property, Scope
+from conclave.language.rules import Pace
 from conclave.language.timeouts.parameters import LONGEST_STALL
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.interpreter import Interpreter
@@ -97,6 +98,8 @@ def _with_restart(trace: Trace, expiry: TraceStep, trials: Counterfactual | None
 
 
 def _event(trace: Trace, step: TraceStep) -> str:
+    if step.rule.timing is Pace.TICK and not step.is_fault_of_environment:
+        return "the countdown of a timer"
     if step.received is None:
         return str(step.step)
     return f"the message from {node_name(trace.model, step.received.source)}"

@@ -100,8 +100,9 @@ def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run
     assert result.figures is not None
     longest = max(longest_waits(request.model))
     rest = replace(request, properties=names, on_partial_result=None)
-    if longest > _SHORT_TIMER or not own_timers(request.model):
-        if result.figures.states * longest > _TICKS_PER_STATE * limit:
+    has_timers = bool(own_timers(request.model))  # these take each of their values
+    if longest > _SHORT_TIMER or not has_timers:
+        if result.figures.states * longest > (1 if has_timers else _TICKS_PER_STATE) * limit:
             return result
         rest = replace(rest, max_states=limit)
     found = logged_search(EXPLORER, check_with_ticks, rest)
