@@ -11,7 +11,7 @@ from conclave.checking.evidence import Weaker
 from conclave.language.faults.clocks import has_drift_steps
 from conclave.language.formulas.formula import steps_of
 from conclave.language.model import Model
-from conclave.language.rules import FairnessGroup
+from conclave.language.rules import FairnessGroup, Pace
 from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
@@ -71,8 +71,9 @@ def _of_model(model: Model) -> Iterator[TickFeature]:
     timing = timing_of(model)
     if has_drift_steps(model):
         yield TickFeature("drift= counts them", "give the drift as a rate, as in drift_rate=1%")
-    if timing.waits_for_halts:
-        yield TickFeature("the model has a Timer, but its timeouts have no durations", "give them after=")
+    for rule in model.rules if timing.waits_for_halts else ():
+        if timing.is_random_tie(rule) or (timing.waits_for_others(rule) and rule.timing is Pace.PROMPT):
+            yield TickFeature(f"the random or prompt timeout {rule.method} has no duration", "give it one with after=")
     for name, timeout in timing.timeouts.items():
         if timeout.can_tie and not timeout.has_deadline:
             yield TickFeature(f"the random timeout {name} has no duration", "give it a range with after=")
