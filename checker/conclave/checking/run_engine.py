@@ -54,7 +54,8 @@ def _check_any_clocks(request: Request, name: str, supervisor: Supervisor) -> Ru
     """Hand a model whose clocks drift to ``drift/``, which checks copies of it."""
     check = partial(_check, supervisor=supervisor)
     model = request.model
-    if not timing_of(model).has_durations or variant_of(model).clocks is not None:
+    may_drift = model.parameters.get("drift_rate") or (timing_of(model).has_durations and has_drift_steps(model))
+    if not may_drift or variant_of(model).clocks is not None:
         return check(request, name)
     from conclave.language.timeouts.rates import drift_rate_of
 

@@ -146,15 +146,15 @@ def runs(model: TimedModel, *clock: Plain) -> bool:
 
 def count_down(model: TimedModel, *clock: Plain) -> None:
     """Decrement every running timer, optionally only those on the given clock."""
-    _pass_ticks(model, 1, [timer for timer in model._timers if not clock or timer.clock == clock[0]])
+    pass_ticks(model, 1, [timer for timer in model._timers if not clock or timer.clock == clock[0]])
 
 
 def skip_ticks(model: TimedModel, ticks: int) -> None:
     """Count down so many times. This is no intrinsic: only the interpreter can take a step that calls it."""
-    _pass_ticks(model, ticks, model._timers)
+    pass_ticks(model, ticks, model._timers)
 
 
-def _pass_ticks(model: TimedModel, ticks: int, timers: Sequence[TimerLeaf]) -> None:
+def pass_ticks(model: TimedModel, ticks: int, timers: Sequence[TimerLeaf]) -> None:
     state = model._state
     for variable, group in groupby(timers, key=attrgetter("variable")):
         typ = model.variables[variable]

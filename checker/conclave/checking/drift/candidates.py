@@ -98,9 +98,9 @@ def lateness(trace: Trace) -> Counter[str]:
     return scores
 
 
-def slow_sets(clocks: Collection[str], suspect: Trace) -> list[frozenset[str]]:
+def slow_sets(clocks: Collection[str], suspect: Trace | None) -> list[frozenset[str]]:
     """Return the sets of clocks to slow down while the others are fast, beginning with those that a run suggests."""
-    scores = lateness(suspect)
+    scores = Counter[str]() if suspect is None else lateness(suspect)
     ranked = sorted(clocks, key=lambda name: -scores[name])
     everyone = frozenset(clocks)
 

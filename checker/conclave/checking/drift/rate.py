@@ -1,9 +1,11 @@
 """Checks a model with a ``drift_rate``."""
 
 from collections.abc import Iterator
+from itertools import chain
 from math import ceil
 
 from conclave.base.deadline import Cause
+from conclave.base.errors import UsageError
 from conclave.base.exact import as_fraction
 from conclave.checking.asking.follow_up import Ask, follow_up
 from conclave.checking.drift.candidates import EXACT, RateChoice, Rates, slow_sets
@@ -13,8 +15,10 @@ from conclave.language.data.variant import ClockSetting, copy_model
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import RESOLUTION
 from conclave.language.timeouts.rates import DRIFT_RATE, drift_rate_of, refuse_drift_rate, show_rate
-from conclave.language.timeouts.stretching import clocks_of, fixed_rates
+from conclave.language.timeouts.stretching import fixed_rates
+from conclave.language.timeouts.timer_clocks import clocks_of
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import has_drifting_timers, has_fine_ticks
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EVERY_N, SIMULATE
 from conclave.semantics.results.verdict import Run, Stop, Verdict
@@ -32,6 +36,8 @@ def check_with_rate(request: Request, engine: str, check: Ask) -> Run:
             refuse_drift_rate(request.model, flag)
 
     model = request.model
+    if has_drifting_timers(model):
+        return _check_with_timers(request, engine, check)
     needs_ticks = engine not in (SIMULATE, EVERY_N) and any(tick_features(request, engine))
     widened = with_clocks(_in_coarse_ticks(model) if needs_ticks else model, ClockSetting())
     searches = DriftSearches(request, engine, check, widened, _border(widened))
@@ -50,9 +56,29 @@ def check_with_rate(request: Request, engine: str, check: Ask) -> Run:
     return searches.result
 
 
+def _check_with_timers(request: Request, engine: str, check: Ask) -> Run:
+    model = request.model
+    if not has_fine_ticks(model):
+        raise UsageError(
+            f"{DRIFT_RATE} needs timers of many ticks: give their real durations, as in milliseconds, or give drift="
+        )
+    for cause, way_round in tick_features(request, engine):
+        raise UsageError(f"with a Timer, {DRIFT_RATE} needs zones, but {cause}: {way_round}")
+
+    searches = DriftSearches(request, engine, check, with_clocks(model, ClockSetting()), _border(model))
+    exact = _with_exact_clocks(model)
+    clocks = clocks_of(model)
+    rates = Rates(1 - drift_rate_of(model), 1 + drift_rate_of(model))
+    drifting = (with_clocks(model, ClockSetting(rates.of(clocks, slow))) for slow in slow_sets(clocks, None))
+    searches.refute(chain([exact], drifting), _if_real)
+    if searches.lacks_failover:
+        searches.confirm_failover(exact)
+    return searches.result
+
+
 def _border(widened: Model) -> Stop:
     finer = f"a finer {RESOLUTION}= than {timing_of(widened).resolution}"
-    remedy = finer if widened.parameters[RESOLUTION] else "the durations that race a wider margin"
+    remedy = finer if widened.parameters.get(RESOLUTION) else "the durations that race a wider margin"
     return Stop(
         Cause.INCONCLUSIVE,
         f"the setting lies at the border for {DRIFT_RATE}={show_rate(drift_rate_of(widened))}: such a run exists if "

@@ -20,11 +20,13 @@ from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import has_drifting_timers
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run, Stop, Verdict
 
+_TOO_LARGE = (Cause.NOT_NEEDED, Cause.MEMORY)
 _TIME_ENDED = "durations that are widened by the drift give no proof, and the search for a real run"
 
 Confirm = Callable[[Verdict], Verdict | None]
@@ -64,7 +66,10 @@ class DriftSearches:
     def suspects(self) -> list[Verdict]:
         """The runs of widened durations, for the properties that are still undecided."""
         undecided = {verdict.property for verdict in self.result.verdicts if not verdict.is_final}
-        return [verdict for verdict in self._widened.with_traces if verdict.property in undecided]
+        found = self._widened.with_traces
+        if has_drifting_timers(self._request.model):  # the interpreter cannot follow a path of widened phases
+            found += [v for v in self._widened.verdicts if v.cause is Cause.INCONCLUSIVE and v.trace is None]
+        return [verdict for verdict in found if verdict.property in undecided]
 
     def accept(self, verdict: Verdict | None) -> None:
         """Take over a verdict with a real run."""
@@ -100,7 +105,7 @@ class DriftSearches:
             with asking_all("fixed rates"):
                 found = self._check(question, EXPLORER)
                 self._take(found, confirm)
-                is_unfinished = any(not v.is_final for v in found.verdicts if v.property in question.properties)
+                is_unfinished = any(v.cause in _TOO_LARGE for v in found.verdicts if v.property in question.properties)
                 if is_unfinished and self.suspects and not found.is_complete and self._stop() is None:
                     self._take(sample(dispatch, self._question(model, None)), confirm)
                     yield model
@@ -109,7 +114,7 @@ class DriftSearches:
 
     def _question(self, model: Model, max_states: int | None) -> Request:
         suspects = self.suspects
-        stall = max(variant_of(verdict.trace.model).extra_stall for verdict in suspects if verdict.trace is not None)
+        stall = max((variant_of(v.trace.model).extra_stall for v in suspects if v.trace is not None), default=0)
         sizes = size_overrides(self._widened.model)
         with suppress(UsageError):
             copy = copy_model(model, sizes=sizes, variant=replace(variant_of(model), extra_stall=stall))

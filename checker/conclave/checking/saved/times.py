@@ -13,7 +13,7 @@ from conclave.language.parameter_text import instantiate, parameters_from_table
 from conclave.language.rules import Pace
 from conclave.language.timeouts.parameters import RESOLUTION
 from conclave.language.timeouts.rates import drift_rate_of
-from conclave.language.timeouts.stretching import clocks_of
+from conclave.language.timeouts.timer_clocks import clocks_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_waits
 

@@ -24,7 +24,7 @@ from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.zones.automaton import Automaton
-from conclave.engines.zones.concrete import run_of
+from conclave.engines.zones.following import run_of
 from conclave.engines.zones.kernels_runs import MODEL_ERROR
 from conclave.engines.zones.runs import Find, TimedWalker
 from conclave.engines.zones.space import Undecided

@@ -30,7 +30,9 @@ from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.model import Model
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step
+from conclave.language.timeouts.stretching import fixed_rates
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import has_drifting_timers
 from conclave.semantics.native.successors import Words
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.transitions.evaluate_expr import evaluator
@@ -51,6 +53,8 @@ def random_walk(search: ZoneSearch, model: Model, seed: int) -> list[Visit]:
 
     Raise ``AuditError`` if the automaton cannot follow it, or a predicate has another value in it.
     """
+    if has_drifting_timers(model) and fixed_rates(model):  # such zones prove nothing, and only propose runs
+        return []
     random = Random(seed)
     kind = _FoldedWalk if search.space.automaton.is_folded else _Walk
     walk = kind(search, model, random.choice(initial_locations(search.space).tolist()), random)
@@ -118,22 +122,36 @@ class _Walk:
     def _wait(self, ticks: int) -> None:
         """Let some ticks pass, and cross the cuts on the way."""
         while ticks:
-            passed = min([ticks, *self._ticks_to_cuts()])
+            passed = min([ticks, *self._ticks_to_cuts().values()])
             self._require(passed > 0, "the timers count down")
             self._delay(passed)
             self._cross()
             ticks -= passed
 
-    def _ticks_to_cuts(self) -> list[int]:
-        clocks = self._space.automaton.clocks
-        first = self._space.array(self._location.first_clock, len(clocks.slots), np.uint8)
-        left = invariant_of(self._space, int(self._location)) - self._valuation
-        return [*map(int, left[first[-len(clocks.phases)] :])] if clocks.phases else []
+    def _ticks_to_cuts(self) -> dict[int | None, int]:
+        """Return for each time with a clock what is left of its phase, on an exact clock."""
+        automaton = self._space.automaton
+        if automaton.phases is None:
+            return {}
+        slots = automaton.clocks.slots
+        first = self._space.array(self._location.first_clock, len(slots), np.uint8)
+        stored = self._stored()
+        left: dict[int | None, int] = {}
+        for cell, slot in automaton.clocks.phases.items():
+            below = [cut for cut in automaton.phases.cuts[cell] if cut < stored[cell]]
+            if below and not stored[slot.is_due.data]:
+                left[cell] = stored[cell] - max(below) - int(self._valuation[first[slots.index(slot)]])
+        return left
 
     def _cross(self) -> None:
+        """Mark the times that are at their cuts, and then cross. Widened phases would allow that sooner."""
         moves = self._space.automaton.moves
+        due = {cell for cell, left in self._ticks_to_cuts().items() if not left}
         for successor, label in enumerate(self._labels()):
-            if moves[label].kind is Kind.CROSSING and self._follow(successor, label):
+            if moves[label].kind is not Kind.CROSSING:
+                continue
+            marked = {bound.slot.cell for bound in moves[label].bounds if not bound.is_upper}
+            if (marked & due or not (marked or due)) and self._follow(successor, label):
                 self._cross()
                 return
 

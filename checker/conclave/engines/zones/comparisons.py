@@ -12,7 +12,6 @@ from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.engines.zones.undecided import UnsupportedTime
-from conclave.language.data.types import Plain
 from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, cells_in, postorder
 from conclave.semantics.transitions.substitution import with_args
 
@@ -28,13 +27,13 @@ class TimeCell(NamedTuple):
     """A cell that each tick decrements.
 
     stops: whether it stays at 0, as a ``Timer`` does. If not, only its lowest cut limits what a location knows of it.
-    clock: the node whose clock it follows; None is real time.
+    clock: the name of the clock that it follows; empty for real time.
     """
 
     name: str
     value: Expr
     stops: bool
-    clock: Plain
+    clock: str
 
 
 class Sum(NamedTuple):

@@ -14,7 +14,7 @@ from conclave.engines.search.real_numbers import endless_rounds, step_in
 from conclave.engines.search.restored_runs import FullLink, satisfies
 from conclave.engines.search.search import NoConcreteRun
 from conclave.engines.zones.automaton import Kind, Move
-from conclave.engines.zones.schedule import Event, Schedule
+from conclave.engines.zones.schedule import Event
 from conclave.engines.zones.search import initial_locations
 from conclave.engines.zones.space import Undecided, ZoneSpace
 from conclave.language.classes.bound_rules import Expiry
@@ -127,10 +127,13 @@ class ConcreteRun:
             if edge is not None:
                 move = self._space.automaton.moves[self.labels[edge.label]]
                 self.labels = self.labels[self._space.renamings[edge.renaming].old_labels]
-                if move.kind is Kind.STEP:
-                    self._take([self.step_from(int(edge.source), move)])
-                    self._receive_obsolete()
+                self._take_move(int(edge.source), move)
                 self._nodes = self._nodes[self._space.renamings[edge.renaming].old_nodes]
+
+    def _take_move(self, location: int, move: Move) -> None:
+        if move.kind is Kind.STEP:
+            self._take([self.step_from(location, move)])
+            self._receive_obsolete()
 
     def step_from(self, location: int, move: Move) -> Step | None:
         """Return the step that a move stands for in the last state, which ``location`` represents."""
@@ -211,17 +214,3 @@ class ConcreteRun:
             messages = cells[link.cell]
             if messages and not cells[link.stall] and satisfies(system, link.obsolete, cells, messages[0]):
                 yield link.cell
-
-
-def run_of(space: ZoneSpace, model: Model, schedule: Schedule) -> ConcreteRun:
-    """Return the run of the model that follows a schedule.
-
-    Raise ``FullLink`` if the obsolete messages do not fit.
-    """
-    if space.automaton.is_folded:
-        raise Undecided("a path over folded links need not be a run")
-    run = ConcreteRun(space, model, schedule.start)
-    run.follow(schedule.prefix)
-    if schedule.loop:
-        run.repeat(schedule.loop)
-    return run

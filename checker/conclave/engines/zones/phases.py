@@ -25,8 +25,10 @@ from conclave.engines.zones.kernels_matrix import UNBOUNDED
 from conclave.language.data.types import ScalarLeaf
 from conclave.language.rules import Pace
 from conclave.language.timeouts.clock import NO_DURATION
-from conclave.language.timeouts.waits import own_timers
+from conclave.language.timeouts.timer_clocks import clock_of, phase_stretch
+from conclave.language.timeouts.waits import has_drifting_timers, own_timers
 from conclave.language.timers import AWAITS_START
+from conclave.semantics.compiler.timer_conditions import stretched
 from conclave.semantics.transitions.expr import Expr, Sort, cells_in
 from conclave.semantics.transitions.substitution import substitute
 from conclave.semantics.transitions.system import (
@@ -50,7 +52,7 @@ def time_cells(control: TransitionSystem) -> dict[int, TimeCell]:
     values = cells_of(control.terms, control)
     timers = {control.places[timer.variable][1][timer.leaf]: timer for timer in own_timers(control.model)}
     return {
-        cell: TimeCell(control.cells[cell].name, values[cell], stops=True, clock=timer.clock)
+        cell: TimeCell(control.cells[cell].name, values[cell], stops=True, clock=clock_of(control.model, timer))
         for cell, timer in timers.items()
         if cell not in control.constants
     }
@@ -104,12 +106,24 @@ class Phases:
             kept = terms.number(terms.not_(self._resets[cell]))
             for source, is_copied in self._copies[cell].items():
                 kept = terms.ite(is_copied, terms.int(-numbers[source]), kept)
-            length = terms.sub(time.value, self._next_cut(cell))
+            shortest, longest = self._in_real_time(terms.sub(time.value, self._next_cut(cell)), time.clock)
             runs = self._has_clock(cell)
             if cell in self._holds:
                 runs = terms.and_(runs, terms.not_(cells_of(terms, self.original)[self._holds[cell]]))
-            slots[cell] = Slot(cell, runs, kept, length, length, terms.true, self.due[cell])
+            slots[cell] = Slot(cell, runs, kept, shortest, longest, terms.true, self.due[cell])
         return slots
+
+    def _in_real_time(self, length: Expr, clock: str) -> tuple[Expr, Expr]:
+        """Return the bounds L and U of a phase. A fixed rate is rounded towards an exact clock."""
+        model = self.original.model
+        if not has_drifting_timers(model):
+            return length, length
+        stretch = phase_stretch(model, clock)
+        shortest, longest = stretched(self._terms, stretch, length, length)
+        if stretch.least == stretch.most:
+            return (shortest, shortest) if stretch.most > 1 else (longest, longest)
+        # Steps end a tick before U, but in continuous time they may come right up to the cut.
+        return shortest, self._terms.add(longest, self._terms.int(1))
 
     def settled(self) -> dict[int, Expr]:
         """Return the updates that clear the marks of a step, and forget what no comparison can tell."""
@@ -190,6 +204,9 @@ class Phases:
         if self._holds.get(question.cell) != self._holds.get(question.other):
             use = "compares {}, of which one waits for the start of its node"
             raise self._comparisons.refusal(use, [question.cell, question.other])
+        cells = question.cell, question.other
+        if has_drifting_timers(self.original.model) and len({self.times[cell].clock for cell in cells}) > 1:
+            raise self._comparisons.refusal("compares {}, whose clocks drift apart", cells)
         return self._flag(f"exceeds by at most {question.limit}", question.cell, question.other)
 
     # The analysis.

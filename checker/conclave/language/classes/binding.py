@@ -44,6 +44,7 @@ from conclave.language.timeouts.expansion import (
 )
 from conclave.language.timeouts.parameters import leader_limit, start_window
 from conclave.language.timeouts.timing import TIMING, blank_timing, timing_of
+from conclave.language.timeouts.waits import has_drifting_timers
 from conclave.language.timers import TimerLeaf, tick, timers_of
 
 MAX_LEAVES = 100_000
@@ -244,11 +245,13 @@ def _bind_rules(model: BoundModel, initializers: _Initializers) -> None:
     rules += unsent_rules(model)
     if start_window(model):
         rules += _bind_late_starts(model, initializers)
-    if model._timers and model.parameters.get("drift_rate"):
-        from conclave.language.timeouts.rates import drift_rate_of
+    if has_drifting_timers(model):
+        from conclave.language.timeouts.timer_clocks import remainder_variables
 
-        if drift_rate_of(model):
-            raise UsageError("drift_rate does not work with a Timer: give drift=")
+        for name, variable_type, initial in remainder_variables(model):
+            model.variables[name] = variable_type
+            vars(model)["_state"][name] = initial
+            initializers[name] = (initial, None)
     if timing_of(model).has_durations:
         _bind_clock(model, rules, initializers)
     elif leader_limit(model) is not None:

@@ -17,7 +17,7 @@ from conclave.language.timeouts.clock import Stretch
 from conclave.language.timeouts.parameters import RESOLUTION
 from conclave.language.timeouts.rates import drift_rate_of
 from conclave.language.timeouts.resolution import common_factor
-from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import has_drifting_timers
 
 SHARED_CLOCK = "the environment"
 """The clock of the timers that belong to no process, such as the expiry of a row."""
@@ -28,6 +28,8 @@ _WIDENED_TICKS = 500_000
 
 def drifting_resolution(model: Any, exact_tick: Time, unit: Fraction, longest_time: Time) -> Time:
     """Return the length of a tick, given the one with exact clocks. ``unit`` divides all durations."""
+    if has_drifting_timers(model):
+        return exact_tick
     setting = _setting_of(model)
     tick = as_fraction(exact_tick)
     is_given = bool(model.parameters[RESOLUTION])
@@ -49,7 +51,10 @@ def stretch_of(model: Any, clock: str, is_node: bool, resolution: Time) -> Stret
     setting = _setting_of(model)
     if setting.rates is not None:
         factor = 1 / dict(setting.rates).get(clock, Fraction(1))
-        return Stretch(factor, factor)
+        if not has_drifting_timers(model):
+            return Stretch(factor, factor)
+        # Zones then only propose runs, and the interpreter counts each timeout on its own clock.
+        return Stretch(factor, factor, may_round=True) if variant_of(model).is_control else Stretch()
     if setting.halves_drift:
         return Stretch(slack=slack_of_real_time(model, resolution))
     if setting.replaces_drift:
@@ -72,11 +77,6 @@ def on_slowest_clock(model: Any, time: Time, exact_tick: Time) -> Time:
 
 def clock_name(process: str, is_node: bool) -> str:
     return f"node {process}" if is_node else process
-
-
-def clocks_of(model: Any) -> list[str]:
-    """Return the names of the clocks that drive a timer."""
-    return sorted({timer.clock for timer in timing_of(model).timers.values() if timer.clock})
 
 
 def fixed_rates(model: Any) -> Mapping[str, Fraction]:

@@ -11,6 +11,8 @@ from conclave.language.steps import Argument, Step
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import TimerLeaf, bound_timers
 
+NO_DRIFTING_TICKS = "only zones can give a Timer a drift_rate; drift= works with single ticks"
+
 _TICKS = IntType(1, 1 << 60)
 _MAX_COARSE_TICKS = 20
 """If a duration has more, a walk of single ticks sees few expiries, and zones are faster than ticks."""
@@ -22,6 +24,15 @@ def own_timers(model: Any) -> list[TimerLeaf]:
         return []
     of_clock = timing_of(model).variables
     return [timer for timer in bound_timers(model) if timer.variable not in of_clock]
+
+
+def has_drifting_timers(model: Any) -> bool:
+    """Return whether a ``Timer`` runs on a clock with a ``drift_rate``; see ``timer_clocks.py``."""
+    if not model.parameters.get("drift_rate") or not model.declared_parameters["drift_rate"].is_rate:
+        return False
+    clocks = variant_of(model).clocks
+    are_exact = clocks is not None and clocks.rates is not None and all(rate == 1 for _, rate in clocks.rates)
+    return not are_exact and bool(own_timers(model))
 
 
 def longest_waits(model: Any) -> list[int]:

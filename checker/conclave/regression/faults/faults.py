@@ -14,7 +14,7 @@ from itertools import combinations
 from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.checking.questions import default_timing
+from conclave.checking.questions import default_timing, uses_zones
 from conclave.language.classes.bytecode import declaration_dependencies
 from conclave.language.classes.marks import mark_value
 from conclave.language.classes.referenced_names import names_in, reachable_names
@@ -36,10 +36,12 @@ from conclave.language.partitions import Topology
 from conclave.language.party import party_argument
 from conclave.language.rules import RuleKind, RuleMark
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
-from conclave.language.timeouts.parameters import SLOW_LINKS, START_WITHIN, has_durations, has_start_parameter
+from conclave.language.timeouts.parameters import SLOW_LINKS, START_WITHIN, has_start_parameter
 from conclave.language.timeouts.rates import DRIFT_RATE, has_rate_parameter
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timers import bound_timers, declares_timer
+from conclave.language.timeouts.waits import own_timers
+from conclave.language.timers import bound_timers
+from conclave.semantics.requests.request import Request
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.systems.programs.program import SHARED_PARTY
 
@@ -131,7 +133,7 @@ def faults_of(cls: type[Model]) -> list[Fault]:
     faults += [Fault(_TIMING[name], {name: 1}) for name in default_timing(cls)]
     if has_start_parameter(cls):
         faults.append(_STAGGERED_START)
-    if has_rate_parameter(cls) and has_durations(cls) and not declares_timer(cls.declared_variables):
+    if has_rate_parameter(cls):
         faults.append(_CLOCK_RATE)
     own = (*_of_parties(cls), *_of_networks(cls), *_of_rules(cls))
     for fault in sorted(own, key=lambda fault: fault.is_variant):
@@ -165,6 +167,13 @@ def with_default_timing(cls: type[Model], fault: Fault, given: Collection[str]) 
     names = [fault.name] if fault.values else []
     names += [f"{_TIMING[name]}s" for name in timing]
     return Fault(" + ".join(names), {**fault.values, **timing}, is_variant=fault.is_variant)
+
+
+def fits(model: Model, fault: Fault) -> bool:
+    """Return whether a fault applies with these durations. A rate cannot divide the few ticks of a short ``Timer``."""
+    if fault != _CLOCK_RATE or not own_timers(model):
+        return True
+    return uses_zones(Request(model))
 
 
 def in_units_of(model: Model, fault: Fault) -> Fault:

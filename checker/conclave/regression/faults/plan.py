@@ -110,7 +110,7 @@ class FaultPlan:
             is_new = all(values != known.values for known in singles)
             if values and is_new and not self.question.given & values.keys() and not is_refused:
                 singles.append(faults.in_units_of(self.model, replace(fault, values=values)))
-        return [fault for fault in singles if self._is_accepted(fault)]
+        return [fault for fault in singles if self._is_accepted(fault) and faults.fits(self.model, fault)]
 
     def _is_accepted(self, fault: Fault) -> bool:
         declared = self.question.cls.declared_parameters

@@ -34,7 +34,8 @@ from conclave.language.network import Order
 from conclave.language.properties import Property, Scope, invariants_of, is_checked_if_enabled
 from conclave.language.rules import Pace
 from conclave.language.steps import Argument
-from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.timing import TooManyTicks, timing_of
+from conclave.language.timeouts.waits import NO_DRIFTING_TICKS, has_drifting_timers
 from conclave.semantics.compiler import partial_sends
 from conclave.semantics.compiler.access_log import ON_COMPILED, AccessLog, CompiledSteps, StepLog
 from conclave.semantics.compiler.candidates import Candidate, all_candidates, link_cells
@@ -128,6 +129,8 @@ def compile_model(
     ``meter``: counts the work, including that on later predicates.
     ``fixed``: if the steps are applied to states that the model may not reach, the cell values that all these share.
     """
+    if has_drifting_timers(model) and not variant_of(model).is_control:
+        raise TooManyTicks(NO_DRIFTING_TICKS)
     with blame_model(model):
         requested = invariants_of(model) if properties is None else properties
         mistakes = mistakes_in_source(model)

@@ -19,6 +19,7 @@ from conclave.language.data.counters import normal_form
 from conclave.language.data.lifted_bounds import ceilings_of, chosen_bounds, ignores_bounds, lifted_lines
 from conclave.language.data.types import Plain
 from conclave.language.data.values import to_view
+from conclave.language.data.variant import variant_of
 from conclave.language.diagnostics.source_positions import exception_position, is_checker_file
 from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.model import Model, Rule, RuleAction, State
@@ -27,7 +28,7 @@ from conclave.language.rules import Pace
 from conclave.language.steps import Argument, LimitRecorder, Step
 from conclave.language.steps import Message as Message
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timeouts.waits import is_wait, own_timers, ticks_of, wait
+from conclave.language.timeouts.waits import has_drifting_timers, is_wait, own_timers, ticks_of, wait
 from conclave.language.timers import skip_ticks
 from conclave.semantics.interpreter import partial_sends
 from conclave.semantics.interpreter.instrumented import Instrumentation, function_that_failed, instrumentation
@@ -80,6 +81,13 @@ class Interpreter:
 
             self.timing = TimedSteps(model, self.steps, self._untimed_obstacle)
 
+        self._drifting = None
+        clocks = variant_of(model).clocks
+        if clocks is not None and clocks.rates and has_drifting_timers(model):
+            from conclave.semantics.interpreter.drifting_timers import DriftingTimers
+
+            self._drifting = DriftingTimers(model, None if self.clocked is None else self.clocked.on_own_clocks)
+
     @cached_property
     def stretches(self) -> "Stretches":
         from conclave.semantics.interpreter.timer_waits import Stretches
@@ -88,6 +96,10 @@ class Interpreter:
 
     def next_deadline(self, state: State) -> int | None:
         """Return the ticks until the next time runs out, if any does. If one tick can pass, so can all of these."""
+        steady = self._steady_ticks(state)
+        return steady if steady is None or self._drifting is None else self._drifting.within(steady)
+
+    def _steady_ticks(self, state: State) -> int | None:
         of_clock = None if self.clocked is None else self.clocked.moment(state).next_deadline
         of_timers = self.stretches.length(state) if self._has_timers else None
         return min(filter(None, (of_clock, of_timers)), default=None)
@@ -167,8 +179,12 @@ class Interpreter:
         A false guard takes precedence even if it follows an exceeded bound or a failed assertion. The model is left in
         the state that the step produced.
         """
-        if self._has_timers and is_wait(step):
+        is_drifting_tick = self._drifting is not None and self._rules[step.rule].timing is Pace.TICK
+        if is_drifting_tick or (self._has_timers and is_wait(step)):
             return self._wait_with_timers(state, step)
+        return self._single_obstacle(state, step)
+
+    def _single_obstacle(self, state: State, step: Step) -> Exception | None:
         if self.timing is not None:
             return self.timing.obstacle(state, step)
         if self.clocked is not None:
@@ -181,13 +197,18 @@ class Interpreter:
         ticks_left = ticks_of(step)
         while True:
             ticks = min(self.next_deadline(state) or ticks_left, ticks_left)
+            before = state
             self.model.load(state)
             skip_ticks(self.model, ticks - 1)
             state = self.model.dump()
             if self.clocked is None:
-                obstacle = self.obstacle(state, tick)
+                obstacle = self._single_obstacle(state, tick)
             else:
                 obstacle = self.clocked.obstacle(state, wait(self.model, ticks))
+            if obstacle is None and self._drifting is not None:
+                after = self.model.dump()
+                self.model.load(self._drifting.corrected(before, after, ticks, self._steady_ticks(before)))
+                sent_messages(self.model).clear()  # asking whether a timeout runs has left these
             ticks_left -= ticks
             if obstacle is not None or not ticks_left:
                 return obstacle

@@ -8,6 +8,7 @@ from conclave.language.data.types import IntType, MapType, Plain, Type
 from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.model import Model
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import has_drifting_timers
 
 
 class ShownVariable(NamedTuple):
@@ -41,7 +42,12 @@ def shown_variables(model: Model) -> Iterator[ShownVariable]:
 
 
 def hidden_names(model: Model) -> frozenset[str]:
-    return frozenset(timing_of(model).variables).union(last_sent_variables(model))
+    hidden = frozenset(timing_of(model).variables).union(last_sent_variables(model))
+    if not has_drifting_timers(model):
+        return hidden
+    from conclave.language.timeouts.timer_clocks import remainder_variables
+
+    return hidden.union(name for name, _, _ in remainder_variables(model))
 
 
 def _as_time(typ: Type, resolution: int) -> Type:

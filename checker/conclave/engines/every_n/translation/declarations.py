@@ -52,6 +52,7 @@ from conclave.language.faults.party_cuts import cut_declarations
 from conclave.language.model import Model
 from conclave.language.network import Network
 from conclave.language.timeouts.parameters import start_window
+from conclave.language.timeouts.waits import NO_DRIFTING_TICKS, has_drifting_timers
 
 UNKNOWN_START = object()
 """Marks a variable that has several initial values, or whose initial value is not known for every n."""
@@ -64,6 +65,8 @@ def vocabulary_of(model: Model, counts_messages: bool = False) -> Vocabulary:
         raise UsageError(f"{name} has no parameter n: --engine every-n needs the number of nodes as n = Param(3)")
     if last_sent_variables(model):
         raise UsageError("--engine every-n cannot cut a step short: leave out partial_sends, or use another engine")
+    if has_drifting_timers(model):
+        raise UsageError(NO_DRIFTING_TICKS)
     if start_window(model):
         raise UsageError("--engine every-n starts all nodes together: for start_within, use --engine explorer")
 

@@ -23,12 +23,13 @@ from conclave.checking.tick_features import ROUND_DURATIONS
 from conclave.engines.liveness.graph.csr import BoolArray
 from conclave.engines.zones.audit import Visit, audit_zones
 from conclave.engines.zones.automaton import Kind
-from conclave.engines.zones.concrete import run_of
+from conclave.engines.zones.following import run_of
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
 from conclave.engines.zones.schedule import Event, schedule_to, stay_in
 from conclave.engines.zones.search import Approximation, ZoneSearch, initial_locations
 from conclave.engines.zones.space import Undecided
+from conclave.engines.zones.undecided import UnrealPath
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty, is_checked_if_enabled
 from conclave.semantics.requests.request import Request
@@ -97,7 +98,13 @@ class ZoneFindings:
 
     def _record_violation(self, prop: Property, location: int) -> None:
         confirm = partial(self._violation, prop, location)
-        self._report(unless_spurious(self._space.system, self.builder, prop, confirm))
+        self._report(self._unless_unreal(prop, confirm))
+
+    def _unless_unreal(self, prop: Property | TemporalProperty, decide: Callable[[], Verdict]) -> Verdict:
+        try:
+            return unless_spurious(self._space.system, self.builder, prop, decide)
+        except UnrealPath as path:
+            return self.builder.unknown(prop, Stop(Cause.INCONCLUSIVE, str(path)))
 
     def _report(self, verdict: Verdict) -> None:
         self.verdicts[verdict.property] = verdict
@@ -184,7 +191,7 @@ class ZoneFindings:
         if prop.name in self.verdicts:
             return
         try:
-            self.verdicts[prop.name] = unless_spurious(self._space.system, self.builder, prop, decide)
+            self.verdicts[prop.name] = self._unless_unreal(prop, decide)
         except Undecided as problem:
             self.undecided.append(prop.name)
             remedy = "count the timers in a larger unit"

@@ -14,7 +14,7 @@ from conclave.engines.liveness.ctl import exists_until
 from conclave.engines.liveness.graph.csr import BoolArray
 from conclave.engines.search.memory.allocation import reserve
 from conclave.engines.zones.automaton import Kind, Move
-from conclave.engines.zones.concrete import run_of
+from conclave.engines.zones.following import run_of
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
 from conclave.engines.zones.kernels_search import Zone
@@ -24,6 +24,7 @@ from conclave.engines.zones.search import BATCH, Approximation, ZoneSearch, has_
 from conclave.engines.zones.space import Undecided
 from conclave.language.data.variant import variant_of
 from conclave.language.model import Model
+from conclave.language.timeouts.waits import has_drifting_timers
 from conclave.semantics.results.outage import Failover
 from conclave.semantics.traces.trace import Trace, with_waits
 
@@ -58,6 +59,9 @@ class Outages:
         zones = self._zones
         timing = self._space.automaton.timing
         idle = self.is_leaderless & zones.enabling(self._space.labels_of(lambda move: move.kind is Kind.IDLING))
+        is_stretched = has_drifting_timers(self._model)  # ``checking/drift/`` takes no run from such zones
+        if is_stretched and (idle.any() or LoopQuery(self.untied, is_fair=False).find(zones, self.is_leaderless)):
+            return Failover(None)
         if idle.any():
             schedule = schedule_to(zones.search, stay_in(self._space, int(zones.locations[idle][0])))
             trace = with_waits(run_of(self._space, self._model, schedule).trace())
@@ -77,6 +81,8 @@ class Outages:
             return Failover(None, is_exact, has_forced_ties=True)
 
         time = longest * timing.resolution
+        if is_stretched:
+            return Failover(time, is_exact, excludes_ties=excludes_ties)
         worst = self._attaining_run(search, excludes_ties) if longest else None
         if worst is not None or not longest:
             return Failover(time, is_exact, worst, excludes_ties)

@@ -37,7 +37,7 @@ from conclave.engines.liveness.graph.valuation import Valuation, holds_somewhere
 from conclave.engines.liveness.ltl.shapes import FormulaShape, conjuncts, shape_of
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.liveness.run_graph import AtomValues
-from conclave.engines.zones.concrete import run_of
+from conclave.engines.zones.following import run_of
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.loops import LoopQuery, may_stop_time
 from conclave.engines.zones.schedule import Schedule, schedule_to, stay_in
