@@ -34,6 +34,7 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import Scope
 from conclave.language.timeouts.parameters import start_window
+from conclave.language.timeouts.waits import has_drifting_timers
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.requests.widening import FACTORS
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER
@@ -291,7 +292,7 @@ def _suggest_every_n(request: Request, result: Run) -> Run:
         if marked_names(type(request.model), MEASURE):
             names += [p.name for p, formula in request.selection.temporal if p.name in may_hold and is_ltl(formula)]
 
-    if not names or start_window(request.model):
+    if not names or start_window(request.model) or has_drifting_timers(request.model):
         return result
 
     # Translating takes a second or two, and every shipped model that has lemmas passes.

@@ -13,6 +13,7 @@ from conclave import (
     Network,
     Param,
     Party,
+    Timer,
     Var,
     check,
     invariant,
@@ -22,6 +23,7 @@ from conclave import (
     when,
 )
 from conclave.checking.drift.budget import can_widen
+from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
 from conclave.errors import UsageError
@@ -91,6 +93,21 @@ class ComputedHandover(Handover):
         self.leads[0] = False
 
 
+class TimerHandover(Handover):
+    lease = Timer(Election.Node, most=Handover.hold)
+
+    @receive(Handover.net)
+    def on_grant(self, i, sender, message):
+        self.lease[i] = self.hold
+
+    def is_leader(self, i):
+        return self.leads[i] or self.lease[i] > 0
+
+    @invariant
+    def compares_clocks(self):
+        return self.hold != 5000 or self.lease[0] >= self.lease[1]
+
+
 class OwnRace(Election):
     """Both timers run on one clock, so the shorter one wins at any rate."""
 
@@ -158,6 +175,34 @@ def test_the_border_of_a_budget(cls) -> None:
     violation = verdict_on("uniqueness", cls(hold=9851, drift=150))
     assert (violation.sign, violation.extent.unit) == ("✗", "zone")
     assert sum(step.rule.name in ("gain_tick", "miss_tick") for step in violation.trace) == 149
+
+
+# With 1%, a leader's time on a slow clock must be below 99/101 of the rival's on a fast one. Each phase costs a tick.
+@pytest.mark.soundness
+@pytest.mark.parametrize(
+    ("model", "parameters", "name", "safe", "unsafe"),
+    [
+        ("kubernetes", {"outages": 1, "renew_deadline": 10000, "retry_period": 2000}, "lease_duration", 12247, 12240),
+        ("lease", {"duration": 15000}, "margin", 302, 295),  # 297.03
+        ("lock", {"cuts": 1, "session_timeout": 10000}, "margin", 201, 196),  # 198.02
+        ("redlock", {"duration": 10000}, "margin", 201, 196),
+        (TimerHandover, {"latency": 50}, "hold", 9750, 9755),  # 9752.5
+    ],
+)
+def test_the_border_with_timers(model, parameters, name, safe, unsafe) -> None:
+    cls = find_model(model) if isinstance(model, str) else model
+    for value, outcome in ((safe, Outcome.HOLDS), (unsafe, Outcome.VIOLATED)):
+        verdict = verdict_on("uniqueness", cls(n=2, drift_rate="1%", **parameters, **{name: value}))
+        assert verdict.outcome is outcome, (value, verdict.reason)
+
+
+def test_nothing_ignores_the_rate_of_a_timer() -> None:
+    assert "drift apart" in verdict_on("compares clocks", TimerHandover(hold=5000, drift_rate="1%")).reason
+    with pytest.raises(UsageError, match="needs timers of many ticks"):
+        check("lease", drift_rate="1%")
+    for engine in ("every-n", "bdd", "induction"):
+        with pytest.raises(UsageError, match="needs zones"):
+            check("lease", duration=100, drift_rate="1%", engine=engine)
 
 
 def test_the_border_with_reordering() -> None:

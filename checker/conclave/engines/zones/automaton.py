@@ -95,7 +95,7 @@ class Automaton:
         self._tick = LabelBlock(0, 1, next(k for k, rule in enumerate(control.rules) if is_tick(rule)), ())
         if self.phases is not None:
             self.clocks.add_phases(self.phases.slots(len(self.clocks.slots)), self.phases.settled())
-        self._before_cuts = {cell: self._not_due(slot) for cell, slot in self.clocks.phases.items()}
+        self._before_cuts = {cell: self._before_cut(slot) for cell, slot in self.clocks.phases.items()}
         self._ended_by_step: set[Slot] = set()
         moves = (*self._steps(), *self._cut_off_steps(), *self._passing_time(), *self._crossings())
         possible = (move for move in moves if terms.or_(move.instance.guard, move.instance.error) is not terms.false)
@@ -265,6 +265,13 @@ class Automaton:
         latest = terms.sub(slot.invariant, terms.int(1))
         applies = terms.and_(*conditions, slot.stops_time)
         return Bound(slot, terms.ite(applies, latest, terms.int(UNBOUNDED)), is_upper=True)
+
+    def _before_cut(self, phase: Slot) -> Bound:
+        """Return the guard that a phase goes on. A widened one may be marked before its deadline."""
+        bound = self._not_due(phase)
+        if phase.l_bound is phase.invariant:
+            return bound
+        return bound._replace(ticks=self._terms.ite(phase.is_due, self._terms.int(-1), bound.ticks))
 
     def _crossings(self) -> Iterator[Move]:
         """Yield the moves that mark a time at its cut, and the crossing, which waits until all of them are marked.
