@@ -103,9 +103,13 @@ class TimerHandover(Handover):
     def is_leader(self, i):
         return self.leads[i] or self.lease[i] > 0
 
+
+class ComparedTimers(TimerHandover):
+    row = Timer(most=20000, initial=20000)
+
     @invariant
     def compares_clocks(self):
-        return self.hold != 5000 or self.lease[0] >= self.lease[1]
+        return self.lease[0] <= self.row
 
 
 class OwnRace(Election):
@@ -197,7 +201,7 @@ def test_the_border_with_timers(model, parameters, name, safe, unsafe) -> None:
 
 
 def test_nothing_ignores_the_rate_of_a_timer() -> None:
-    assert "drift apart" in verdict_on("compares clocks", TimerHandover(hold=5000, drift_rate="1%")).reason
+    assert "drift apart" in verdict_on("compares clocks", ComparedTimers(drift_rate="1%")).reason
     with pytest.raises(UsageError, match="needs timers of many ticks"):
         check("lease", drift_rate="1%")
     for engine in ("every-n", "bdd", "induction"):

@@ -1,6 +1,6 @@
 """Checks a model whose clocks drift, by two searches: widened durations prove, and clocks with fixed rates refute.
 
-Start with ``searches.py``. Only its ``proofs_of`` reads a result of widened durations, and it lets no run through.
+Start with ``searches.py``. A result of widened durations leaves it only by ``proofs_of``, without any run.
 A counterexample belongs to a copy with fixed rates, all of whose runs are real, so it may be shrunk like any other.
 
 ``rate.py`` orders the searches for ``drift_rate``, and ``candidates.py`` chooses the rates to try.

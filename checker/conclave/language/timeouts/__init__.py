@@ -12,4 +12,6 @@ A bound model has one ``Timing`` (``timing.py``), which all other code asks. Sta
 * In any other model, timeouts wait for a halt: see ``semantics/interpreter/timed_steps.py``.
 
 The compiler has a file of the same name for each of the two.
+
+``rates.py`` declares ``drift_rate``. ``stretching.py`` applies it to durations, and ``timer_clocks.py`` to a ``Timer``.
 """
