@@ -35,6 +35,6 @@ The files:
 * A stall of any length: ``folding.py`` says how links fold, and ``kernels_folding.py`` does it.
 * Random runs with a single valuation, which only refute: ``kernels_runs.py`` takes them, and ``runs.py`` shrinks them.
 * Liveness: ``graph.py`` has a path for each run, but also cycles that no run follows. ``loops.py`` tells them apart.
-* Runs: ``schedule.py`` gives delays to a path, and ``following.py`` has the model's own Python take it. ``audit.py``
-  goes the other way, and finds random runs of the Python in the zones.
+* Runs: ``schedule.py`` gives delays to a path, and ``following.py`` has the Python take it (``concrete.py``).
+  ``audit.py`` goes the other way, and finds random runs of the Python in the zones.
 """

@@ -46,11 +46,12 @@ class Stretch(NamedTuple):
     least: Fraction = Fraction(1)
     most: Fraction = Fraction(1)
     slack: int = 0
+    may_round: bool = False
 
     @property
     def grain(self) -> int:
         """The ticks of which a duration must be a multiple, so that a fixed rate rounds nothing."""
-        return self.most.denominator if self.least == self.most else 1
+        return self.most.denominator if self.least == self.most and not self.may_round else 1
 
     def of(self, duration: Duration) -> Duration:
         shortest = max(floor(duration.shortest * self.least) - self.slack, 0)
@@ -59,7 +60,7 @@ class Stretch(NamedTuple):
     @property
     def margin(self) -> int:
         """The ticks at each end of a stretched duration that may be due to slack and rounding."""
-        return self.slack + (self.least != self.most)
+        return self.slack + (self.least != self.most or self.may_round)
 
     def is_wider(self, stretched: Duration, ticks: int) -> bool:
         """Return whether a range spans more than ``ticks`` even on the fastest clock. Drift is no chance."""

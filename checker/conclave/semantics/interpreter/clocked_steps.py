@@ -13,7 +13,7 @@ when it has waited its longest duration. A message is due when it has waited the
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import chain, compress, repeat, takewhile
 from typing import Any
@@ -153,6 +153,20 @@ class ClockedSteps:
         self.model.load(tuple(after.values.values()))
         sent_messages(self.model)[:] = sent
         return None
+
+    def on_own_clocks(self, start: State, end: State, advances: Mapping[str, int]) -> State:
+        """Return the end of a wait, with each timeout advanced by the ticks of its own clock."""
+        before = self.moment(start)
+        after = Moment(self, end)
+        for timer in self.clock.timers.values():
+            waited = before.waited(timer)
+            if before.runs(timer):
+                waited = min(waited + advances[timer.clock], before.duration(timer).longest)
+            after.write(timer.timeout.waited, timer.indices, waited)
+            if timer.duration is None:
+                after.write(timer.timeout.kept, timer.indices, before.read(timer.timeout.kept, timer.indices))
+            self._update_timer(before, after, timer, has_expired=False)
+        return tuple(after.values.values())
 
     def start_of(self, state: State, step: Step) -> State:
         """Return the state in which the method of a step begins. See ``REAL_TIME_RUNS``."""
