@@ -200,6 +200,11 @@ def test_the_border_with_timers(model, parameters, name, safe, unsafe) -> None:
         assert verdict.outcome is outcome, (value, verdict.reason)
 
 
+def test_a_leader_with_a_drifting_timer_renews_forever() -> None:
+    times = {"lease_duration": 15000, "renew_deadline": 10000, "retry_period": 2000}
+    assert verdict_on("recovery", find_model("kubernetes")(n=2, outages=1, drift_rate="1%", **times)).sign == "✓"
+
+
 def test_nothing_ignores_the_rate_of_a_timer() -> None:
     assert "drift apart" in verdict_on("compares clocks", ComparedTimers(drift_rate="1%")).reason
     with pytest.raises(UsageError, match="needs timers of many ticks"):

@@ -18,7 +18,7 @@ from conclave.language.faults.partial_sends import last_sent_variables, network_
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.expansion import DUE
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timeouts.waits import own_timers
+from conclave.language.timeouts.waits import has_drifting_timers, own_timers
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.transitions.expr import Expr
 from conclave.semantics.transitions.system import Instance, LabelBlock, TransitionSystem
@@ -105,6 +105,8 @@ class Automaton:
         self.is_urgent = terms.or_(*prompt, *(slot.is_due for slot in self.clocks.slots))
 
         self._add_leaving()
+        if has_drifting_timers(control.model):
+            self.moves = [self._after_delay(move) if move.kind is Kind.CROSSING else move for move in self.moves]
 
         instances = (
             replace(m.instance, label=k, sends=terms.int(self._signature(m))) for k, m in enumerate(self.moves)
@@ -272,6 +274,13 @@ class Automaton:
         if phase.l_bound is phase.invariant:
             return bound
         return bound._replace(ticks=self._terms.ite(phase.is_due, self._terms.int(-1), bound.ticks))
+
+    def _after_delay(self, crossing: Move) -> Move:
+        """Let a crossing begin only where time can pass. An exact phase never reaches its cut anywhere else."""
+        assert self.phases is not None
+        terms = self._terms
+        guard = terms.and_(crossing.instance.guard, terms.or_(self.phases.is_crossing, terms.not_(self.is_urgent)))
+        return crossing._replace(instance=replace(crossing.instance, guard=guard))
 
     def _crossings(self) -> Iterator[Move]:
         """Yield the moves that mark a time at its cut, and the crossing, which waits until all of them are marked.

@@ -42,14 +42,20 @@ from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.search import ZoneSearch
 from conclave.engines.zones.space import Undecided, ZoneSpace
 from conclave.engines.zones.symmetry import Renamed, find_renamings, identity
-from conclave.engines.zones.undecided import UnsupportedTime
+from conclave.engines.zones.undecided import UnrealPath, UnsupportedTime
 from conclave.language.data.counters import with_dead_counters_of
 from conclave.language.data.sizes import resized
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.language.rules import RuleKind
 from conclave.language.timeouts.parameters import SLOW_LINKS
-from conclave.language.timeouts.waits import control_copy, longest_waits, own_timers
+from conclave.language.timeouts.waits import (
+    NO_DRIFTING_TICKS,
+    control_copy,
+    has_drifting_timers,
+    longest_waits,
+    own_timers,
+)
 from conclave.semantics.frontend.class_body import unchecked_predicates
 from conclave.semantics.native.compiled import NativeSystem, compile_native
 from conclave.semantics.requests.progress import Progress
@@ -85,7 +91,11 @@ def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run
         with Background.of(request) as background:
             check = _ZoneCheck(request, background)
             result = check.run()
+    except UnrealPath as path:
+        return all_unknown(request, EXPLORER, Stop(Cause.INCONCLUSIVE, str(path)))
     except UnsupportedTime as use:
+        if has_drifting_timers(request.model):
+            return all_unknown(request, EXPLORER, Stop(Cause.UNSUPPORTED, f"{use}, and {NO_DRIFTING_TICKS}"))
         feature = TickFeature(str(use), "only set, copy and compare timers, or count them in a larger unit")
         return with_tick_features(logged_search(EXPLORER, check_with_ticks, request), [feature])
     except Undecided as obstacle:
@@ -93,7 +103,7 @@ def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run
     except GaveUp as problem:
         return all_unknown(request, EXPLORER, stop_with_remedy(problem.cause, problem))
     names = [*check.undecided, *_at_horizon_for_good(request, result)]
-    if not names or result.interrupted or result.lacked_resources:
+    if not names or result.interrupted or result.lacked_resources or has_drifting_timers(request.model):
         return result
 
     limit = request.max_states or budgets.TICK_STATES // (10 if result.violated else 1)
