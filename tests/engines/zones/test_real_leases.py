@@ -46,6 +46,19 @@ class Window(Model):
         return self.left != 777
 
 
+class Copy(Model):
+    row = Timer(most=1000, initial=1000)
+    lease = Timer(most=1000)
+
+    @rule
+    def read(self):
+        self.lease = self.row
+
+    @invariant
+    def expires_in_time(self):
+        return self.row > 0 or self.lease == 0
+
+
 def automaton_of(model):
     return Automaton(compile_for_search(Request(control_copy(model)), []))
 
@@ -73,6 +86,13 @@ def test_the_border_is_exact(held, outcome):
     assert result.verdict("uniqueness").outcome is outcome
 
 
+@pytest.mark.soundness
+def test_a_copy_expires_with_its_source():
+    result = check(Copy(), properties=["expires_in_time"])
+    assert result.figures.has_zones
+    assert result.verdict("expires in time").outcome is Outcome.HOLDS
+
+
 def test_failover_takes_a_lease_and_a_period():
     # The standby polls one unit before the row expires.
     assert check(Row(n=2, crashes=1), properties=["recovery"]).failover.time == 15_000 - 1 + 5000
@@ -83,6 +103,7 @@ def test_a_long_wait_is_one_step():
     assert [ticks_of(taken.step) for taken in trace] == [1, 10**8 - 777]
 
 
+@pytest.mark.soundness
 def test_a_wait_hides_no_state_from_a_property():
     model = Window()
     lasso = replay(model, next(model.initial_states()), [Step("start", ()), wait(model, 10**8)], loop_start=0)
