@@ -15,7 +15,6 @@ from collections.abc import Iterable
 from dataclasses import replace
 from functools import reduce
 
-from conclave.base.deadline import Cause
 from conclave.checking.evidence import (
     Answer,
     Assumed,
@@ -42,13 +41,7 @@ from conclave.semantics.results.covering import withdraw_uncovered
 from conclave.semantics.results.limits import Limit
 from conclave.semantics.results.missing_run import stop_for_missing_run
 from conclave.semantics.results.notes import NeverEnabledNote
-from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
-
-_NEEDS_A_RUN = Stop(
-    Cause.UNSUPPORTED,
-    "this CTL formula asks which runs exist, and durations that are widened by the drift have too many; "
-    "state it with @reachable, or with eventually",
-)
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 
 def covered(answered: Run) -> Run:
@@ -153,6 +146,6 @@ def _for_real_clocks(verdict: Verdict, widened: WidenedByDrift) -> Verdict:
         return replace(verdict, trace=None, is_hint=False, weaker=holding)
     # Zones prove such a formula by claims about all runs; see ``adapters/explorer/zones/hulls.py``.
     if is_branching and not (verdict.is_proof and verdict.extent.unit == "zone"):
-        return verdict.as_unknown(_NEEDS_A_RUN)
+        return verdict.as_unknown(widened.needs_a_run)
     narrower = None if verdict.narrower is None else _for_real_clocks(verdict.narrower, widened)
     return replace(verdict, failover=verdict.failover and verdict.failover.as_upper_bound(), narrower=narrower)

@@ -107,11 +107,12 @@ class Unreached(NamedTuple):
 class WidenedByDrift(NamedTuple):
     """The verdicts are about widened durations, whose runs become the unknown ``border``.
 
-    branching: the properties that are CTL formulas.
+    branching: the properties that are CTL formulas. Their other verdicts may become ``needs_a_run``.
     """
 
     border: Stop
     branching: Collection[str]
+    needs_a_run: Stop
 
 
 class Figure(NamedTuple):

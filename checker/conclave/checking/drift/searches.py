@@ -26,6 +26,11 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run, Stop, Verdict
 
+_NEEDS_A_RUN = Stop(
+    Cause.UNSUPPORTED,
+    "this CTL formula asks which runs exist, and durations that are widened by the drift have too many; "
+    "state it with @reachable, or with eventually",
+)
 _TOO_LARGE = (Cause.NOT_NEEDED, Cause.MEMORY)
 _TIME_ENDED = "durations that are widened by the drift give no proof, and the search for a real run"
 
@@ -41,7 +46,7 @@ def with_clocks(model: Model, clocks: ClockSetting | None) -> Model:
 def proofs_of(request: Request, widened: Run, border: Stop) -> Run:
     """Return what a result of widened durations says about real clocks. Each run becomes the unknown ``border``."""
     branching = {prop.name for prop, formula in request.selection.temporal if is_ctl(formula)}
-    carried = decide(widened, [WidenedByDrift(border, branching)])
+    carried = decide(widened, [WidenedByDrift(border, branching, _NEEDS_A_RUN)])
     return replace(carried, model=with_clocks(widened.model, None), parameters=shown_parameters(request.model))
 
 

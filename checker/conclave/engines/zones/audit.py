@@ -134,13 +134,14 @@ class _Walk:
         if automaton.phases is None:
             return {}
         slots = automaton.clocks.slots
-        first = self._space.array(self._location.first_clock, len(slots), np.uint8)
+        first = self._space.array(self._location.first_clock, len(slots) + 1, np.uint8)
         stored = self._stored()
         left: dict[int | None, int] = {}
         for cell, slot in automaton.clocks.phases.items():
-            below = [cut for cut in automaton.phases.cuts[cell] if cut < stored[cell]]
-            if below and not stored[slot.is_due.data]:
-                left[cell] = stored[cell] - max(below) - int(self._valuation[first[slots.index(slot)]])
+            number = slots.index(slot)
+            if first[number] < first[number + 1] and not stored[slot.is_due.data]:
+                next_cut = max(cut for cut in automaton.phases.cuts[cell] if cut < stored[cell])
+                left[cell] = stored[cell] - next_cut - int(self._valuation[first[number]])
         return left
 
     def _cross(self) -> None:

@@ -12,6 +12,7 @@ from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.engines.zones.undecided import UnsupportedTime
+from conclave.language.data.types import Plain
 from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, cells_in, postorder
 from conclave.semantics.transitions.substitution import with_args
 
@@ -28,12 +29,14 @@ class TimeCell(NamedTuple):
 
     stops: whether it stays at 0, as a ``Timer`` does. If not, only its lowest cut limits what a location knows of it.
     clock: the name of the clock that it follows; empty for real time.
+    node: the node that has this clock, if any.
     """
 
     name: str
     value: Expr
     stops: bool
     clock: str
+    node: Plain
 
 
 class Sum(NamedTuple):

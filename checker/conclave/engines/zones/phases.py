@@ -52,7 +52,9 @@ def time_cells(control: TransitionSystem) -> dict[int, TimeCell]:
     values = cells_of(control.terms, control)
     timers = {control.places[timer.variable][1][timer.leaf]: timer for timer in own_timers(control.model)}
     return {
-        cell: TimeCell(control.cells[cell].name, values[cell], stops=True, clock=clock_of(control.model, timer))
+        cell: TimeCell(
+            control.cells[cell].name, values[cell], stops=True, clock=clock_of(control.model, timer), node=timer.clock
+        )
         for cell, timer in timers.items()
         if cell not in control.constants
     }
@@ -333,7 +335,7 @@ class Phases:
         """Raise if a step is possible while one of the times is held, and so has no clock to copy."""
         terms = self._terms
         for cell in self._holds.keys() & times:
-            is_alive = self.original.places["alive"][1][self.times[cell].clock]
+            is_alive = self.original.places["alive"][1][self.times[cell].node]
             if substitute(terms, step.guard, {is_alive: terms.false}, {}) is not terms.false:
                 raise self._comparisons.refusal("may copy {} before a node has started", times)
 

@@ -5,6 +5,7 @@ timeouts count the whole ticks. A fast clock skips no reading at which a step ma
 """
 
 from collections.abc import Callable, Mapping
+from fractions import Fraction
 
 from conclave.language.model import Model, State
 from conclave.language.timeouts.stretching import fixed_rates
@@ -26,7 +27,8 @@ class DriftingTimers:
 
     def within(self, steady: int) -> int:
         """Return the ticks of real time in which no clock gets near an advance of ``steady``, but at least 1."""
-        return max(int((steady - 2 * MAX_LAG) / max(1, *self._rates.values())), 1)
+        fastest = max([Fraction(1), *self._rates.values()])
+        return max((steady - 2 * MAX_LAG) // fastest, 1)
 
     def corrected(self, before: State, after: State, ticks: int, steady: int | None) -> State:
         """Return the state after a wait, given the one that exact clocks reach. No clock advances beyond ``steady``."""
