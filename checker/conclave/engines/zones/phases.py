@@ -234,9 +234,9 @@ class Phases:
         steps = [step for step in original.instances if original.rules[step.rule].timing is not Pace.TICK]
         rewritten = [*map(self._step, steps)]
         cut_off = []
-        for step in original.cut_off:
-            self._comparisons.place = original.rules[step.block.rule].method
-            cut_off.append(replace(step, condition=self._comparisons.steady(step.condition)))
+        for one in original.cut_off:
+            self._comparisons.place = original.rules[one.block.rule].method
+            cut_off.append(replace(one, condition=self._comparisons.steady(one.condition)))
         deadlines = original.deadlines and self._deadlines(original.deadlines)
         predicates = tuple(map(self._predicate, original.predicates))
         owed_leader(original)  # it joins the later predicates
