@@ -150,21 +150,24 @@ def _module_callees(function: FunctionType) -> Iterator[FunctionType]:
 
 def declaration_dependencies(value: Any) -> set[str]:
     """Return the names that a declaration, or an argument of one, depends on."""
-    if isinstance(value, Expression):
-        return set(re.findall(r"\w+", value.text))
-    if isinstance(value, FunctionType):
-        return {use.name for use in uses_in(value) if use.on_self}
-    if isinstance(value, Domain):
-        value = vars(value)
+    names = set[str]()
+    for part in computed_parts(value):
+        if isinstance(part, Expression):
+            names.update(re.findall(r"\w+", part.text))
+        else:
+            names.update(use.name for use in uses_in(part) if use.on_self)
+    return names
 
-    parts: Iterable[Any]
-    if isinstance(value, dict):
-        parts = value.values()
-    elif isinstance(value, list | tuple):
-        parts = value
-    else:
-        parts = ()
-    return {name for part in parts for name in declaration_dependencies(part)}
+
+def computed_parts(value: Any) -> Iterator[Expression | FunctionType]:
+    """Yield the expressions and functions in a declaration, or in an argument of one."""
+    if isinstance(value, Expression | FunctionType):
+        yield value
+    elif isinstance(value, Domain):
+        yield from computed_parts(vars(value))
+    elif isinstance(value, dict | list | tuple):
+        for part in value.values() if isinstance(value, dict) else value:
+            yield from computed_parts(part)
 
 
 def named_integers(function: FunctionType) -> set[int]:

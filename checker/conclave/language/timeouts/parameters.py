@@ -2,14 +2,15 @@
 
 from copy import copy
 from fractions import Fraction
+from types import FunctionType
 from typing import Any
 
 from conclave.base.errors import ModelMistake
 from conclave.base.exact import exact
-from conclave.language.classes.bytecode import declaration_dependencies, is_environment_class
+from conclave.language.classes.bytecode import computed_parts, declaration_dependencies, is_environment_class
 from conclave.language.classes.marks import mark_value
 from conclave.language.classes.overriding import declaration_position
-from conclave.language.classes.referenced_names import reachable_names
+from conclave.language.classes.referenced_names import reachable, reachable_names
 from conclave.language.compatibility.additions import names_in_classes
 from conclave.language.data.expressions import Expression
 from conclave.language.diagnostics.source_positions import class_position
@@ -113,7 +114,10 @@ def names_read(cls: Any, excluded: str) -> set[str]:
     declarations = [member for base in classes for name, member in vars(base).items() if name not in skipped]
     marks = [vars(mark_value(cls, name)) for name in cls.rule_names]
     durations = [mark["after"] for mark in marks if callable(mark["after"])]
-    return names_in_classes(classes) | declaration_dependencies([declarations, marks]) | reachable_names(cls, durations)
+    functions = [part for part in computed_parts([declarations, marks]) if isinstance(part, FunctionType)]
+    in_helpers, _ = reachable(object, [one for one in functions if not str(one.__module__).startswith("conclave.")])
+    in_declarations = declaration_dependencies([declarations, marks]) | in_helpers
+    return names_in_classes(classes) | in_declarations | reachable_names(cls, durations)
 
 
 def has_start_parameter(cls: Any) -> bool:
