@@ -137,6 +137,50 @@ def test_a_start_is_no_restart(own, restarts):
     assert all(verdict.is_proof for verdict in result.verdicts)
 
 
+SUPERVISORS = {
+    "timeout": "@timeout(i=Election.Node, after=1, by=None)\n    def reboot(self, i):",
+    "prompt": "@rule(i=Election.Node, prompt=True, by=None)\n    def reboot(self, i):",
+    "peer": "@rule(j=Election.Node, i=Election.Node, prompt=True)\n    def reboot(self, j, i):",
+    "override": "@override\n    @timeout(i=Election.Node, after=1, by=None)\n    def restart(self, i):",
+}
+REBOOT = """
+    reboots = Var(bool)
+
+    {}
+        when(not self.alive[i])
+        self.alive[i] = True
+        self.reboots = True
+
+    @invariant
+    def calm(self):
+        return not self.reboots
+"""
+
+
+@pytest.mark.parametrize("unit", [1, 1000])
+@pytest.mark.parametrize("supervisor", SUPERVISORS.values(), ids=SUPERVISORS)
+def test_a_supervisor_does_not_shorten_the_window(supervisor, unit):
+    cls = load_class(HEAD + TIMEOUT + REBOOT.format(supervisor))
+    assert uniqueness(cls, unit=unit, start_within=3 * unit).outcome is Outcome.VIOLATED
+    for crashes, expected in enumerate([Outcome.HOLDS, Outcome.VIOLATED]):
+        result = check(cls, n=2, unit=unit, start_within=unit, crashes=crashes, properties="calm", engine="explorer")
+        assert result.verdict("calm").outcome is expected
+
+
+@pytest.mark.parametrize("decorator", ["@rule(prompt=True)", "@timeout(after=1)"])
+def test_a_step_that_brings_up_other_nodes_early_is_an_error(decorator):
+    source = f"""
+    {decorator}
+    def reboot_all(self):
+        when(not all(self.alive[i] for i in self.Node))
+        for i in self.Node:
+            self.alive[i] = True
+"""
+    result = check(load_class(HEAD + TIMEOUT + source), n=2, start_within=3, engine="explorer")
+    assert not result.verdict("uniqueness").is_proof
+    assert "before its start" in result.verdict("no model error").reason
+
+
 def test_a_client_loses_no_connection_before_it_starts():
     source = """
 from conclave import *
@@ -170,6 +214,8 @@ OWN_NAMES = [
     "def start_within(self): return 3",
     "start_within = Param(True)",
     "start_within = Param(3); steps = Var(Range(start_within))",
+    "start_within = Param(3); x = Var(Range(9), initial=lambda m: read(m))\ndef read(m): return m.start_within",
+    "start_within = Param(3); x = Var(Range(lambda m: read(m)))\ndef read(m): return m.start_within",
     "start_within = Param(3); twice = 2 * start_within",
     "start_within = Param(3)\n    def is_rightful(self, i): return self.start_within > 0",
     "start_within = Param(3)" + IDLE.format("(0, start_within)"),

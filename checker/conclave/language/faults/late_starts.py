@@ -5,7 +5,7 @@ from 0 to the end of the window (``timeouts/clock_binding.py``). In a model that
 measures the window, and an urgent step starts the nodes that are left. Only a model with a window imports this module.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -96,6 +96,30 @@ def hold_nodes_back(model: Any) -> None:
     attributes["rules"] = tuple(_after_start(rule) if _needs_start(model, rule) else rule for rule in model.rules)
 
 
+def checks_after_step(model: Any, rule: Rule, values: Sequence[Any]) -> Iterator[tuple[Callable[..., None], list[Any]]]:
+    """Yield the functions that keep a step from bringing up a node before its start, each with its arguments.
+
+    Such a step would cut the window short. If it is about that node, it waits. Any other one is a model error, since
+    its other effects must not wait.
+    """
+    own_values = values[len(values) - len(rule.parameters) :]
+    for parameter, value in zip(rule.parameters, own_values, strict=True):
+        if parameter.type == model.Node and not parameter.is_random:
+            yield _wait_for_start, [value]
+    yield _reject_early_start, []
+
+
+def _wait_for_start(self: Any, i: int) -> None:
+    when(not (self._awaits_start[i] and self.alive[i]))
+
+
+def _reject_early_start(self: Any) -> None:
+    for i in self.Node:
+        assert not (self._awaits_start[i] and self.alive[i]), (
+            "the step brings up a node before its start: with start_within, make that node a parameter of the step"
+        )
+
+
 def _reject_own_lifecycle(model: Any) -> None:
     """Raise ``UsageError`` if ``alive`` cannot hold a node back. The model is in the state of all first values."""
     cls = type(model)
@@ -116,7 +140,7 @@ def _runs_from_start(model: Any, timer: TimerLeaf) -> bool:
 
 
 def _needs_start(model: Any, rule: Rule) -> bool:
-    if rule.name not in _FAULTS_OF_STARTED_NODES or rule.is_node_step:
+    if rule.name not in _FAULTS_OF_STARTED_NODES or rule.is_node_step or rule.expiry is not None:
         return False
     is_inherited = any(rule.name in vars(base) for base in type(model).__mro__ if is_environment_class(base))
     return is_inherited and [parameter.type for parameter in rule.parameters] == [model.Node]

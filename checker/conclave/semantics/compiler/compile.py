@@ -34,6 +34,7 @@ from conclave.language.network import Order
 from conclave.language.properties import Property, Scope, invariants_of, is_checked_if_enabled
 from conclave.language.rules import Pace
 from conclave.language.steps import Argument
+from conclave.language.timeouts.parameters import start_window
 from conclave.language.timeouts.timing import TooManyTicks, timing_of
 from conclave.language.timeouts.waits import NO_DRIFTING_TICKS, has_drifting_timers
 from conclave.semantics.compiler import partial_sends
@@ -771,6 +772,10 @@ class Compiler:
                 context.accesses = accesses  # so far, all was the environment's work
                 context.guards.clear()
                 returned = execute_function(evaluator, rule.function, [SelfReference(), *args], {}, rule.position)
+                if start_window(evaluator.model):
+                    from conclave.semantics.compiler.late_starts import check_late_starts
+
+                    check_late_starts(evaluator, rule, args)
                 if counter is not None:
                     charge_fault(evaluator, counter, budget)
                 if not is_none(returned) and returned is not NOTHING:

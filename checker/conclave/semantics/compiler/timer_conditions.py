@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 from conclave.base.errors import Disabled
 from conclave.base.exact import as_fraction
 from conclave.language.timeouts.clock import NO_DURATION, UNSTRETCHED, RuleTimer, Stretch
+from conclave.language.timeouts.parameters import start_window
 from conclave.language.timeouts.timing import Timing
 from conclave.semantics.compiler.access_log import StepLog
 from conclave.semantics.compiler.context import Context
@@ -100,6 +101,10 @@ class TimerConditions:
                     evaluator.context.guard(is_up(evaluator, values[rule.actor]))
                 passed = [as_rule_value(terms, value) for value in values]
                 execute_function(evaluator, rule.function, [SelfReference(), *passed], {}, rule.position)
+                if start_window(evaluator.model):
+                    from conclave.semantics.compiler.late_starts import check_late_starts
+
+                    check_late_starts(evaluator, rule, passed)
             conditions.append(passes_guards(evaluator.context))
         return terms.or_(*conditions)
 

@@ -27,6 +27,7 @@ from conclave.language.network import Order
 from conclave.language.rules import Pace
 from conclave.language.steps import Argument, LimitRecorder, Step
 from conclave.language.steps import Message as Message
+from conclave.language.timeouts.parameters import start_window
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers, is_wait, own_timers, ticks_of, wait
 from conclave.language.timers import skip_ticks
@@ -68,6 +69,7 @@ class Interpreter:
         self.timing = None
         self.clocked = None
         self._ignores_pauses = False
+        self._has_late_starts = start_window(model) > 0
         self._has_timers = bool(own_timers(model))
         self._has_partial_sends = bool(last_sent_variables(model))
         if (clock := timing_of(model)).has_durations:
@@ -350,15 +352,17 @@ class Interpreter:
 
         assert rule.function is not None
         values = [to_view(argument.type, argument.value) for argument in step.arguments]
-        if rule.counter is None:
-            rule.function(model, *values)
-            return
-
-        budget = getattr(model, rule.counter)
+        budget = 1 if rule.counter is None else getattr(model, rule.counter)
         if budget == 0:
             raise Disabled
         rule.function(model, *values)
-        setattr(model, rule.counter, min(getattr(model, rule.counter), budget - 1))
+        if self._has_late_starts:
+            from conclave.language.faults.late_starts import checks_after_step
+
+            for function, passed in checks_after_step(model, rule, values):
+                function(model, *passed)
+        if rule.counter is not None:
+            setattr(model, rule.counter, min(getattr(model, rule.counter), budget - 1))
 
     def _execute_link_fault(self, rule: Rule, view: Any, place: int) -> None:
         links: Any = self.model.networks[str(rule.network)]
