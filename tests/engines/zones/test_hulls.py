@@ -70,10 +70,10 @@ def searches_of(model, properties=(), is_symmetric=False):
     return hulls, exact
 
 
-def compare(model, seed, properties=()) -> Counter:
+def compare(model, seed, properties=(), room=16) -> Counter:
     """Count the properties on which both agree, and those that the hulls leave open."""
     counts = Counter()
-    model = resized(model, {size.name: 16 for size in open_sizes(model) if size.keyword})
+    model = resized(model, {size.name: room for size in open_sizes(model) if size.keyword})
     if not uses_zones(Request(model, properties=properties, prefers_zones=True)):
         return counts
     try:

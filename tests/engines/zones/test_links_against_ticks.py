@@ -11,6 +11,7 @@ from conclave.checking.dispatch import dispatch
 from conclave.checking.loading.find_model import find_model
 from conclave.semantics.requests.request import Request
 from tests.engines.zones.test_against_ticks import compare, require_answers
+from tests.engines.zones.test_hulls import compare as compare_hulls
 from tests.generation.examples import batches
 from tests.laws.subjects import TIMED_FAMILIES, subject
 
@@ -142,3 +143,10 @@ def test_a_latency_of_thousands_of_ticks(seeds: range, tmp_path) -> None:
         zones = dispatch(Request(fine, threads=1, prefers_zones=True), "explorer")
         assert zones.figures.has_zones
         assert zones.violated.keys() == ticks.violated.keys(), seed
+
+
+@pytest.mark.middle
+@batches(9, full=300)
+def test_hulls(seeds: range, tmp_path) -> None:
+    counts = sum((compare_hulls(bursts(seed, tmp_path), seed, room=4) for seed in seeds), Counter())
+    assert counts["agreed"] > counts["open"]
