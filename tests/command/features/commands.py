@@ -183,7 +183,7 @@ def _other_faults_off(version: Version) -> list[str]:
     """The rows that have nothing to do with the feature would only take time."""
     faults = (
         "crashes restarts pauses losses partitions wrong_suspicions cuts delays duplicates broken_links cut_links "
-        "party_cuts hangs preemptions late_starts drift skew"
+        "party_cuts hangs preemptions late_starts start_within drift drift_rate skew"
     )
     declared = find_model(version.model).declared_parameters
     others = [name for name in faults.split() if name in declared and name not in version.keywords]
@@ -354,6 +354,8 @@ def chance(version: Version) -> None:
     try:
         status, output = command("chance", *version.words, "--until", "elected")
     except Refusal as refusal:
+        if "chance" in version.feature.refusals:
+            raise
         assert not hasattr(find_model(version.model), "is_leader")
         assert re.search("--until|is_leader", str(refusal))
         return
