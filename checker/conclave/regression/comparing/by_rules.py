@@ -299,9 +299,7 @@ def _compiled(side: Version, sizes: Mapping[str, int], terms: Terms) -> Compiled
     request, entered = side
     with entered():
         model = resized(request.model, sizes)
-        # Steps are paired by their arguments, which do not tell the places of an unordered link apart.
-        is_control = uses_zones(request) and all(links.keeps_order for links in model.networks.values())
-        return CompiledVersion(control_copy(model) if is_control else model, terms, request.properties)
+        return CompiledVersion(control_copy(model) if uses_zones(request) else model, terms, request.properties)
 
 
 def _differing_parts(sides: Sequence[Version], sizes: Mapping[str, int]) -> str:

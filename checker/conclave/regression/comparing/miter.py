@@ -138,10 +138,11 @@ class _Effect(NamedTuple):
 
 
 class _Choice(NamedTuple):
-    """A step in both versions. On an unordered link, the same arguments occur for each ``slot``."""
+    """A step in both versions. On an unordered link, the same arguments occur for each ``slot`` or ``place``."""
 
     rule: str
     arguments: Hashable
+    place: int
     slot: int
     is_cut_off: bool
 
@@ -261,7 +262,7 @@ class Miter:
             if choice not in self._before:  # a bound always cuts the step off, but its fairness still counts
                 return []
             own = [effect.step for effect in self._before[choice].values() if effect.step]
-            if own[0].message_code is not None:  # a message may move to another slot
+            if own[0].message_code is not None or choice.place:  # a message may move to another slot
                 return []
             queue = queues[own[0].label]
             head = None if queue is None else terms.item(self.read(queue), terms.int(0))
@@ -338,12 +339,13 @@ class Miter:
         terms = self._terms
         effects: dict[_Choice, _Parts] = {}
         slots: Counter[Hashable] = Counter()
+        places = {block.first: block.place for block in system.blocks}
 
-        def add(rule: int, arguments: Sequence[Argument], is_cut_off: bool, effect: _Effect) -> None:
+        def add(rule: int, arguments: Sequence[Argument], place: int, is_cut_off: bool, effect: _Effect) -> None:
             name = system.rules[rule].name
             values = tuple(argument.type.split(argument.value) for argument in arguments)
-            slots[name, values, is_cut_off] += 1
-            choice = _Choice(renamed.get(name, name), values, slots[name, values, is_cut_off], is_cut_off)
+            slots[name, values, place, is_cut_off] += 1
+            choice = _Choice(renamed.get(name, name), values, place, slots[name, values, place, is_cut_off], is_cut_off)
             effects.setdefault(choice, {})[name] = effect
 
         for step in system.instances:
@@ -351,10 +353,10 @@ class Miter:
                 code = step.message_code or terms.int(0)
                 failures = self._failures(step.checks)
                 effect = _Effect(step.guard, step.error, failures, code, _updates(step, is_raw), step)
-                add(step.rule, step.arguments, False, effect)
+                add(step.rule, step.arguments, places.get(step.label, 0), False, effect)
         for cut in system.cut_off:
             effect = _Effect(cut.condition, terms.false, {}, cut.message_code or terms.int(0), {})
-            add(cut.block.rule, cut.block.arguments, True, effect)
+            add(cut.block.rule, cut.block.arguments, cut.block.place, True, effect)
         return effects
 
     def _effect_from_new(self, effect: _Effect) -> _Effect:
@@ -390,6 +392,11 @@ def _deadlines(system: TransitionSystem, names: Mapping[str, str], cells: Mappin
     clock = timing_of(system.model)
     yield (clock.resolution, clock.latency, clock.longest_stall, clock.leader_within, len(system.model.rules)), ()
     yield from ((cells.get(cell, cell), [condition]) for cell, condition in system.deadlines.receivable.items())
+    for cell, condition in system.deadlines.overdue.items():
+        yield ("overdue", cells.get(cell, cell)), [condition]
+    for name, links in system.model.networks.items():
+        if links.overtakes:
+            yield from ((("unordered", cells.get(cell, cell)), ()) for cell in system.places[name][1])
     for timer, state in system.deadlines.timers.items():
         timeout = timer.timeout
         rules = frozenset((names.get(r.name, r.name), r.expiry) for r in system.rules if r.method == timeout.rule.name)
