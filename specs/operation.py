@@ -37,7 +37,7 @@ def stability(m: Election) -> Formula | LeftOut:
     fault = step(*faults) if faults else FALSE
     parts = []
     for i in m.Node:
-        followed = atom(is_followed, arguments=(i,))
+        followed: Formula = atom(is_followed, arguments=(i,))
         if m.__has_start_window__:
             followed &= atom(all_have_started)
         leading = atom(stays_in_office, arguments=(i,))
