@@ -110,7 +110,7 @@ def test_rows_with_ticks_come_last(tmp_path: Path) -> None:
     file = write(tmp_path / "old.py", MODEL)
     plan = FaultPlan(Question(find_model(file), file, {}, frozenset()), pairs=False)
     ranks = {trial.fault.name: trial.search.rank for trial in plan.trials}
-    assert min(ranks["reordering"], ranks["clock drift"]) > ranks["slow link"]
+    assert ranks["clock drift"] > ranks["slow link"] == ranks["reordering"]
 
 
 def test_recording_calls_derived_times_auto(tmp_path: Path) -> None:
