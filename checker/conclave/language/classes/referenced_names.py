@@ -19,6 +19,15 @@ def names_in(code: CodeType) -> Iterator[str]:
             yield from names_in(constant)
 
 
+def strings_in(code: CodeType) -> Iterator[str]:
+    """Yield the literal strings, which may be keys or arguments of ``getattr``."""
+    for constant in code.co_consts:
+        if isinstance(constant, CodeType):
+            yield from strings_in(constant)
+        elif isinstance(constant, str):
+            yield constant
+
+
 def reachable_names(cls: type, methods: Iterable[str]) -> set[str]:
     """Return the names in the given methods and in everything that they may call."""
     return reachable(cls, methods)[0]

@@ -10,7 +10,7 @@ from conclave.base.exact import exact
 from conclave.language.classes.bytecode import computed_parts, declaration_dependencies, is_environment_class
 from conclave.language.classes.marks import mark_value
 from conclave.language.classes.overriding import declaration_position
-from conclave.language.classes.referenced_names import reachable, reachable_names
+from conclave.language.classes.referenced_names import reachable, reachable_names, strings_in, user_functions
 from conclave.language.compatibility.additions import names_in_classes
 from conclave.language.data.expressions import Expression
 from conclave.language.diagnostics.source_positions import class_position
@@ -115,9 +115,11 @@ def names_read(cls: Any, excluded: str) -> set[str]:
     marks = [vars(mark_value(cls, name)) for name in cls.rule_names]
     durations = [mark["after"] for mark in marks if callable(mark["after"])]
     functions = [part for part in computed_parts([declarations, marks]) if isinstance(part, FunctionType)]
-    in_helpers, _ = reachable(object, [one for one in functions if not str(one.__module__).startswith("conclave.")])
+    own = [one for one in functions if not str(one.__module__).startswith("conclave.")]
+    in_helpers, helpers = reachable(object, own)
+    keys = {key for function in (*helpers, *user_functions(cls)) for key in strings_in(function.__code__)}
     in_declarations = declaration_dependencies([declarations, marks]) | in_helpers
-    return names_in_classes(classes) | in_declarations | reachable_names(cls, durations)
+    return names_in_classes(classes) | in_declarations | reachable_names(cls, durations) | keys
 
 
 def has_start_parameter(cls: Any) -> bool:
