@@ -1,6 +1,7 @@
 """Checks a model with a ``drift_rate``."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from itertools import chain
 from math import ceil
 
@@ -34,6 +35,9 @@ def check_with_rate(request: Request, engine: str, check: Ask) -> Run:
     for option, flag in _QUANTITIES.items():
         if request.options.get(option):
             refuse_drift_rate(request.model, flag)
+
+    if request.prefers_zones is False:  # the ticks of stretched durations are far too many
+        request = replace(request, prefers_zones=None)
 
     model = request.model
     if has_drifting_timers(model):

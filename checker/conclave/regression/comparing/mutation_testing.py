@@ -373,8 +373,9 @@ def _bound(model: type[Model], parameters: Mapping[str, Any]) -> Model:
 
 def _request(model: type[Model], configuration: Configuration, deadline: Deadline | None = None) -> Request:
     """This takes a search, if the model has open sizes and a fingerprint."""
+    bound = _bound(model, configuration.parameters)
     request = Request(
-        _bound(model, configuration.parameters),
+        bound,
         configuration.model,
         memory=SEARCH_BYTES,
         threads=1,
@@ -382,7 +383,7 @@ def _request(model: type[Model], configuration: Configuration, deadline: Deadlin
         is_bounded=bool(configuration.bounded),
         widening_seconds=0,
         has_company=True,
-        prefers_zones=False if configuration.sizes else None,
+        prefers_zones=False if configuration.expects_ticks(bound) else None,
     )
     return request if uses_zones(request) else replace(request, model=fit_sizes(request.model))
 

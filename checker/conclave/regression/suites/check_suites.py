@@ -89,7 +89,7 @@ def check_one(configuration: Configuration, options: SuiteOptions) -> SuiteResul
             has_company=configuration.engine == EXPLORER or options.threads == 1,
             is_bounded=bool(configuration.bounded),
             may_drop_messages=options.is_like_run,
-            prefers_zones=False if configuration.sizes and not options.is_recording else None,
+            prefers_zones=False if configuration.expects_ticks(model) and not options.is_recording else None,
         )
 
         result, remarks = _run(request, configuration, options.is_recording)

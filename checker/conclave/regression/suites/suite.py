@@ -52,6 +52,8 @@ from conclave.base.errors import Position, UsageError
 from conclave.base.is_file import is_file
 from conclave.base.version import version_key
 from conclave.language.election import Election
+from conclave.language.faults.clocks import has_drift_steps
+from conclave.language.model import Model
 from conclave.regression.suites.engine_keys import ENGINE_KEYS, OPTIONS, parse_engine_keys, suggestion
 from conclave.regression.suites.toml_values import as_int, as_text, get_flag, get_names, get_table, read_toml
 from conclave.semantics.results.election_properties import normalize_property_name
@@ -154,6 +156,14 @@ class Configuration:
         else:
             earliest = "0.3.0" if self.properties else "0.1.0"
         return self.is_recorded and version_key(earliest) < version_key(version)
+
+    def expects_ticks(self, model: Model) -> bool:
+        """Return whether the configuration expects figures that only a search of single ticks gives."""
+        if self.sizes:
+            return True
+        has_exact_figures = bool(self.counterexamples) or self.without_leader[:1].isdigit()
+        may_be_of_zones = self.is_recorded and not self.may_predate("0.12.0")
+        return has_drift_steps(model) and has_exact_figures and not may_be_of_zones
 
     @property
     def record_command(self) -> str:
