@@ -2,7 +2,7 @@
 
 from fractions import Fraction
 
-from conclave.language.model import Model
+from conclave.language.data.variant import DRIFT_RULES
 from conclave.language.timeouts.rates import show_rate
 from conclave.language.timeouts.stretching import fixed_rates
 from conclave.semantics.traces.trace import Trace
@@ -11,17 +11,19 @@ from conclave.semantics.traces.trace_text import join_with_and
 
 def footnote(trace: Trace) -> str:
     """Return what reports print below a run: its remark, and the rates of its clocks."""
-    return f"{trace.remark} {_describe_rates(trace.model)}".strip()
+    return f"{trace.remark} {_describe_rates(trace)}".strip()
 
 
-def _describe_rates(model: Model) -> str:
+def _describe_rates(trace: Trace) -> str:
     """Return text such as "Clocks: node 0 runs 1% slow; node 1 and store run 1% fast."; empty without rates."""
     clocks: dict[Fraction, list[str]] = {}
-    for name, rate in fixed_rates(model).items():
+    for name, rate in fixed_rates(trace.model).items():
         clocks.setdefault(rate, []).append(name)
     if not clocks:
         return ""
     if clocks.keys() == {1}:
+        if any(step.rule.name in DRIFT_RULES for step in trace):
+            return "The clocks drift only by the ticks that they gain or miss."
         return "All clocks are exact: this run needs no drift."
     clauses = (_clause(names, rate) for rate, names in sorted(clocks.items()))
     return f"Clocks: {'; '.join(clauses)}. Times are in real time."
