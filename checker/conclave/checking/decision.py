@@ -138,14 +138,14 @@ def _revised(verdict: Verdict, evidence: Evidence) -> Verdict:
 
 def _for_real_clocks(verdict: Verdict, widened: WidenedByDrift) -> Verdict:
     """Keep what a verdict says about all runs, and take back whatever says that a run exists."""
-    is_branching = verdict.property in widened.branching
+    is_existential = verdict.property in widened.existential
     if has_run(verdict):
         return verdict.as_unknown(widened.border, keeps_trace=False)
     if verdict.outcome is Outcome.UNKNOWN:
-        holding = tuple(answer for answer in verdict.weaker if answer.holds and not is_branching)
+        holding = tuple(answer for answer in verdict.weaker if answer.holds and not is_existential)
         return replace(verdict, trace=None, is_hint=False, weaker=holding)
     # Zones prove such a formula by claims about all runs; see ``adapters/explorer/zones/hulls.py``.
-    if is_branching and not (verdict.is_proof and verdict.extent.unit == "zone"):
-        return verdict.as_unknown(widened.needs_a_run)
+    if is_existential and not (verdict.is_proof and verdict.extent.unit == "zone"):
+        return verdict.as_unknown(widened.existential[verdict.property])
     narrower = None if verdict.narrower is None else _for_real_clocks(verdict.narrower, widened)
     return replace(verdict, failover=verdict.failover and verdict.failover.as_upper_bound(), narrower=narrower)

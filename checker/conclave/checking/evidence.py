@@ -107,12 +107,11 @@ class Unreached(NamedTuple):
 class WidenedByDrift(NamedTuple):
     """The verdicts are about widened durations, whose runs become the unknown ``border``.
 
-    branching: the properties that are CTL formulas. Their other verdicts may become ``needs_a_run``.
+    existential: the properties whose proofs may need some run to exist, each with the unknown that it then becomes.
     """
 
     border: Stop
-    branching: Collection[str]
-    needs_a_run: Stop
+    existential: Mapping[str, Stop]
 
 
 class Figure(NamedTuple):

@@ -142,6 +142,56 @@ class OwnRace(Election):
         return self.has_lapsed
 
 
+class LoneCandidate(Election):
+    n = Param(1)
+    claims = ("recovery",)
+    leads = Var(bool)
+
+    @timeout(i=Election.Node, after=301)
+    def stand(self, i):
+        when(not self.leads)
+        self.leads = True
+
+    def is_leader(self, i):
+        return self.leads
+
+
+class SpacedBids(Election):
+    """A round elects a leader if its three bids are 45 apart. Without ties, they need a range above 100."""
+
+    n = Param(3)
+    latency = Param(50)
+    latest = Param(1100)
+    claims = ("recovery",)
+    has_bid = Map(Election.Node, bool)
+    is_busy = Var(bool)
+    has_clash = Var(bool)
+    leads = Var(bool)
+
+    @timeout(i=Election.Node, after=(1000, latest), random=True)
+    def bid(self, i):
+        when(not self.has_bid[i])
+        self.has_bid[i] = True
+        self.has_clash = self.has_clash or self.is_busy
+        self.is_busy = True
+
+    @timeout(after=45)
+    def calm_down(self):
+        when(self.is_busy)
+        self.is_busy = False
+
+    @timeout(after=2000)
+    def end_round(self):
+        when(not self.leads)
+        self.leads = not self.has_clash
+        self.has_clash = False
+        for i in self.Node:
+            self.has_bid[i] = self.leads
+
+    def is_leader(self, i):
+        return self.leads and i == 0
+
+
 def verdict_on(name, model, engine="explorer"):
     return run_engine(Request(model, properties=[name], threads=1), engine).verdict(name)
 
@@ -240,6 +290,48 @@ def test_the_failover_time_includes_the_drift() -> None:
     assert verdict_on("recovery", OwnRace(drift_rate="10%")).failover.time == 11000
 
 
+@pytest.mark.soundness
+@pytest.mark.parametrize(
+    "parameters",
+    [
+        {"drift_rate": "2%"},
+        pytest.param({"drift": 15}, marks=pytest.mark.middle),
+        pytest.param({"drift_rate": "2%", "resolution": 5}, marks=pytest.mark.middle),
+    ],
+)
+def test_drift_does_not_help_chance_to_avoid_ties(parameters) -> None:
+    max_states = None if "resolution" in parameters else 20_000
+    request = Request(SpacedBids(latest=1080, **parameters), max_states=max_states, threads=1)
+    assert not run_engine(request).verdict("recovery").is_proof
+
+
+@pytest.mark.middle
+def test_a_wide_range_avoids_ties_on_the_fastest_clock() -> None:
+    assert verdict_on("recovery", SpacedBids(latest=1105, drift_rate="2%")).is_proof
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize("time", ["301", "at most 302"])
+def test_a_suite_keeps_its_failover_time_with_a_budget(time, tmp_path) -> None:
+    suite = tmp_path / "race.toml"
+    lines = ['name = "drift"', "parameters = { drift = 1 }", 'only = ["recovery"]', f'without_leader = "{time}"']
+    suite.write_text("\n".join([f"model = '{__file__}:LoneCandidate'", "[[configuration]]", *lines]))
+    assert main(["check", str(suite)]) == 0
+
+
+def test_a_rate_takes_zones_even_if_ticks_are_preferred() -> None:
+    request = Request(TimerHandover(drift_rate="1%"), properties=["uniqueness"], prefers_zones=False)
+    assert run_engine(request).verdict("uniqueness").is_proof
+
+
+@pytest.mark.middle
+def test_a_run_with_steps_of_drift_is_not_called_exact(capsys) -> None:
+    main(["run", f"{__file__}:Handover", "hold=9500", "drift=500", "drift_rate=1%", "--property", "uniqueness"])
+    output = capsys.readouterr().out
+    assert "gain_tick" in output
+    assert "All clocks are exact" not in output
+
+
 def test_reports_and_saved_runs_state_the_rates(tmp_path, capsys) -> None:
     command = ["run", f"{__file__}:Handover", "hold=9500", "drift_rate=5%", "--property", "uniqueness"]
     saved = str(tmp_path / "run.json")
@@ -284,6 +376,18 @@ def test_a_class_sets_the_default(default) -> None:
 
     assert Drifting().parameters["drift_rate"] == Fraction(6, 100)
     assert verdict_on("uniqueness", Drifting()).outcome is Outcome.VIOLATED
+
+
+def test_a_model_may_read_its_own_drift_rate_by_name() -> None:
+    class Own(Handover):
+        drift_rate = Param(0.5)
+
+        @timeout(i=Election.Node, after=lambda m, i: m.ttl * m.parameters["drift_rate"])
+        def step_down(self, i):
+            when(i == 0 and self.leads[0])
+            self.leads[0] = False
+
+    assert verdict_on("uniqueness", Own()).outcome is Outcome.HOLDS
 
 
 def test_a_model_keeps_its_own_drift_rate() -> None:

@@ -31,6 +31,11 @@ _NEEDS_A_RUN = Stop(
     "this CTL formula asks which runs exist, and durations that are widened by the drift have too many; "
     "state it with @reachable, or with eventually",
 )
+_NEEDS_CHANCE = Stop(
+    Cause.UNSUPPORTED,
+    "no violation if ties stop, but single ticks do not show that chance stops them whatever the drift; "
+    "use the default engine without resolution=, or widen the range of the random timeouts",
+)
 _TOO_LARGE = (Cause.NOT_NEEDED, Cause.MEMORY)
 _TIME_ENDED = "durations that are widened by the drift give no proof, and the search for a real run"
 
@@ -45,8 +50,13 @@ def with_clocks(model: Model, clocks: ClockSetting | None) -> Model:
 
 def proofs_of(request: Request, widened: Run, border: Stop) -> Run:
     """Return what a result of widened durations says about real clocks. Each run becomes the unknown ``border``."""
-    branching = {prop.name for prop, formula in request.selection.temporal if is_ctl(formula)}
-    carried = decide(widened, [WidenedByDrift(border, branching, _NEEDS_A_RUN)])
+    has_ties = any(rule.is_clocked_tie for rule in widened.model.rules)
+    existential = {
+        prop.name: _NEEDS_A_RUN if is_ctl(formula) else _NEEDS_CHANCE
+        for prop, formula in request.selection.temporal
+        if has_ties or is_ctl(formula)
+    }
+    carried = decide(widened, [WidenedByDrift(border, existential)])
     return replace(carried, model=with_clocks(widened.model, None), parameters=shown_parameters(request.model))
 
 

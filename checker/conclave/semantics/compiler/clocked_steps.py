@@ -35,7 +35,7 @@ from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.packing import bag_add, bag_remove, unpack
 from conclave.semantics.compiler.queues import size_of
 from conclave.semantics.compiler.symbolic_values import Place, SelfReference, Value
-from conclave.semantics.compiler.timer_conditions import TimerConditions, passes_guards
+from conclave.semantics.compiler.timer_conditions import TimerConditions, is_wider, passes_guards
 from conclave.semantics.compiler.typed_values import constant
 from conclave.semantics.frontend.lowering import lower
 from conclave.semantics.interpreter.clocked_steps import (
@@ -199,13 +199,7 @@ class ClockedSteps:
         if not timer.timeout.can_tie or not timer.timeout.has_deadline:
             return terms.bool(timer.timeout.can_tie)
         shortest, longest = self._duration(context, timer)
-        stretch = timer.stretch
-        if not stretch.margin:
-            return terms.lt(terms.int(self._clock.latency), terms.sub(longest, shortest))
-        least, most = map(terms.int, (stretch.least / stretch.most).as_integer_ratio())
-        earliest = terms.add(shortest, terms.int(stretch.margin + self._clock.latency))
-        latest = terms.sub(longest, terms.int(stretch.margin))
-        return terms.lt(terms.mul(earliest, most), terms.mul(latest, least))
+        return is_wider(terms, timer.stretch, shortest, longest, terms.int(self._clock.latency))
 
     def _expires(self, context: Context, timer: RuleTimer, expiry: Expiry) -> Expr:
         terms = self._terms

@@ -155,6 +155,17 @@ class TimerConditions:
         return terms.ite(evaluator.context.error(), terms.int(NO_DURATION), code)
 
 
+def is_wider(terms: Terms, stretch: Stretch, shortest: Expr, longest: Expr, ticks: Expr) -> Expr:
+    """Return ``Stretch.is_wider`` as an expression."""
+    if not stretch.margin:
+        return terms.lt(ticks, terms.sub(longest, shortest))
+    least, most = map(terms.int, (stretch.least / stretch.most).as_integer_ratio())
+    margin = terms.int(stretch.margin)
+    earliest = terms.add(shortest, terms.add(margin, ticks))
+    latest = terms.sub(longest, margin)
+    return terms.lt(terms.mul(earliest, most), terms.mul(latest, least))
+
+
 def stretched(terms: Terms, stretch: Stretch, shortest: Expr, longest: Expr) -> tuple[Expr, Expr]:
     """Return ``Stretch.of`` as expressions."""
 

@@ -51,6 +51,7 @@ from conclave.language.model import Model
 from conclave.language.properties import Property, TemporalProperty
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.compiler.timer_conditions import is_wider
 from conclave.semantics.results import refutation
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.outage import Failover
@@ -406,16 +407,19 @@ class ZoneRuns:
         """Raise ``Undecided`` unless the range of each random timeout is wide enough to avoid all ties.
 
         Chance can let the timers expire in the order in which they may, each more than a latency after the last.
+        It does not choose the drift, so the range counts as on the fastest clock.
         """
         terms = self._conditions.terms
         clocks = self._space.automaton.clocks
         apart = terms.int(self._space.automaton.timing.latency + 1)
         are_narrow = []
-        for state in (clocks.timer_states[timer] for timer in clocks.ties):
+        for timer in clocks.ties:
+            state = clocks.timer_states[timer]
             ahead = terms.int(len(clocks.ties) - 1)
             may_return = (terms.lt(clocks.timer_states[other].shortest, apart) for other in clocks.ties)
             needed = terms.mul(terms.add(ahead, terms.number(terms.or_(*may_return))), apart)
-            is_narrow = terms.lt(terms.sub(state.longest, state.shortest), needed)
+            too_few = terms.sub(needed, terms.int(1))
+            is_narrow = terms.not_(is_wider(terms, timer.stretch, state.shortest, state.longest, too_few))
             are_narrow.append(terms.and_(state.runs, state.is_random, is_narrow))
         if self._ties.any() and self.zones.values([terms.or_(*are_narrow)])[0].any():
             raise Undecided("the range of a random timeout may be too narrow to stop the ties")
