@@ -264,6 +264,11 @@ def test_nothing_ignores_the_rate_of_a_timer() -> None:
             check("lease", duration=100, drift_rate="1%", engine=engine)
 
 
+def test_no_timeout_is_widened_to_an_instant() -> None:
+    assert can_widen(Request(Handover(drift=999)), "explorer")
+    assert not can_widen(Request(Handover(drift=1000), prefers_zones=True), "explorer")
+
+
 def test_the_border_with_reordering() -> None:
     settings = {"drift_rate": "1%", "latency": 50, "order": "any", "properties": "uniqueness"}
     assert check(Handover, hold=9752, **settings).holds
@@ -423,7 +428,7 @@ def compare_budget(seed, folder):
     model, _ = generated_election(seed, folder)
     if not isinstance(model, Election) or all(timer.node is None for timer in timing_of(model).timers.values()):
         return Counter()
-    model = copy_model(model, parameters={"drift": (1 + seed % 2) * timing_of(model).resolution})
+    model = copy_model(model, parameters={"drift": Fraction(timing_of(model).resolution) / 2})
     request = Request(model, properties=["uniqueness"], threads=1, max_states=300_000, widening_seconds=0)
     by_zones = replace(request, prefers_zones=True)
     expected = run_engine(replace(request, prefers_zones=False)).verdict("uniqueness")

@@ -55,9 +55,16 @@ def can_widen(request: Request, engine: str) -> bool:
     is_observed = any(name in names_in_user_code(cls) or is_mentioned(cls, name) for name in _OF_DRIFT)
     is_named = any(name in str(formula) for _, formula in request.selection.temporal for name in DRIFT_RULES)
     has_timer = any(timer.variable not in timing_of(model).variables for timer in bound_timers(model))
-    if is_changed or is_observed or is_named or has_timer:
+    if is_changed or is_observed or is_named or has_timer or _may_flood(model):
         return False
     return uses_zones(replace(request, model=with_clocks(model, _WIDENED)))
+
+
+def _may_flood(model: Clocks) -> bool:
+    """Return whether a timeout would be widened to an instant, so that it might send without end."""
+    timing = timing_of(model)
+    durations = (timer.duration for timer in timing.timers.values() if timer.node is not None and timer.duration)
+    return bool(timing.links) and any(0 < shortest * timing.resolution <= model.drift for shortest, _ in durations)
 
 
 def check_with_budget(request: Request, engine: str, check: Ask) -> Run:
