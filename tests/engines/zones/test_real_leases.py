@@ -2,7 +2,24 @@
 
 import pytest
 
-from conclave import Election, Model, Param, Timer, always, atom, check, eventually, invariant, rule, timeout, when
+from conclave import (
+    Election,
+    Model,
+    Param,
+    Timer,
+    Var,
+    always,
+    atom,
+    check,
+    eventually,
+    implies,
+    invariant,
+    next_,
+    rule,
+    temporal,
+    timeout,
+    when,
+)
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.saved.judging import judge
 from conclave.engines.counterexamples.confirm import confirm_lasso
@@ -59,6 +76,56 @@ class Copy(Model):
         return self.row > 0 or self.lease == 0
 
 
+class Overlap(Election):
+    """Two timers have the period 24 and any offset. Windows of 11 and of 14 ticks must overlap."""
+
+    window = Param(14)
+    first = Timer(most=24, initial=24)
+    second = Timer(most=24)
+    has_begun = Var(bool)
+    has_won = Var(bool)
+
+    @rule
+    def begin(self):
+        when(not self.has_begun)
+        self.has_begun = True
+
+    @rule(prompt=True)
+    def restart_first(self):
+        when(self.first == 0)
+        self.first = 24
+
+    @rule(prompt=True)
+    def restart_second(self):
+        when(self.has_begun and self.second == 0)
+        self.second = 24
+
+    @rule(fair="strong")
+    def win(self):
+        when(self.first > 24 - 11 and self.second > 24 - self.window and not self.has_won)
+        self.has_won = True
+
+    def is_leader(self, i):
+        return self.has_won
+
+    def leader_of(self, i):
+        return i if self.has_won else None
+
+
+class Roomy(Model):
+    length = Param(30)
+    left = Timer(most=3_600_000)
+
+    @rule
+    def start(self):
+        when(self.left == 0)
+        self.left = self.length
+
+    @temporal
+    def counts_down(self):
+        return always(implies(atom(lambda m: m.left == 5, "five"), next_(atom(lambda m: m.left == 4, "four"))))
+
+
 def automaton_of(model):
     return Automaton(compile_for_search(Request(control_copy(model)), []))
 
@@ -96,6 +163,11 @@ def test_a_copy_expires_with_its_source():
 def test_failover_takes_a_lease_and_a_period():
     # The standby polls one unit before the row expires.
     assert check(Row(n=2, crashes=1), properties=["recovery"]).failover.time == 15_000 - 1 + 5000
+
+
+@pytest.mark.parametrize("length", [30, pytest.param(2000, marks=pytest.mark.middle)])
+def test_few_ticks_decide_what_zones_leave_open(length):
+    assert check(Roomy(length=length)).verdict("counts down").outcome is Outcome.HOLDS
 
 
 def test_a_long_wait_is_one_step():

@@ -6,6 +6,7 @@ can do more than the successor for which it stands.
 
 from collections.abc import Sequence
 from functools import cached_property
+from math import prod
 from typing import Any
 
 import numpy as np
@@ -16,10 +17,12 @@ from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int32Array, In
 from conclave.engines.liveness.graph.scc import find_sccs
 from conclave.engines.search.memory.allocation import reserve
 from conclave.engines.zones.kernels_locations import Edge, FoldedEdge
-from conclave.engines.zones.kernels_matrix import Location
+from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
 from conclave.engines.zones.kernels_search import Zone
-from conclave.engines.zones.search import BATCH, ZoneSearch, initial_locations
+from conclave.engines.zones.search import BATCH, ZoneSearch, initial_locations, invariant_of
 from conclave.semantics.transitions.expr import Expr
+
+_SAMPLED_ZONES = 500
 
 
 class ZoneGraph:
@@ -59,6 +62,20 @@ class ZoneGraph:
     def initial(self) -> Int64Array:
         """The vertices whose locations are initial."""
         return np.flatnonzero(np.isin(self.locations, initial_locations(self.space)))
+
+    def estimated_states(self) -> float:
+        """Estimate from a sample how many states with single ticks the zones stand for."""
+        sample = range(0, self.zones.size, self.zones.size // _SAMPLED_ZONES + 1)
+        return sum(map(self._valuations, sample)) * self.zones.size / max(len(sample), 1)
+
+    def _valuations(self, vertex: int) -> float:
+        """Return an upper bound on the valuations of those clocks of a zone that have deadlines."""
+        invariant = invariant_of(self.space, int(self.locations[vertex]))
+        size = invariant.size
+        dbm = self.space.array(self.zones[vertex] + Zone.bytes, size**2, np.int32).reshape(size, size).astype(np.int64)
+        differences = dbm + dbm.T + 1
+        bounded = (clock for clock in range(1, size) if invariant[clock] != UNBOUNDED)
+        return prod(float(differences[clock, :clock].min()) for clock in bounded)
 
     def enabling(self, labels: BoolArray) -> BoolArray:
         """Return the mask of the vertices that have a transition with one of the labels."""

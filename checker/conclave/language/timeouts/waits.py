@@ -16,6 +16,7 @@ NO_DRIFTING_TICKS = "only zones can give a Timer a drift_rate; drift= works with
 _TICKS = IntType(1, 1 << 60)
 _MAX_COARSE_TICKS = 20
 """If a duration has more, a walk of single ticks sees few expiries, and zones are faster than ticks."""
+_SHORT_TIMER = 300
 
 
 def own_timers(model: Any) -> list[TimerLeaf]:
@@ -52,6 +53,11 @@ def has_fine_ticks(model: Any) -> bool:
     timing = timing_of(model)
     starts = (timeout.most for timeout in timing.timeouts.values() if timeout.rule.is_start)
     return max([timing.latency, *starts, *longest_waits(model)]) > _MAX_COARSE_TICKS
+
+
+def has_short_timers(model: Any) -> bool:
+    """Return whether a model has a ``Timer``, and so few ticks that these can answer what zones leave open."""
+    return bool(own_timers(model)) and max(longest_waits(model)) <= _SHORT_TIMER and not has_drifting_timers(model)
 
 
 def control_copy(model: Any) -> Any:

@@ -53,6 +53,7 @@ from conclave.language.timeouts.waits import (
     NO_DRIFTING_TICKS,
     control_copy,
     has_drifting_timers,
+    has_short_timers,
     longest_waits,
     own_timers,
 )
@@ -79,8 +80,11 @@ _SAMPLES = 8
 """The locations on which a symmetry is tested. More take longer than a proof that fails."""
 _SAMPLED_VALUES = 300
 """The locations in which an unknown counts the values of each variable. They take about 0.2 s."""
-_SHORT_TIMER = 300
-"""Up to so many ticks, their search has no limit of its own: a model with a ``Timer`` may lack ``resolution=``."""
+_TIMER_STATES_FACTOR = 10
+"""If the ticks of a ``Timer`` are estimated at up to so many times their limit, they get none.
+
+Such a model may lack ``resolution=``, by which the user would ask for them.
+"""
 _TICKS_PER_STATE = 10
 """A zone has at least about one state for so many ticks of the longest duration. A hopeless search is not begun."""
 
@@ -111,7 +115,9 @@ def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run
     longest = max(longest_waits(request.model))
     rest = replace(request, properties=names, on_partial_result=None)
     has_timers = bool(own_timers(request.model))  # these take each of their values
-    if longest > _SHORT_TIMER or not has_timers:
+    runs = check.exact.runs
+    are_few = has_timers and runs is not None and runs.zones.estimated_states() <= _TIMER_STATES_FACTOR * limit
+    if not are_few and not has_short_timers(request.model):
         if result.figures.states * longest > (1 if has_timers else _TICKS_PER_STATE) * limit:
             return result
         rest = replace(rest, max_states=limit)
