@@ -18,7 +18,7 @@ from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.check import check_with_zones
 from conclave.checking.adapters.explorer.zones.findings import ZoneFindings
 from conclave.checking.adapters.explorer.zones.hulls import HullFindings
-from conclave.checking.adapters.explorer.zones.temporal import Conditions, ZoneRuns
+from conclave.checking.adapters.explorer.zones.temporal import Conditions, ZoneRuns, compile_questions
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.questions import uses_zones
@@ -39,6 +39,8 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Stop
 from tests.durations.test_against_reference import case_of
 from tests.engines.zones.test_against_ticks import generated_election
+from tests.engines.zones.test_phases import generated
+from tests.engines.zones.test_real_leases import Overlap
 from tests.generation.examples import batches
 
 pytestmark = pytest.mark.soundness
@@ -51,8 +53,9 @@ def searches_of(model, properties=(), is_symmetric=False):
     request = Request(model, properties=properties, threads=1)
     control = compile_for_search(replace(request, model=control_copy(model)), request.selection.states)
     model = with_dead_counters_of(control.model, model)
+    compile_questions(control, request.selection.temporal)
     automaton = Automaton(control)
-    conditions = Conditions(control, request.selection.temporal)
+    conditions = Conditions(automaton.control, request.selection.temporal)
     renamings = find_renamings(automaton, conditions.sets) if is_symmetric else [identity(automaton)]
     space = ZoneSpace(automaton, compile_native(automaton.system, optimized=False), 512 << 20, renamings)
 
@@ -112,6 +115,21 @@ def test_elections_and_their_mutants(seeds: range, tmp_path) -> None:
         with suppress(ModelMistake):
             counts += compare(mutant.load()(**model.parameters), seed, properties)
     assert counts["agreed"] > counts["open"]
+
+
+@batches(1, middle=6, full=40)
+def test_timers(seeds: range, tmp_path) -> None:
+    counts = sum((compare(generated(seed, tmp_path), seed) for seed in seeds), Counter())
+    assert counts["agreed"] > counts["open"]
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize(("window", "can_miss"), [(14, False), (12, True)])
+def test_a_loop_of_timers_is_left_only_if_each_valuation_can(window, can_miss) -> None:
+    for found in searches_of(Overlap(n=1, window=window), ["no dead end", "termination"]):
+        proved = {name for name, verdict in found.verdicts.items() if verdict.is_proof}
+        assert ("no dead end" in proved) is not can_miss
+        assert not (can_miss and "termination" in proved)
 
 
 class Gap(Election):

@@ -1,5 +1,6 @@
 """The time without a leader: a search of the outages alone, with one more clock.
 
+A loop without a leader makes the time unbounded. Otherwise it is the highest value that this clock reaches.
 ``docs/time.md`` defines the figure, and ``verdicts/failover.py`` computes it from ticks.
 """
 
@@ -185,9 +186,14 @@ class Outages:
 
         search = zones.search_again(labels, region=zones.region(self.is_leaderless), outage_limit=limit)
         search.from_zones(zones.search, zones.zones[zones.sources[begins]], zones.edges[begins])
+        heap = self._space.fields
+        halfway = (heap.free + heap.limit) // 2
         for _ in search.from_start(starts[has_outage(self._space, starts)]).slices():
             if search.fields.longest_outage == limit > 0:
                 break
+            # Hulls may grow forever along a cycle that no run repeats, in memory that the exact search needs.
+            if self._has_hulls and heap.free > halfway:
+                raise Undecided("the outages of the hulls keep growing")
         return search
 
     def _longest_run(self, search: ZoneSearch) -> Trace:
