@@ -29,6 +29,8 @@ from conclave.engines.zones.symmetry import find_renamings
 from conclave.engines.zones.undecided import UnsupportedTime
 from conclave.language.steps import Step
 from conclave.language.timeouts.waits import control_copy, ticks_of, wait
+from conclave.regression.comparing.mutants import mutants_of
+from conclave.regression.comparing.mutation_testing import NOT_PROVED, MutantStatus, run_mutants
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
@@ -217,3 +219,13 @@ def test_other_uses_are_named_and_left_to_ticks(body, message, tmp_path):
 def test_copies_and_order_bits_are_renamed(offset, renamings, tmp_path):
     body = f"self.own[i] = self.row if self.own[i] > self.row + {offset} else 100"
     assert len(find_renamings(automaton_of(with_body(body, tmp_path)(n=3)), [])) == renamings
+
+
+@pytest.mark.middle
+def test_a_mutant_that_differs_only_in_unreachable_states_is_equivalent(tmp_path):
+    # The row begins 10 ticks lower, so the second condition implies the first.
+    cls = with_body("when(self.row == 0 and self.own[i] == 0); self.own[i] = 24", tmp_path, most=24)
+    results = run_mutants(str(tmp_path / "uses.py"), mutants_of(cls), [], {"n": 1}, None)
+    evidence = {result.evidence for result in results if result.status is not MutantStatus.CAUGHT}
+    assert "" in evidence
+    assert not any(NOT_PROVED in text for text in evidence)

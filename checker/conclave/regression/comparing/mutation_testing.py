@@ -39,6 +39,7 @@ from conclave.engines.search.exploration import explore
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table
 from conclave.language.timeouts.rivals import rival_timing
+from conclave.language.timeouts.waits import has_short_timers
 from conclave.regression.comparing.by_rules import control_differences
 from conclave.regression.comparing.correspondence import scheduling
 from conclave.regression.comparing.difference import BehaviorDifference, behavior_difference
@@ -329,6 +330,8 @@ def _by_zones(original: Request, mutant: Request, result: Run) -> tuple[str, str
         return changed, ""
     sides = (original, nullcontext), (replace(mutant, model=result.model), nullcontext)
     parts = call_on_large_stack(lambda: control_differences(*sides)) if result.is_complete else "unexplored zones"
+    if parts and result.is_complete and has_short_timers(original.model):
+        return _compare_behavior(*(replace(side, model=fit_sizes(side.model)) for side in (original, mutant)))
     return parts and f"{NOT_PROVED}; it may differ in {parts}", ""
 
 
