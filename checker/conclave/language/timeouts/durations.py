@@ -67,7 +67,7 @@ def parse_duration(value: Any) -> Duration:
         raise ModelMistake("after= has a value for each node, but this timer is no node's", "choose one, as in wait[0]")
     ends: Sequence[Any] = value if isinstance(value, tuple | list) else (value, value)
     if len(ends) == 2 and isinstance(ends[0], Real) and 0 <= float(ends[0]) < inf and ends[1] in (inf, None, UNLIMITED):
-        raise endless_range(exact(ends[0]))
+        raise endless_range(exact(float(ends[0])))
     if len(ends) != 2 or not all(isinstance(end, Real) and not isinstance(end, bool) for end in ends):
         raise ModelMistake(f"after={value!r} is no duration", "write a number, after=50, or a range, after=(150, 300)")
 
