@@ -8,7 +8,7 @@ from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.questions import uses_zones
 from conclave.checking.run_engine import run_engine
 from conclave.engines.zones.automaton import Automaton
-from conclave.engines.zones.space import Undecided
+from conclave.engines.zones.undecided import Undecided
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Stop
 from tests.checking.scopes.test_easier import FOLDS, SOURCE, checked

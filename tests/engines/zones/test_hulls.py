@@ -28,8 +28,9 @@ from conclave.engines.zones.audit import random_walk
 from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.search import Approximation, ZoneSearch, initial_locations
-from conclave.engines.zones.space import Undecided, ZoneSpace
+from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.symmetry import find_renamings, identity
+from conclave.engines.zones.undecided import Undecided
 from conclave.language.data.counters import with_dead_counters_of
 from conclave.language.data.sizes import open_sizes, resized
 from conclave.language.timeouts.waits import control_copy

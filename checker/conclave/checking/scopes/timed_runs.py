@@ -27,7 +27,7 @@ from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.following import run_of
 from conclave.engines.zones.kernels_runs import MODEL_ERROR
 from conclave.engines.zones.runs import Find, TimedWalker
-from conclave.engines.zones.space import Undecided
+from conclave.engines.zones.undecided import Undecided
 from conclave.language.data.counters import with_dead_counters_of
 from conclave.language.data.sizes import INT_SIZE, Overflow, open_sizes, resized
 from conclave.language.model import Model

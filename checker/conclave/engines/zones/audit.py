@@ -24,7 +24,7 @@ from conclave.engines.zones.kernels_locations import Edge, FoldedEdge
 from conclave.engines.zones.kernels_matrix import Location
 from conclave.engines.zones.schedule import Event, valuation_after
 from conclave.engines.zones.search import ZoneSearch, first_valuation, initial_locations, invariant_of, point_dbm
-from conclave.engines.zones.space import Undecided
+from conclave.engines.zones.undecided import Undecided
 from conclave.language.classes.bound_rules import Expiry, Rule
 from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.model import Model

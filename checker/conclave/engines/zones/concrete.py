@@ -16,7 +16,8 @@ from conclave.engines.search.search import NoConcreteRun
 from conclave.engines.zones.automaton import Kind, Move
 from conclave.engines.zones.schedule import Event
 from conclave.engines.zones.search import initial_locations
-from conclave.engines.zones.space import Undecided, ZoneSpace
+from conclave.engines.zones.space import ZoneSpace
+from conclave.engines.zones.undecided import Undecided
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.model import Model, State
 from conclave.language.steps import Step

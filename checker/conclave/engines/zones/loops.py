@@ -18,7 +18,7 @@ from conclave.engines.zones.graph import Components, ZoneGraph
 from conclave.engines.zones.kernels_locations import Edge
 from conclave.engines.zones.kernels_matrix import Location
 from conclave.engines.zones.schedule import Schedule, schedule_loop
-from conclave.engines.zones.space import Undecided
+from conclave.engines.zones.undecided import Undecided
 from conclave.language.rules import Fairness
 from conclave.language.timeouts.expansion import fairness_for_starvation
 from conclave.semantics.transitions.expr import Expr

@@ -23,7 +23,8 @@ from conclave.engines.zones.search import (
     invariant_of,
     point_dbm,
 )
-from conclave.engines.zones.space import Undecided, ZoneSpace
+from conclave.engines.zones.space import ZoneSpace
+from conclave.engines.zones.undecided import Undecided
 
 _MAX_ROUNDS = 40
 """A loop that takes longer to settle is not confirmed."""

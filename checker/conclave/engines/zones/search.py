@@ -21,7 +21,8 @@ from conclave.engines.zones.automaton import Kind
 from conclave.engines.zones.kernels_locations import FAILED, FULL, TOO_MANY_CLOCKS
 from conclave.engines.zones.kernels_matrix import MAX_CLOCKS, UNBOUNDED, Location
 from conclave.engines.zones.kernels_search import FAIL, FOLLOW, LEVELS, NOTE, SKIP, ZoneSet
-from conclave.engines.zones.space import Undecided, ZoneSpace
+from conclave.engines.zones.space import ZoneSpace
+from conclave.engines.zones.undecided import Undecided
 from conclave.language.rules import RuleKind
 from conclave.semantics.transitions.evaluate_expr import evaluate
 

@@ -23,7 +23,6 @@ from conclave.engines.zones.folding import FoldedLinks
 from conclave.engines.zones.kernels_locations import BUCKETS, Space
 from conclave.engines.zones.kernels_matrix import MAX_CLOCKS, Location
 from conclave.engines.zones.symmetry import Renamed
-from conclave.engines.zones.undecided import Undecided
 from conclave.semantics.native.assembly import FunctionBuilder, ModuleBuilder
 from conclave.semantics.native.changes import changed_words
 from conclave.semantics.native.compiled import NativeSystem
@@ -35,8 +34,6 @@ from conclave.semantics.native.kernels.structs import PER_CHECK
 from conclave.semantics.transitions.evaluate_expr import evaluator
 from conclave.semantics.transitions.expr import Expr, subterms
 from conclave.semantics.transitions.system import CellState, Predicate
-
-__all__ = ["Undecided", "ZoneSpace"]
 
 S = TypeVar("S", bound=Struct)
 

@@ -40,9 +40,9 @@ from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.folding import CAPACITY, can_fold
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.search import ZoneSearch
-from conclave.engines.zones.space import Undecided, ZoneSpace
+from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.symmetry import Renamed, find_renamings, identity
-from conclave.engines.zones.undecided import UnrealPath, UnsupportedTime
+from conclave.engines.zones.undecided import Undecided, UnrealPath, UnsupportedTime
 from conclave.language.data.counters import with_dead_counters_of
 from conclave.language.data.sizes import resized
 from conclave.language.parameter_text import shown_parameters

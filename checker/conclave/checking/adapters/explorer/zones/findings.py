@@ -28,8 +28,7 @@ from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
 from conclave.engines.zones.schedule import Event, schedule_to, stay_in
 from conclave.engines.zones.search import Approximation, ZoneSearch, initial_locations
-from conclave.engines.zones.space import Undecided
-from conclave.engines.zones.undecided import UnrealPath
+from conclave.engines.zones.undecided import Undecided, UnrealPath
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty, is_checked_if_enabled
 from conclave.semantics.requests.request import Request

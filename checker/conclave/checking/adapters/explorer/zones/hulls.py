@@ -42,7 +42,7 @@ from conclave.engines.search.search import NoConcreteRun
 from conclave.engines.zones.audit import Visit
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.search import Approximation, ZoneSearch, initial_locations
-from conclave.engines.zones.space import Undecided
+from conclave.engines.zones.undecided import Undecided
 from conclave.language.model import Model
 from conclave.language.properties import Property, TemporalProperty
 from conclave.semantics.requests.request import Request

@@ -22,7 +22,7 @@ from conclave.engines.zones.kernels_search import Zone
 from conclave.engines.zones.loops import LoopQuery
 from conclave.engines.zones.schedule import schedule_to, stay_in
 from conclave.engines.zones.search import BATCH, Approximation, ZoneSearch, has_outage, initial_locations
-from conclave.engines.zones.space import Undecided
+from conclave.engines.zones.undecided import Undecided
 from conclave.language.data.variant import variant_of
 from conclave.language.model import Model
 from conclave.language.timeouts.waits import has_drifting_timers

@@ -42,7 +42,7 @@ from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.loops import LoopQuery, may_stop_time
 from conclave.engines.zones.schedule import Schedule, schedule_to, stay_in
 from conclave.engines.zones.search import initial_locations
-from conclave.engines.zones.space import Undecided
+from conclave.engines.zones.undecided import Undecided
 from conclave.language.data.lifted_bounds import has_known_progress
 from conclave.language.election import has_leaders
 from conclave.language.formulas.formula import TRUE, Atom, Formula, atom, atoms_of, avoids_faults, is_ctl, steps_of
