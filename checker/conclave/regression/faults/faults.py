@@ -39,8 +39,7 @@ from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.timeouts.parameters import SLOW_LINKS, START_WITHIN, has_start_parameter
 from conclave.language.timeouts.rates import DRIFT_RATE, has_rate_parameter
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timeouts.waits import own_timers
-from conclave.language.timers import bound_timers
+from conclave.language.timeouts.waits import longest_waits, own_timers
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.systems.programs.program import SHARED_PARTY
@@ -188,9 +187,7 @@ def in_units_of(model: Model, fault: Fault) -> Fault:
 
 def _longest_wait(model: Model) -> float:
     """Return the longest duration of any timer. Starts within that time put the timers into every phase."""
-    clock = timing_of(model)
-    of_timers = (model.variables[timer.variable].leaves[timer.leaf].high for timer in bound_timers(model))
-    longest: float = max([1, *clock.waits.values(), *of_timers]) * clock.resolution
+    longest: float = max([1, *longest_waits(model)]) * timing_of(model).resolution
     return longest
 
 
