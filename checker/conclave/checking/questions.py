@@ -20,6 +20,7 @@ from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, SLOW
 from conclave.language.timeouts.rivals import rival_timing
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_fine_ticks, has_waits
+from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Run
 
@@ -44,7 +45,7 @@ def uses_zones(request: Request) -> bool:
     """Return whether the explorer searches zones in place of ticks. ``resolution=`` asks for ticks."""
     model = request.model
     is_preferred = has_fine_ticks(model) if request.prefers_zones is None else request.prefers_zones
-    if not is_preferred or not has_waits(model) or timing_of(model).too_long:
+    if not (is_preferred or has_instants(model)) or not has_waits(model) or timing_of(model).too_long:
         return False
     from conclave.checking.tick_features import tick_features
 

@@ -70,7 +70,7 @@ from conclave.language.properties import LeftOut, left_out, reachable, refines, 
 from conclave.language.rules import fault, initial, invariant, receive, rule, when, within
 from conclave.language.timeouts.decorator import timeout
 from conclave.language.timeouts.restart import restart_timer
-from conclave.language.timers import Timer
+from conclave.language.timers import START, Instant, Timer
 from conclave.systems.actors.actor import Actor
 from conclave.systems.programs.program import Program
 
@@ -127,6 +127,7 @@ __all__ = [
     "EU",
     "EX",
     "FIFO",
+    "START",
     "UNLIMITED",
     "Actor",
     "Among",
@@ -142,6 +143,7 @@ __all__ = [
     "Fifo",
     "Formula",
     "HttpServer",
+    "Instant",
     "KubernetesServer",
     "LeftOut",
     "Map",

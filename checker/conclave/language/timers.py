@@ -1,6 +1,7 @@
 """Discrete time: all running timers count down together, in a ``tick`` step that is added to models with timers.
 
 ``Timing`` in ``rules`` defines how other steps relate to time. Clock drift is in ``clocks``.
+``Instant`` is declared here, and ``instants.py`` has its clocks.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ from typing import Any, Protocol, TypeVar, overload
 from conclave.base.errors import ModelMistake
 from conclave.language.data.domains import Bound, Domain, Map, TypeSpec, Var, is_same_domain
 from conclave.language.data.expressions import evaluate
-from conclave.language.data.types import IntType, MapType, OptionalType, Plain, RecordType, Type
+from conclave.language.data.types import INSTANT, ORIGIN, IntType, MapType, OptionalType, Plain, RecordType, Type
 from conclave.language.diagnostics.source_positions import mistake_here
 from conclave.language.rules import when
 
@@ -22,6 +23,8 @@ K = TypeVar("K")
 
 AWAITS_START = "_awaits_start"
 """With ``start_within``, the variable that says which nodes have not started yet."""
+START_OF_RUN = "_start_of_run"
+"""In a model with instants, the variable from which compiled code reads ``START``."""
 
 
 class Ticks(Domain[int]):
@@ -56,6 +59,39 @@ def Timer(*of: Any, most: Any = None, initial: Any = None) -> Any:
     for keys in reversed(of[1:]):
         timers = Map(keys, timers)
     return Map(of[0], timers, initial) if of else Var(timers, initial)
+
+
+class _Instant(Domain[int]):
+    def resolve(self, known: Mapping[str, Any], model: Any) -> Type:
+        return INSTANT
+
+    def __repr__(self) -> str:
+        return "Instant"
+
+
+Instant: Domain[int] = _Instant()
+"""A point in time, as ``self.now(i)`` or ``self.monotonic(i)`` returns it. It begins as 0, before every reading."""
+
+
+class SinceStart(int):
+    """``START`` plus a duration. By this class, the compiler tells it from a number that is no time."""
+
+    def __add__(self, other: int) -> int:
+        return SinceStart(int(self) + other) if type(other) is int else super().__add__(other)
+
+    def __sub__(self, other: int) -> int:
+        return self + -other if type(other) is int else super().__sub__(other)
+
+    __radd__ = __add__
+
+
+START: int = SinceStart(ORIGIN)
+"""The instant at which a run begins: ``Var(Instant, initial=START + 5000)``."""
+
+
+def has_instants(model: Any) -> bool:
+    """Return whether a model or its class declares an ``Instant``, or reads a clock."""
+    return bool(getattr(model, "__has_instants__", False))
 
 
 @dataclass(frozen=True)

@@ -106,7 +106,7 @@ class _Walk:
         if outcome.fault is not None:
             self._require(bool(self._space.system.ignored), f"{outcome.step} fails")
         elif rules[outcome.step.rule].timing is Pace.TICK:
-            longest = run.next_deadline or 1
+            longest = run.next_deadline or max(self._ticks_to_cuts().values(), default=1)
             self._wait(self._random.choice([longest, longest, self._random.randint(1, longest)]))
         else:
             self._take(rules[outcome.step.rule], outcome.step)

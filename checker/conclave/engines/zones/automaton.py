@@ -18,7 +18,7 @@ from conclave.language.faults.partial_sends import last_sent_variables, network_
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.expansion import DUE
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timeouts.waits import has_drifting_timers, own_timers
+from conclave.language.timeouts.waits import has_drifting_timers, has_phases
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.transitions.expr import Expr
 from conclave.semantics.transitions.system import Instance, LabelBlock, TransitionSystem
@@ -83,7 +83,7 @@ class Automaton:
     def __init__(self, control: TransitionSystem, is_folded: bool = False) -> None:
         terms = self._terms = control.terms
         self.phases: Phases | None = None
-        if own_timers(control.model):
+        if has_phases(control.model):
             from conclave.engines.zones import phases
 
             self.phases = phases.Phases(control)

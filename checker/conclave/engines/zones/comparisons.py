@@ -2,17 +2,22 @@
 
 A time is a cell that each tick decrements. A *cut* of the time a is a number k for which something asks a <= k. An
 *order bit* answers a - b <= k, which a tick does not change. Any other use of a time raises ``UnsupportedTime``.
+
+An ``Instant`` is such a time once the *presents*, which are the cells of the clocks, are held at ``ORIGIN``. That keeps
+the answer of each comparison of two readings. A comparison with a number gives a cut that no reading ever reaches.
 """
 
 import operator
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from itertools import product
 from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.engines.zones.undecided import UnsupportedTime
-from conclave.language.data.types import Plain
+from conclave.language.data.types import ORIGIN, Plain
+from conclave.language.instants import is_reading
+from conclave.language.timeouts.clock_binding import MAX_TICKS
 from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, cells_in, postorder
 from conclave.semantics.transitions.substitution import with_args
 
@@ -30,6 +35,7 @@ class TimeCell(NamedTuple):
     stops: whether it stays at 0, as a ``Timer`` does. If not, only its lowest cut limits what a location knows of it.
     clock: the name of the clock that it follows; empty for real time.
     node: the node that has this clock, if any.
+    zero: the number by which it encodes 0. That differs in an ``Optional``.
     """
 
     name: str
@@ -37,6 +43,7 @@ class TimeCell(NamedTuple):
     stops: bool
     clock: str
     node: Plain
+    zero: int = 0
 
 
 class Sum(NamedTuple):
@@ -61,14 +68,22 @@ class Question(NamedTuple):
 class Comparisons:
     """Rewrites expressions so that they have the same value for all times within a phase, and collects their questions.
 
+    presents: the cells of the clocks. They are among the times of a ``Sum``.
     new_bit: declares the cell of an order bit.
     place: names the rule or the predicate in hand, for the message of a refusal.
     is_closed: whether a new question comes too late.
     """
 
-    def __init__(self, terms: Terms, times: Mapping[int, TimeCell], new_bit: Callable[[Question], Expr]) -> None:
+    def __init__(
+        self,
+        terms: Terms,
+        times: Mapping[int, TimeCell],
+        presents: Collection[int],
+        new_bit: Callable[[Question], Expr],
+    ) -> None:
         self._terms = terms
         self._times = times
+        self.presents = presents
         self._new_bit = new_bit
         self._rewritten: dict[Expr, Expr] = {}
         self._sums: dict[Expr, Sums] = {}
@@ -81,8 +96,60 @@ class Comparisons:
 
     def refusal(self, use: str, cells: Iterable[int]) -> UnsupportedTime:
         """Return the exception for a use, in which ``{}`` stands for the times among the cells."""
-        names = " and ".join(self._times[cell].name for cell in sorted(self._times.keys() & cells))
-        return UnsupportedTime(f"{self.place} {use.format(f'the timer {names}')}")
+        times = [self._times[cell] for cell in sorted(self._times.keys() & cells)]
+        kind = "timer" if all(time.stops for time in times) else "instant"
+        names = f"the {kind} {' and '.join(time.name for time in times)}" if times else "a reading of a clock"
+        return UnsupportedTime(f"{self.place} {use.format(names)}")
+
+    def stored(self, one: Sum) -> tuple[tuple[int, int], ...]:
+        """Return the times of a sum without the presents."""
+        return tuple((cell, factor) for cell, factor in one.times if cell not in self.presents)
+
+    def require_storable(self, cell: int, one: Sum) -> None:
+        """Raise unless a time may be set to a sum: an instant to an instant or 0, plus a duration."""
+        target = self._times[cell]
+        is_instant = self._has_instants(one)
+        if one.times and is_instant == target.stops:
+            raise self.refusal("mixes a Timer and an Instant in {}", [cell])
+        if target.stops:
+            return
+        if one.times and (self._readings(one) != 1 or any(factor != 1 for _, factor in self.stored(one))):
+            raise self.refusal("stores a difference, sum or multiple of {}", dict(one.times))
+        shift = sum(self._times[source].zero for source, _ in self.stored(one)) - target.zero
+        for offset in self._values_of(one.offset) or (one.offset.low, one.offset.high):
+            if one.times or offset:  # 0 may stand for None
+                self.require_duration(offset + shift, [cell])
+
+    def require_duration(self, ticks: int, cells: Iterable[int]) -> None:
+        """Raise unless a distance from the present fits into a zone."""
+        if abs(ticks) > MAX_TICKS:
+            raise self.refusal(f"combines {{}} with a number beyond {MAX_TICKS}", cells)
+
+    def _has_instants(self, one: Sum) -> bool:
+        kinds = {cell in self.presents or not self._times[cell].stops for cell, _ in one.times}
+        if len(kinds) > 1:
+            raise self.refusal("mixes a Timer and an Instant in {}", dict(one.times))
+        return any(kinds)
+
+    def _readings(self, one: Sum) -> int:
+        """Return how many instants a sum adds up: 0 for a duration, and 1 for an instant."""
+        return sum(factor for _, factor in one.times)
+
+    def _relative_answer(self, one: Sum, limit: int) -> Expr:
+        """Return the condition that the times of a sum are at most ``limit``, with the presents at ``ORIGIN``."""
+        if not self._has_instants(one):
+            return self._answer(one.times, limit)
+        stored = self.stored(one)
+        presents = self._readings(one) - sum(factor for _, factor in stored)
+        if not self._readings(one):
+            zeros = sum(factor * self._times[cell].zero for cell, factor in stored)
+            self.require_duration(limit - zeros, dict(stored))
+        elif stored and presents:
+            raise self.refusal("compares a sum of {}", dict(stored))
+        elif is_reading(abs(limit)):
+            self.require_duration(limit, dict(stored))
+        limit -= presents * ORIGIN
+        return self._answer(stored, limit) if stored else self._terms.bool(limit >= 0)
 
     def steady(self, root: Expr) -> Expr:
         """Rewrite an expression whose value must not count down."""
@@ -96,7 +163,10 @@ class Comparisons:
         for expr in postorder([root], self._rewritten):
             args = [self._rewritten[arg] for arg in expr.args]
             new = expr if tuple(args) == expr.args else with_args(self._terms, expr, args)
-            if expr.op is Op.CELL and expr.data in self._times:
+            is_present = expr.op is Op.CELL and expr.data in self.presents
+            if is_present:
+                new = self._terms.int(ORIGIN)
+            if is_present or (expr.op is Op.CELL and expr.data in self._times):
                 self._sums[expr] = {Sum(((expr.data, 1),), self._terms.int(0)): self._terms.true}
             elif any(arg in self._sums for arg in expr.args):
                 if expr.kind is Sort.BOOL and expr.op is not Op.PICK:
@@ -138,7 +208,7 @@ class Comparisons:
                 continue
             for offset in self.offsets(one):
                 has_offset = terms.eq(one.offset, terms.int(offset))
-                cases.append(terms.and_(condition, has_offset, self._answer(one.times, limit - offset)))
+                cases.append(terms.and_(condition, has_offset, self._relative_answer(one, limit - offset)))
         return terms.or_(*cases)
 
     def _compared(self, comparison: Expr, with_new_args: Expr) -> Expr:
@@ -146,7 +216,7 @@ class Comparisons:
         answer = self.at_most(left, right, -1 if comparison.op is Op.LT else 0)
         if comparison.op is Op.EQ:
             answer = self._terms.and_(answer, self.at_most(right, left, 0))
-        needs_bits = any(len(one.times) > 1 for one in self._added(left, right, -1))
+        needs_bits = any(len(self.stored(one)) > 1 for one in self._added(left, right, -1))
         return answer if needs_bits else with_new_args
 
     def _answer(self, times: tuple[tuple[int, int], ...], limit: int) -> Expr:

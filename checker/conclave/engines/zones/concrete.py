@@ -19,11 +19,13 @@ from conclave.engines.zones.search import initial_locations
 from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.classes.bound_rules import Expiry
+from conclave.language.instants import relative_state
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import SLOW_LINKS_LEFT
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import ticks_of, wait
+from conclave.language.timers import START_OF_RUN, has_instants
 from conclave.semantics.interpreter.clocked_steps import Moment
 from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
 from conclave.semantics.traces.replay import replay
@@ -38,13 +40,16 @@ class Translation:
     """Converts the states of one copy of a model to those of another, with all timers and messages at the age 0."""
 
     def __init__(self, source: Model, target: Model) -> None:
+        self._source = source
         self._names = list(source.variables)
         self._blank = dict(zip(target.variables, next(target.initial_states()), strict=True))
         timing = timing_of(target)
         self._of_clock = timing.variables.keys() - {timeout.kept for timeout in timing.timeouts.values()}
-        self._of_clock -= {SLOW_LINKS_LEFT, *(links.stall for links in timing.links.values())}
+        self._of_clock -= {SLOW_LINKS_LEFT, START_OF_RUN, *(links.stall for links in timing.links.values())}
 
     def __call__(self, state: State) -> State:
+        if has_instants(self._source):
+            state = relative_state(self._source, state)
         values = dict(zip(self._names, state, strict=True))
         return tuple(blank if name in self._of_clock else values[name] for name, blank in self._blank.items())
 
@@ -102,6 +107,8 @@ class ConcreteRun:
 
     @property
     def _is_waiting(self) -> bool:
+        if has_instants(self._model):
+            return True
         return bool(self.next_deadline or (self.interpreter.clocked is not None and self.moment.waiting_clocks))
 
     def first_outcome(self, steps: Iterable[Step]) -> StepOutcome | None:

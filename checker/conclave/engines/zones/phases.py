@@ -1,4 +1,4 @@
-"""Timers in zones: a location knows the answer to every comparison that the model can make.
+"""Timers and instants in zones: a location knows the answer to every comparison that the model can make.
 
 A *phase* of a time lies between two of its cuts (``comparisons.py``). In a location, the cell holds the value at which
 its clock began, and so stands for its whole phase. The deadline of that clock is the next cut. From the lowest cut on,
@@ -9,6 +9,8 @@ Hence no zone is ever split, and no guard compares two clocks.
 
 A tick changes all comparisons at once, before the steps of its instant. So no step is taken while a clock is at its
 cut. Silent moves mark these clocks as *due*, which no predicate sees, and one more, the *crossing*, ends their phases.
+
+An instant is kept relative to the present. Its cuts around 0 have no clock: they only tell a reading from 0 or None.
 
 With ``start_within``, a timer may be *held* until its node starts. It has no clock, so its cell has its exact value.
 """
@@ -22,7 +24,8 @@ from conclave.engines.search.symmetry.renaming import cells_of
 from conclave.engines.zones.clocks import Slot, owed_leader
 from conclave.engines.zones.comparisons import Comparisons, Question, TimeCell
 from conclave.engines.zones.kernels_matrix import UNBOUNDED
-from conclave.language.data.types import ScalarLeaf
+from conclave.language.data.types import ORIGIN, ScalarLeaf
+from conclave.language.instants import clock_variables, instant_leaves, is_reading
 from conclave.language.rules import Pace
 from conclave.language.timeouts.clock import NO_DURATION
 from conclave.language.timeouts.timer_clocks import clock_of, phase_stretch
@@ -51,13 +54,17 @@ def time_cells(control: TransitionSystem) -> dict[int, TimeCell]:
     """Return the cells that count down."""
     values = cells_of(control.terms, control)
     timers = {control.places[timer.variable][1][timer.leaf]: timer for timer in own_timers(control.model)}
-    return {
+    times = {
         cell: TimeCell(
             control.cells[cell].name, values[cell], stops=True, clock=clock_of(control.model, timer), node=timer.clock
         )
         for cell, timer in timers.items()
-        if cell not in control.constants
     }
+    for name, (typ, cells) in control.places.items():
+        for leaf, zero in () if name in clock_variables(control.model) else instant_leaves(typ):
+            cell = cells[leaf]
+            times[cell] = TimeCell(control.cells[cell].name, values[cell], stops=False, clock="", node=None, zero=zero)
+    return {cell: time for cell, time in times.items() if cell not in control.constants}
 
 
 def _holds(control: TransitionSystem) -> dict[int, int]:
@@ -78,11 +85,13 @@ class Phases:
     def __init__(self, original: TransitionSystem) -> None:
         self.original = original
         self.times = time_cells(original)
+        self.presents = [cell for name in clock_variables(original.model) for cell in original.places[name][1]]
         self._holds = {cell: hold for cell, hold in _holds(original).items() if cell in self.times}
         self._terms = original.terms
+        self._values = cells_of(self._terms, original)
         self._cells = [*original.cells]
         self._attached: dict[tuple[Hashable, tuple[int, ...]], int] = {}
-        self._comparisons = Comparisons(self._terms, self.times, self._bit)
+        self._comparisons = Comparisons(self._terms, self.times, self.presents, self._bit)
         self.cuts = self._comparisons.cuts
         self.bits = self._comparisons.bits
         self.due = {cell: self._flag(_DUE, cell) for cell in self.times}
@@ -111,7 +120,7 @@ class Phases:
             shortest, longest = self._in_real_time(terms.sub(time.value, self._next_cut(cell)), time.clock)
             runs = self._has_clock(cell)
             if cell in self._holds:
-                runs = terms.and_(runs, terms.not_(cells_of(terms, self.original)[self._holds[cell]]))
+                runs = terms.and_(runs, terms.not_(self._values[self._holds[cell]]))
             slots[cell] = Slot(cell, runs, kept, shortest, longest, terms.true, self.due[cell])
         return slots
 
@@ -132,7 +141,7 @@ class Phases:
         terms = self._terms
         updates = {}
         for cell, time in self.times.items():
-            updates[cell] = terms.ite(self._has_clock(cell), time.value, self._lowest_cut(cell))
+            updates[cell] = terms.ite(self._has_clock(cell), time.value, self._without_clock(cell))
             updates |= {mark.data: terms.false for mark in (self._resets[cell], *self._copies[cell].values())}
         for question, bit in self.bits.items():
             updates[bit.data] = terms.and_(bit, *map(self._has_clock, self._stopping(question)))
@@ -176,7 +185,20 @@ class Phases:
         return sum(cut < value for cut in self.cuts[cell])
 
     def _lowest_cut(self, cell: int) -> Expr:
-        return self._terms.int(min(self.cuts[cell], default=self.times[cell].value.high))
+        return self._terms.int(min(self._crossed_cuts(cell), default=self.times[cell].value.high))
+
+    def _crossed_cuts(self, cell: int) -> list[int]:
+        """Return the cuts that a time can cross as it counts down, in ascending order."""
+        return sorted(cut for cut in self.cuts[cell] if self.times[cell].stops or is_reading(cut))
+
+    def _without_clock(self, cell: int) -> Expr:
+        """Return the value that stands for the phase of a time that has no cut left to cross."""
+        terms = self._terms
+        crossed = self._crossed_cuts(cell)
+        value = terms.int(min(crossed, default=ORIGIN))
+        for cut in map(terms.int, sorted(self.cuts[cell].difference(crossed), reverse=True)):
+            value = terms.ite(terms.le(self.times[cell].value, cut), cut, value)
+        return value
 
     def _has_clock(self, cell: int) -> Expr:
         return self._terms.lt(self._lowest_cut(cell), self.times[cell].value)
@@ -184,7 +206,7 @@ class Phases:
     def _next_cut(self, cell: int) -> Expr:
         terms = self._terms
         below = self._lowest_cut(cell)
-        for cut in map(terms.int, sorted(self.cuts[cell])):
+        for cut in map(terms.int, self._crossed_cuts(cell)):
             below = terms.ite(terms.lt(cut, self.times[cell].value), cut, below)
         return below
 
@@ -218,11 +240,11 @@ class Phases:
         original = self.original
         comparisons = self._comparisons
         for cell, time in self.times.items():
-            if time.value.high - time.value.low > UNBOUNDED // 2:
+            if time.stops and time.value.high - time.value.low > UNBOUNDED // 2:
                 raise comparisons.refusal(f"lets {{}} run for more than {UNBOUNDED // 2} ticks", [cell])
         if original.normalizer is not None:
             normalizer = original.normalizer()
-            if read := cells_in([*normalizer.minima, *normalizer.updates.values()]) & self.times.keys():
+            if read := cells_in([*normalizer.minima, *normalizer.updates.values()]) & {*self.times, *self.presents}:
                 raise comparisons.refusal("has a counter that is in use only while {} runs", read)
         for step in original.instances:
             rule = original.rules[step.rule]
@@ -253,6 +275,7 @@ class Phases:
         return replace(
             original,
             cells=tuple(self._cells),
+            constants={**original.constants, **dict.fromkeys(self.presents, ORIGIN)},
             attached=self._attached,
             instances=tuple(map(_with_updates, rewritten, further)),
             cut_off=tuple(cut_off),
@@ -300,7 +323,7 @@ class Phases:
         timers = {}
         for timer, state in deadlines.timers.items():
             comparisons.place = timer.timeout.rule.method
-            if read := cells_in([state.shortest, state.longest]) & self.times.keys():
+            if read := cells_in([state.shortest, state.longest]) & {*self.times, *self.presents}:
                 raise comparisons.refusal("has a duration that depends on {}", read)
             timers[timer] = TimerState(state.cell, *map(comparisons.steady, state[1:]))
         receivable = {link: comparisons.steady(condition) for link, condition in deadlines.receivable.items()}
@@ -314,7 +337,8 @@ class Phases:
         for cell in sorted(step.own_updates.keys() & self.times.keys()):
             marks: dict[int, Expr] = {}
             for one, condition in self._comparisons.sums(step.own_updates[cell]).items():
-                match one.times:
+                self._comparisons.require_storable(cell, one)
+                match self._comparisons.stored(one):
                     case ():
                         mark = self._resets[cell]
                     case ((source, 1),) if source == cell:
@@ -347,6 +371,10 @@ class Phases:
             return {}
         comparisons.place = self.original.rules[step.rule].method
         left = updates.get(question.cell, self.times[question.cell].value)
+        if question.other is None and is_reading(question.limit):
+            present = self._values[self.presents[0]]
+            comparisons.at_most(left, present, question.limit - ORIGIN)
+            return {}
         if question.other is None:
             comparisons.at_most(left, self._terms.int(0), question.limit)
             return {}

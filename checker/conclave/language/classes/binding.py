@@ -6,7 +6,7 @@ not declare: counters of faults, the variables and rules of external processes a
 value does not fit an open size, binding starts again with a larger one.
 """
 
-from collections.abc import Container, Iterator, Mapping
+from collections.abc import Callable, Container, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
@@ -37,6 +37,7 @@ from conclave.language.faults.party_cuts import cut_rules, cut_variables
 from conclave.language.network import Links, Network
 from conclave.language.params import PerNodeParameter
 from conclave.language.party import all_parties_type
+from conclave.language.timeouts.clock import HiddenVariable
 from conclave.language.timeouts.expansion import (
     fairness_for_starvation,
     timing_variables,
@@ -45,7 +46,7 @@ from conclave.language.timeouts.expansion import (
 from conclave.language.timeouts.parameters import leader_limit, start_window
 from conclave.language.timeouts.timing import TIMING, blank_timing, timing_of
 from conclave.language.timeouts.waits import has_drifting_timers
-from conclave.language.timers import TimerLeaf, tick, timers_of
+from conclave.language.timers import TimerLeaf, has_instants, tick, timers_of
 
 MAX_LEAVES = 100_000
 """Maximum number of scalars and queues in a variable."""
@@ -194,10 +195,13 @@ def _set_variables(model: BoundModel, variables: dict[str, Type], declarations: 
     attributes["_timers"] = timers_of(type(model), declarations, variables)
 
 
-def _bind_clock(model: BoundModel, rules: list[Rule], initializers: _Initializers) -> None:
+def _bind_clock(
+    model: BoundModel, rules: list[Rule], initializers: _Initializers, of_instants: Mapping[str, HiddenVariable]
+) -> None:
     from conclave.language.timeouts.clock_binding import build_clock
 
     clock = vars(model)[TIMING] = build_clock(model, rules)
+    clock.variables |= of_instants
     variables = dict(model.variables)
     declarations = dict(model.declared_variables)
     if clock.resolution % 1 and "drift_left" in declarations:  # its range depends on the tick
@@ -213,6 +217,14 @@ def _bind_clock(model: BoundModel, rules: list[Rule], initializers: _Initializer
         of_messages = tuple(one for one in links.variables if one != links.stall or not links.stall_ends)
         model.networks[name] = replace(model.networks[name], timing=of_messages)
     _set_variables(model, variables, declarations)
+    _set_clocks(model, of_instants)
+
+
+def _set_clocks(model: BoundModel, of_instants: Mapping[str, HiddenVariable]) -> None:
+    """Let the functions for durations and initial values read the clocks."""
+    for name, hidden in of_instants.items():
+        model.variables[name] = hidden.type
+        vars(model)["_state"][name] = hidden.initial
 
 
 def _bind_late_starts(model: BoundModel, initializers: _Initializers) -> Iterator[Rule]:
@@ -252,12 +264,20 @@ def _bind_rules(model: BoundModel, initializers: _Initializers) -> None:
             model.variables[name] = variable_type
             vars(model)["_state"][name] = initial
             initializers[name] = (initial, None)
+    of_instants = {}
+    pass_time: Callable[[Any], None] = tick
+    if has_instants(model):
+        from conclave.language import instants
+
+        pass_time = instants.tick
+        of_instants = instants.instant_variables(model)
+        _set_clocks(model, of_instants)
     if timing_of(model).has_durations:
-        _bind_clock(model, rules, initializers)
+        _bind_clock(model, rules, initializers, of_instants)
     elif leader_limit(model) is not None:
         raise UsageError("leader_within needs durations: leave out early_timeouts=any, or give leader_within=unlimited")
     if model._timers:
-        rules.append(tick_rule(tick, model.rule_names))
+        rules.append(tick_rule(pass_time, model.rule_names))
     vars(model)["rules"] = tuple(with_timing(model, rules))
     if variant_of(model).has_lasting_faults:
         changes = fairness_for_starvation(model)

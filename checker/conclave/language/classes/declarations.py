@@ -7,6 +7,7 @@ from typing import Any, ClassVar
 
 from conclave.base.annotations import own_annotations
 from conclave.base.errors import ModelMistake
+from conclave.language.classes.bytecode import function_of, is_environment_class, uses_in
 from conclave.language.classes.marks import (
     INITIAL,
     INVARIANT,
@@ -19,9 +20,11 @@ from conclave.language.classes.marks import (
     mark_of,
 )
 from conclave.language.classes.overriding import declaration_position
+from conclave.language.classes.referenced_names import names_in
 from conclave.language.compatibility.additions import resolve_additions
 from conclave.language.data import domains
 from conclave.language.data.domains import Domain
+from conclave.language.data.sizes import nested_declarations
 from conclave.language.diagnostics.source_positions import mistake_here
 from conclave.language.faults.fault_bounds import budget_variables
 from conclave.language.network import Network
@@ -29,7 +32,7 @@ from conclave.language.params import Parameter
 from conclave.language.party import Parties
 from conclave.language.timeouts.budget import declare_budget, has_timeouts
 from conclave.language.timeouts.parameters import declare_start_window, declare_time_parameters, has_durations
-from conclave.language.timers import declares_timer
+from conclave.language.timers import Instant, declares_timer
 
 _VARIABLES = (domains.Variable, domains.Map, domains.Set, domains.Bag, domains.Fifo, Network)
 
@@ -50,6 +53,7 @@ class Declarations:
     initial_names: ClassVar[tuple[str, ...]] = ()
     temporal_names: ClassVar[tuple[str, ...]] = ()
     lemma_names: ClassVar[tuple[str, ...]] = ()
+    __has_instants__: ClassVar[bool] = False
 
 
 def read_declarations(cls: type[Declarations], root: type) -> None:
@@ -115,6 +119,7 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
     cls.initial_names = names[INITIAL]
     cls.temporal_names = names[TEMPORAL]
     cls.lemma_names = names[LEMMA]
+    cls.__has_instants__ = _declares_instant(cls) or _reads_clock(cls)
     if has_timeouts(cls):
         declare_budget(cls)
     if has_durations(cls):
@@ -125,6 +130,23 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
         from conclave.language.timeouts.rates import declare_drift_rate
 
         declare_drift_rate(cls)
+
+
+def _declares_instant(cls: type[Declarations]) -> bool:
+    return any(part is Instant for one in cls.declared_variables.values() for _, part in nested_declarations(one))
+
+
+def _reads_clock(cls: type) -> bool:
+    """Return whether a method of the author uses the inherited ``now`` or ``monotonic``."""
+    if is_environment_class(cls) or hasattr(cls, "__conclave_facets__"):
+        return False
+    clocks = {name for name in ("now", "monotonic") if getattr(cls, f"__has_{name}__", False)}
+    own = [base for base in cls.__mro__ if not is_environment_class(base)]
+    members = {name: member for base in reversed(own) for name, member in vars(base).items()}
+    clocks -= members.keys()
+    methods = filter(None, map(function_of, members.values()))
+    suspects = (method for method in methods if not clocks.isdisjoint(names_in(method.__code__)))
+    return any(use.on_self and use.name in clocks for method in suspects for use in uses_in(method))
 
 
 def trailing_comma(member: object) -> ModelMistake | None:

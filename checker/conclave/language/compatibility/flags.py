@@ -15,6 +15,8 @@ PARTIAL_SENDS = added("partial_sends")
 # language/faults/clocks.py
 HANGS = added("hangs", "hung", "hangs_left", "is_hung", "hang", "stop_hanging", keyword="may_hang")
 DRIFTED = added("drifted")
+NOW = added("now", is_overridable=False)
+MONOTONIC = added("monotonic", is_overridable=False)
 
 # language/partitions.py
 CUT_LINKS = added("cut_links", "cut_for_good", "cut_links_left", "cut_link")

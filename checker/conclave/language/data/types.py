@@ -299,6 +299,24 @@ class IntType(ScalarType):
         return "int" if self.is_open else f"Range({self.least}, {self.most + 1})"
 
 
+@dataclass(frozen=True)
+class InstantType(IntType):
+    """A point in time. The interpreter takes any integer, and the range is that of a compiled cell."""
+
+    first = 0
+
+    def contains(self, value: Plain) -> bool:
+        return isinstance(value, int) and not isinstance(value, bool)
+
+    def __str__(self) -> str:
+        return "Instant"
+
+
+ORIGIN = 1 << 40
+"""What a clock reads at the start of a run. So 0 precedes every reading by more than any duration."""
+INSTANT = InstantType(-ORIGIN // 16, 2 * ORIGIN)
+
+
 class OutOfRange(ModelFault):
     """The model error of a number that does not fit into a ``Range``."""
 

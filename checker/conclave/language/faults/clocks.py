@@ -11,6 +11,7 @@ from conclave.language.classes.marks import RULE_MARK, put_mark
 from conclave.language.classes.referenced_names import names_in_user_code
 from conclave.language.compatibility import flags
 from conclave.language.data.domains import Bool, Map, Range, Set, Var, as_domain
+from conclave.language.data.expressions import Expression
 from conclave.language.data.variant import variant_of
 from conclave.language.faults.crashes import Crashes
 from conclave.language.faults.links import NoEffect
@@ -94,6 +95,16 @@ def has_drift_steps(model: Any) -> bool:
     return isinstance(model, Clocks) and model.drift != 0 and (clocks is None or not clocks.replaces_drift)
 
 
+class _AllParties(Expression):
+    """As a member of a class, it lets rules list the external processes."""
+
+    def __init__(self) -> None:
+        super().__init__(lambda _: (), "()")
+
+    def __get__(self, model: Any, owner: type) -> Any:
+        return self if model is None else tuple(model.party_type or ())
+
+
 class Clocks(Crashes):
     """Paused nodes and drifting clocks, limited per run by the parameters.
 
@@ -107,6 +118,9 @@ class Clocks(Crashes):
 
     __has_hangs__ = flags.HANGS
     __has_drifted__ = flags.DRIFTED
+    __has_now__ = flags.NOW
+    __has_monotonic__ = flags.MONOTONIC
+    __parties__ = _AllParties()
     __tick__ = TickLength("numerator")
     __unit__ = TickLength("denominator")  # ``drift_left`` counts so many parts of the unit of time
 
@@ -119,6 +133,28 @@ class Clocks(Crashes):
     hangs_left = Var(Range(lambda m: max(m.hangs, 0) + 1), initial=_hang_budget)
     pauses_left = Var(Range(lambda m: max(m.pauses, 0) + 1), initial=_pause_budget)
     drift_left = Var(Range(lambda m: _whole_drift(m) + 1), initial=_drift_budget)
+
+    def now(self: Any, i: int) -> int:
+        """Return the ``Instant`` that the wall clock of a node or an external process shows."""
+        assert i in self.Node or i in self.__parties__, "now() takes a node or an external process"
+        reading: int = self._wall_clock + self.__offset__(i)
+        return reading
+
+    def monotonic(self: Any, i: int) -> int:
+        """Return the ``Instant`` that the monotonic clock of a process shows. It means nothing to another process."""
+        reading: int = self._party_clocks[i] if i in self.__parties__ else self._node_clocks[i]
+        return reading
+
+    def __offset__(self, i: int) -> int:
+        """Return by how much the wall clock of a process is ahead of real time."""
+        return 0
+
+    def __advance_clocks__(self: Any, ticks: int) -> None:
+        self._wall_clock += ticks
+        for i in self.Node:
+            self._node_clocks[i] += ticks
+        for party in self.__parties__:
+            self._party_clocks[party] += ticks
 
     def is_paused(self, i: int) -> bool:
         """Return whether node ``i`` is paused."""

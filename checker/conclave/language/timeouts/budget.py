@@ -11,6 +11,7 @@ from conclave.language.data.expressions import Expression
 from conclave.language.data.variant import copy_model
 from conclave.language.params import UNLIMITED, Parameter
 from conclave.language.timeouts.parameters import has_durations
+from conclave.language.timers import has_instants
 
 M = TypeVar("M")
 
@@ -60,7 +61,7 @@ class EarlyTimeouts(Parameter):
 
 
 def has_timeouts(cls: Any) -> bool:
-    return any(mark_value(cls, name).is_timeout for name in cls.rule_names)
+    return has_instants(cls) or any(mark_value(cls, name).is_timeout for name in cls.rule_names)
 
 
 def declare_budget(cls: Any) -> None:

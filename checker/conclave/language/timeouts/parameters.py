@@ -16,6 +16,7 @@ from conclave.language.data.expressions import Expression
 from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.network import SHARES_FAULTS
 from conclave.language.params import UNLIMITED, FractionParameter, Parameter, exact_number
+from conclave.language.timers import has_instants
 
 LATENCY = "latency"
 SLOW_LINKS = "slow_links"
@@ -47,7 +48,7 @@ class TimeParameter(Parameter):
 
 
 def has_durations(cls: Any) -> bool:
-    return any(mark_value(cls, name).after is not None for name in cls.rule_names)
+    return has_instants(cls) or any(mark_value(cls, name).after is not None for name in cls.rule_names)
 
 
 def declare_time_parameters(cls: Any) -> None:

@@ -20,6 +20,7 @@ from conclave.language.timeouts.parameters import (
     outage_limit,
     start_window,
 )
+from conclave.language.timers import has_instants
 
 
 def common_factor(times: Collection[Time]) -> Fraction:
@@ -35,13 +36,15 @@ def choose_resolution(model: Any, durations: Collection[float]) -> Time:
     numbers.add(start_window(model))
     if hasattr(type(model), "spend_drift"):
         numbers.add(max(parameters["drift"], 0))
-    if model._timers:
-        numbers.add(1)  # rules compute with the value of a ``Timer``, so it has to take every number
+    has_unit_ticks = model._timers or has_instants(model)
+    if has_unit_ticks:
+        numbers.add(1)  # rules compute with the value of a ``Timer`` or a clock, so it has to take every number
     common = exact(common_factor(numbers))
 
     given = exact(parameters[RESOLUTION])
-    if model._timers and (given or common) < 1:
-        raise UsageError("a model with a Timer has ticks of 1: give all times as whole numbers, in a smaller unit")
+    if has_unit_ticks and (given or common) < 1:
+        kind = "a Timer" if model._timers else "an Instant"
+        raise UsageError(f"a model with {kind} has ticks of 1: give all times as whole numbers, in a smaller unit")
     if given == AUTOMATIC:
         return common
     if any(numbers) and common % given:

@@ -9,9 +9,10 @@ from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Argument, Step
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timers import TimerLeaf, bound_timers
+from conclave.language.timers import TimerLeaf, bound_timers, has_instants
 
 NO_DRIFTING_TICKS = "only zones can give a Timer a drift_rate; drift= works with single ticks"
+NO_TICKS_FOR_INSTANTS = "only zones can search a model with an Instant"
 
 _TICKS = IntType(1, 1 << 60)
 _MAX_COARSE_TICKS = 20
@@ -25,6 +26,11 @@ def own_timers(model: Any) -> list[TimerLeaf]:
         return []
     of_clock = timing_of(model).variables
     return [timer for timer in bound_timers(model) if timer.variable not in of_clock]
+
+
+def has_phases(model: Any) -> bool:
+    """Return whether guards and predicates may change as time passes, since they read a ``Timer`` or a clock."""
+    return has_instants(model) or bool(own_timers(model))
 
 
 def has_drifting_timers(model: Any) -> bool:
@@ -52,11 +58,13 @@ def has_waits(model: Any) -> bool:
 def has_fine_ticks(model: Any) -> bool:
     timing = timing_of(model)
     starts = (timeout.most for timeout in timing.timeouts.values() if timeout.rule.is_start)
-    return max([timing.latency, *starts, *longest_waits(model)]) > _MAX_COARSE_TICKS
+    return has_instants(model) or max([timing.latency, *starts, *longest_waits(model)]) > _MAX_COARSE_TICKS
 
 
 def has_short_timers(model: Any) -> bool:
     """Return whether a model has a ``Timer``, and so few ticks that these can answer what zones leave open."""
+    if has_instants(model):
+        return False
     return bool(own_timers(model)) and max(longest_waits(model)) <= _SHORT_TIMER and not has_drifting_timers(model)
 
 

@@ -11,6 +11,7 @@ from conclave.language.data.data_types import WideSetType
 from conclave.language.data.types import Type
 from conclave.language.model import InitialKind, Model
 from conclave.language.timeouts.expansion import DUE
+from conclave.language.timers import has_instants
 from conclave.semantics.compiler.symbolic_values import Place
 from conclave.semantics.compiler.typed_values import (
     bool_leaves,
@@ -63,6 +64,13 @@ def initial_constants(model: Model, places: Mapping[str, Place]) -> dict[int, An
             for k, number in enumerate(place.rows[0]):
                 if all(split[k] == splits[0][k] for split in splits):
                     constants[number] = splits[0][k]
+    if has_instants(model):
+        from conclave.language.instants import instant_leaves, is_reading
+
+        # Zones keep a reading relative to the present, so it changes even if no step assigns it.
+        for cell in (place.rows[0][leaf] for place in places.values() for leaf, _ in instant_leaves(place.type)):
+            if is_reading(constants.get(cell, 0)):
+                del constants[cell]
     return constants
 
 

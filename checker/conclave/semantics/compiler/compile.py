@@ -36,7 +36,8 @@ from conclave.language.rules import Pace
 from conclave.language.steps import Argument
 from conclave.language.timeouts.parameters import start_window
 from conclave.language.timeouts.timing import TooManyTicks, timing_of
-from conclave.language.timeouts.waits import NO_DRIFTING_TICKS, has_drifting_timers
+from conclave.language.timeouts.waits import NO_DRIFTING_TICKS, NO_TICKS_FOR_INSTANTS, has_drifting_timers
+from conclave.language.timers import has_instants
 from conclave.semantics.compiler import partial_sends
 from conclave.semantics.compiler.access_log import ON_COMPILED, AccessLog, CompiledSteps, StepLog
 from conclave.semantics.compiler.candidates import Candidate, all_candidates, link_cells
@@ -132,6 +133,8 @@ def compile_model(
     """
     if has_drifting_timers(model) and not variant_of(model).is_control:
         raise TooManyTicks(NO_DRIFTING_TICKS)
+    if has_instants(model) and not variant_of(model).is_control:
+        raise TooManyTicks(NO_TICKS_FOR_INSTANTS)
     with blame_model(model):
         requested = invariants_of(model) if properties is None else properties
         mistakes = mistakes_in_source(model)

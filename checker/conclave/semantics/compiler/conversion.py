@@ -287,6 +287,8 @@ def _convert_typed(terms: Terms, value: Value, to_type: Type, check: CheckCallba
 
     if is_int_enum(value.type) and isinstance(to_type, types.IntType):
         value = integer(member_number(terms, value))
+    if isinstance(value.type, types.IntType) and isinstance(to_type, types.InstantType):
+        return Value(to_type, (terms.narrow(value.leaf, to_type.least, to_type.most),))  # zones limit the offsets
     if isinstance(value.type, types.IntType) and isinstance(to_type, types.IntType):
         leaf = value.leaf
         in_range = terms.fits(to_type.least, leaf, to_type.most, to_type.is_open)

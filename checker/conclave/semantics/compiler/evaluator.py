@@ -19,6 +19,7 @@ from conclave.language.data.domains import Domain
 from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.model import Model
 from conclave.language.params import Parameter
+from conclave.language.timers import START, START_OF_RUN, SinceStart
 from conclave.semantics.compiler.aliases import Aliases
 from conclave.semantics.compiler.context import Change, Context
 from conclave.semantics.compiler.conversion import (
@@ -196,6 +197,8 @@ class Evaluator(ABC):
         if isinstance(value, (Parameter, Domain)):
             problem = f"{node.text} is a declaration, not its value in this model"
             raise node.refuse(problem, _self_remedy(type(self.model), value))
+        if type(value) is SinceStart and (start := self.context.cells.places.get(START_OF_RUN)):
+            return integer(self.terms.add(self.number(start, node), self.terms.int(value - START)))
         if type(value) not in (list, tuple, dict, set, frozenset) or len(value) < _MIN_CACHED_ITEMS:
             return from_plain(self.terms, value, node.text)
 
@@ -297,7 +300,8 @@ class Evaluator(ABC):
             value = integer(self.number(value, node))
             source_type = value.type
 
-        if not context.defer_range_checks or not isinstance(source_type, types.IntType):
+        has_range = isinstance(source_type, types.IntType) and not isinstance(value_type, types.InstantType)
+        if not context.defer_range_checks or not has_range:
             before = len(context.checks)
             result = self.convert(value, value_type, node)
             context.may_overflow |= len(context.checks) > before

@@ -29,8 +29,8 @@ from conclave.language.steps import Argument, LimitRecorder, Step
 from conclave.language.steps import Message as Message
 from conclave.language.timeouts.parameters import start_window
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timeouts.waits import has_drifting_timers, is_wait, own_timers, ticks_of, wait
-from conclave.language.timers import skip_ticks
+from conclave.language.timeouts.waits import has_drifting_timers, has_phases, is_wait, ticks_of, wait
+from conclave.language.timers import has_instants, skip_ticks
 from conclave.semantics.interpreter import partial_sends
 from conclave.semantics.interpreter.instrumented import Instrumentation, function_that_failed, instrumentation
 
@@ -70,7 +70,7 @@ class Interpreter:
         self.clocked = None
         self._ignores_pauses = False
         self._has_late_starts = start_window(model) > 0
-        self._has_timers = bool(own_timers(model))
+        self._has_phases = has_phases(model)
         self._has_partial_sends = bool(last_sent_variables(model))
         if (clock := timing_of(model)).has_durations:
             from conclave.semantics.interpreter.clocked_steps import ClockedSteps
@@ -103,7 +103,7 @@ class Interpreter:
 
     def _steady_ticks(self, state: State) -> int | None:
         of_clock = None if self.clocked is None else self.clocked.moment(state).next_deadline
-        of_timers = self.stretches.length(state) if self._has_timers else None
+        of_timers = self.stretches.length(state) if self._has_phases else None
         return min(filter(None, (of_clock, of_timers)), default=None)
 
     def initial_states(self) -> Iterator[State]:
@@ -182,7 +182,7 @@ class Interpreter:
         the state that the step produced.
         """
         is_drifting_tick = self._drifting is not None and self._rules[step.rule].timing is Pace.TICK
-        if is_drifting_tick or (self._has_timers and is_wait(step)):
+        if is_drifting_tick or (self._has_phases and is_wait(step)):
             return self._wait_with_timers(state, step)
         return self._single_obstacle(state, step)
 
@@ -202,6 +202,10 @@ class Interpreter:
             before = state
             self.model.load(state)
             skip_ticks(self.model, ticks - 1)
+            if has_instants(self.model):
+                from conclave.language.instants import advance_clocks
+
+                advance_clocks(self.model, ticks - 1)
             state = self.model.dump()
             if self.clocked is None:
                 obstacle = self._single_obstacle(state, tick)

@@ -9,15 +9,16 @@ import operator
 from collections.abc import Callable
 from typing import Any
 
+from conclave.language.instants import clock_variables, map_instants
 from conclave.language.model import Model, State
 from conclave.language.timeouts.waits import own_timers
 from conclave.language.timers import AWAITS_START
 
 
 class Readings:
-    """``state`` has a reading for each running timer.
+    """``state`` has a reading for each running timer, and for each clock.
 
-    steady_ticks: the ticks until a timer expires, or a use of a reading so far has another result; None if none runs.
+    steady_ticks: the ticks until a timer expires, or a use of a reading so far has another result; None if never.
     """
 
     def __init__(self, model: Model, state: State) -> None:
@@ -34,6 +35,8 @@ class Readings:
                 self.note(left)
                 leaves[name][timer.leaf] = _Reading(left, -1, self)
         values |= {name: model.variables[name].join(parts) for name, parts in leaves.items()}
+        for name in clock_variables(model):
+            values[name] = map_instants(model.variables[name], values[name], lambda now: _Reading(now, 1, self))
         self.state: State = tuple(values.values())
 
     def note(self, ticks: int) -> None:

@@ -1,4 +1,4 @@
-"""Divides a wait in a model with a ``Timer``, whose guards may change in the middle of it.
+"""Divides a wait in a model with a ``Timer`` or an ``Instant``, whose guards may change in the middle of it.
 
 A wait consists of *stretches*, in which nothing changes that time depends on. The last tick of a stretch is executed,
 and the others only count down. ``readings.py`` finds where a stretch ends.
@@ -16,6 +16,7 @@ from conclave.language.model import Model, State
 from conclave.language.rules import Pace
 from conclave.language.steps import Step
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.readings import Readings
 
 Predicate = Callable[[Any], Any]
@@ -43,7 +44,7 @@ def leadership(model: Any) -> tuple[bool, ...]:
 
 
 class Stretches:
-    """Each method returns the ticks until some answers may change or a ``Timer`` expires; None if none runs."""
+    """Each method returns the ticks until some answers may change or a ``Timer`` expires; None if never."""
 
     def __init__(self, interpreter: PlainSteps) -> None:
         self._interpreter = interpreter
@@ -91,7 +92,7 @@ class Stretches:
         check_deadlines()
         readings = Readings(self._model, state)
         for question in questions:
-            if readings.steady_ticks in (None, 1):
+            if readings.steady_ticks == 1 or not (readings.steady_ticks or has_instants(self._model)):
                 break
             answer = question(readings.state)
             has_failed = isinstance(answer, Exception) and not isinstance(answer, Disabled)

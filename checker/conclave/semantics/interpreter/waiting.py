@@ -7,7 +7,7 @@ from conclave.language.model import State
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import indices_of
-from conclave.language.timeouts.waits import has_fine_ticks, own_timers, tick_of, wait
+from conclave.language.timeouts.waits import has_fine_ticks, has_phases, tick_of, wait
 from conclave.semantics.interpreter.interpreter import Interpreter
 
 
@@ -19,7 +19,7 @@ def ticks_to_wait(interpreter: Interpreter, state: State, random: Random | None 
         now = interpreter.clocked.moment(state)
         running = filter(now.runs, interpreter.clocked.clock.timers.values())
         changes += (now.duration(timer).shortest - now.waited(timer) for timer in running)
-    if own_timers(interpreter.model):
+    if has_phases(interpreter.model):
         changes.append(interpreter.stretches.until_change(state, interpreter.model.rules) or latest)
     soonest = min(ticks for ticks in changes if ticks > 0)
     return soonest if random is None else random.choice((soonest, soonest, latest, random.randint(1, latest)))

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from conclave.language.classes.bound_rules import Rule
-from conclave.language.timeouts.waits import is_wait, own_timers, ticks_of, wait
+from conclave.language.timeouts.waits import has_phases, is_wait, ticks_of, wait
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import StatePredicate, Trace
@@ -13,7 +13,7 @@ from conclave.semantics.traces.trace import StatePredicate, Trace
 def with_inner_states(trace: Trace, predicates: Sequence[StatePredicate], rules: Sequence[Rule] = ()) -> Trace:
     """Split each wait where one of the predicates or the guard of one of the rules may change."""
     model = trace.model
-    if not own_timers(model) or not any(is_wait(taken.step) for taken in trace):
+    if not has_phases(model) or not any(is_wait(taken.step) for taken in trace):
         return trace
     interpreter = Interpreter(model)
     steps = []

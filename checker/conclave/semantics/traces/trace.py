@@ -17,7 +17,7 @@ from conclave.language.model import Model, Rule, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
 from conclave.language.tables import NumberedType
-from conclave.language.timeouts.waits import has_waits, own_timers, tick_of, ticks_of, wait
+from conclave.language.timeouts.waits import has_phases, has_waits, tick_of, ticks_of, wait
 from conclave.semantics.interpreter.interpreter import Interpreter, Message
 from conclave.semantics.interpreter.parties import node_type
 from conclave.semantics.traces.shown_variables import shown_variables
@@ -170,7 +170,7 @@ def with_waits(trace: Trace, predicates: Sequence[StatePredicate] = ()) -> Trace
     loop_start = trace.loop_start
     for step in trace:
         goes_on = steps and steps[-1].step.rule == step.step.rule == tick
-        if goes_on and own_timers(model):
+        if goes_on and has_phases(model):
             is_in_loop = trace.loop_start is not None and step.number > trace.loop_start
             goes_on = _look_alike(model, steps[-1].before, step.before, predicates, is_in_loop)
         if goes_on and step.state is not None and step.number - 1 != trace.loop_start:

@@ -51,12 +51,15 @@ from conclave.language.rules import RuleKind
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.waits import (
     NO_DRIFTING_TICKS,
+    NO_TICKS_FOR_INSTANTS,
     control_copy,
     has_drifting_timers,
+    has_phases,
     has_short_timers,
     longest_waits,
     own_timers,
 )
+from conclave.language.timers import has_instants
 from conclave.semantics.frontend.class_body import unchecked_predicates
 from conclave.semantics.native.compiled import NativeSystem, compile_native
 from conclave.semantics.requests.progress import Progress
@@ -98,16 +101,21 @@ def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run
     except UnrealPath as path:
         return all_unknown(request, EXPLORER, Stop(Cause.INCONCLUSIVE, str(path)))
     except UnsupportedTime as use:
+        if has_instants(request.model):
+            return all_unknown(request, EXPLORER, Stop(Cause.UNSUPPORTED, str(use)))
         if has_drifting_timers(request.model):
             return all_unknown(request, EXPLORER, Stop(Cause.UNSUPPORTED, f"{use}, and {NO_DRIFTING_TICKS}"))
         feature = TickFeature(str(use), "only set, copy and compare timers, or count them in a larger unit")
         return with_tick_features(logged_search(EXPLORER, check_with_ticks, request), [feature])
     except Undecided as obstacle:
+        if has_instants(request.model):
+            return all_unknown(request, EXPLORER, Stop(Cause.UNSUPPORTED, f"{obstacle}, and {NO_TICKS_FOR_INSTANTS}"))
         return with_tick_features(logged_search(EXPLORER, check_with_ticks, request), [TickFeature(str(obstacle))])
     except GaveUp as problem:
         return all_unknown(request, EXPLORER, stop_with_remedy(problem.cause, problem))
     names = [*check.undecided, *_at_horizon_for_good(request, result)]
-    if not names or result.interrupted or result.lacked_resources or has_drifting_timers(request.model):
+    lacks_ticks = has_drifting_timers(request.model) or has_instants(request.model)
+    if not names or result.interrupted or result.lacked_resources or lacks_ticks:
         return result
 
     limit = request.max_states or budgets.TICK_STATES // (10 if result.violated else 1)
@@ -161,7 +169,8 @@ def _require_exact_stalls(automaton: Automaton) -> None:
 
 def _is_usable(link: IgnoredMessages, automaton: Automaton) -> bool:
     """Return whether a location tells which messages of a link are obsolete. It lacks the exact value of a timer."""
-    return link.obsolete is not None and not any(test.cell in automaton.clocks.phases for test in link.obsolete)
+    times = () if automaton.phases is None else {*automaton.phases.times, *automaton.phases.presents}
+    return link.obsolete is not None and not any(test.cell in times for test in link.obsolete)
 
 
 class _ZoneCheck:
@@ -177,7 +186,7 @@ class _ZoneCheck:
         self._model = request.gaps.real if request.gaps else with_dead_counters_of(control.model, request.model)
         self._control = control
         temporal = [*request.selection.temporal, *lasting_recovery(request)]
-        if own_timers(control.model):
+        if has_phases(control.model):
             compile_questions(control, temporal)
         self._automaton = Automaton(control, self.is_folded)
         self._conditions = Conditions(self._automaton.control, temporal)

@@ -1,0 +1,134 @@
+"""The clocks of a model with an ``Instant``, and the instants in its states.
+
+All are absolute integers. The clocks are hidden variables, which begin at ``ORIGIN``, and a tick changes nothing else.
+Such a model has infinitely many states, so only zones search it: they keep each instant relative to the present.
+"""
+
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from conclave.base.errors import UsageError
+from conclave.language.data.domains import Bool, Map
+from conclave.language.data.types import (
+    INSTANT,
+    ORIGIN,
+    InstantType,
+    MapType,
+    OptionalType,
+    Plain,
+    RecordType,
+    Type,
+)
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS
+from conclave.language.timeouts.clock import HiddenVariable
+from conclave.language.timeouts.timing import timing_of
+from conclave.language.timers import START_OF_RUN, count_down
+
+WALL_CLOCK = "_wall_clock"
+"""Real time, from which the wall clocks differ by their offsets."""
+NODE_CLOCKS = "_node_clocks"
+PARTY_CLOCKS = "_party_clocks"
+"""The monotonic clock of each process."""
+
+_State = tuple[Plain, ...]
+
+
+def is_reading(instant: int) -> bool:
+    """Return whether an instant derives from a clock, and not from the number 0."""
+    return instant > ORIGIN // 2
+
+
+def instant_variables(model: Any) -> dict[str, HiddenVariable]:
+    """Return the hidden variables. Raise ``UsageError`` if the model cannot have them."""
+    cls = type(model)
+    if not hasattr(cls, "__advance_clocks__"):
+        raise UsageError(f"{cls.__name__} has an Instant, but no clocks: derive it from Election or Clocks")
+    if not timing_of(model).has_durations:
+        raise UsageError(f"an Instant needs durations: give {EARLY_TIMEOUTS}=unlimited in place of any")
+    if model.parameters.get("drift"):
+        raise UsageError("drift= does not work with an Instant: give the drift as a rate, as in drift_rate=1%")
+
+    single = HiddenVariable(INSTANT, Bool, ORIGIN)
+    variables = {START_OF_RUN: single, WALL_CLOCK: single}
+    variables[NODE_CLOCKS] = HiddenVariable(MapType(model.Node, INSTANT), Map(cls.Node, Bool), (ORIGIN,) * model.n)
+    if (parties := model.party_type) is not None:
+        variables[PARTY_CLOCKS] = HiddenVariable(MapType(parties, INSTANT), Map(Bool, Bool), (ORIGIN,) * parties.size)
+    return variables
+
+
+def clock_variables(model: Any) -> list[str]:
+    """Return the variables that advance as time passes."""
+    return [name for name in (WALL_CLOCK, NODE_CLOCKS, PARTY_CLOCKS) if name in timing_of(model).variables]
+
+
+def advance_clocks(model: Any, ticks: int) -> None:
+    """Advance all clocks of the current state."""
+    model.__advance_clocks__(ticks)
+
+
+def tick(self: Any) -> None:
+    """Time passes on all clocks."""
+    count_down(self)
+    self.__advance_clocks__(1)
+
+
+def elapsed(model: Any, state: _State) -> int:
+    """Return the real time since the start of the run."""
+    return int(state[[*model.variables].index(WALL_CLOCK)]) - ORIGIN
+
+
+def holds_instants(typ: Type) -> bool:
+    """Return whether a value of a type may contain an instant."""
+    known: bool | None = vars(typ).get("_holds_instants")  # cached in the type, as types hash slowly
+    if known is None:
+        parts = typ.types if isinstance(typ, RecordType) else [getattr(typ, "element_type", None)]
+        known = isinstance(typ, InstantType) or any(holds_instants(part) for part in parts if isinstance(part, Type))
+        vars(typ)["_holds_instants"] = known
+    return known
+
+
+def map_instants(typ: Any, value: Plain, function: Callable[[Any], Any]) -> Plain:
+    """Return a value with a function applied to each of its instants."""
+    if value is None or not holds_instants(typ):
+        return value
+    if isinstance(typ, InstantType):
+        return function(value)
+    if isinstance(typ, OptionalType):
+        return map_instants(typ.element_type, value, function)
+    if isinstance(typ, RecordType):
+        return tuple(map_instants(part, item, function) for part, item in zip(typ.types, value, strict=True))
+    return tuple(map_instants(typ.element_type, item, function) for item in value)
+
+
+def map_state(model: Any, state: _State, function: Callable[[Any], Any]) -> _State:
+    """Return a state with a function applied to each of its instants and clocks."""
+    return tuple(map_instants(typ, value, function) for typ, value in zip(model.variables.values(), state, strict=True))
+
+
+def instants_of(model: Any, state: _State) -> list[int]:
+    """Return the instants and clocks of a state, in the order of ``map_state``."""
+    instants: list[int] = []
+    map_state(model, state, instants.append)
+    return instants
+
+
+def relative_state(model: Any, state: _State) -> _State:
+    """Shift all readings of a state, so that the present is ``ORIGIN``."""
+    shift = elapsed(model, state)
+    return map_state(model, state, lambda instant: instant - shift if is_reading(instant) else instant)
+
+
+def instant_leaves(typ: Type, first: int = 0) -> Iterator[tuple[int, int]]:
+    """Yield each leaf that is one instant, with the number by which it encodes the instant 0."""
+    if not holds_instants(typ):
+        return
+    if typ.is_scalar:
+        yield first, typ.split(0)[0]
+    elif isinstance(typ, OptionalType):
+        yield from instant_leaves(typ.element_type, first + 1)
+    elif isinstance(typ, RecordType):
+        for part, start in zip(typ.types, typ.starts, strict=False):
+            yield from instant_leaves(part, first + start)
+    elif isinstance(typ, MapType):
+        for start in range(0, typ.width, typ.element_type.width):
+            yield from instant_leaves(typ.element_type, first + start)
