@@ -18,6 +18,7 @@ from conclave.language.data.types import (
     Plain,
     RecordType,
     Type,
+    holds_instants,
 )
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.timeouts.clock import HiddenVariable
@@ -75,16 +76,6 @@ def tick(self: Any) -> None:
 def elapsed(model: Any, state: _State) -> int:
     """Return the real time since the start of the run."""
     return int(state[[*model.variables].index(WALL_CLOCK)]) - ORIGIN
-
-
-def holds_instants(typ: Type) -> bool:
-    """Return whether a value of a type may contain an instant."""
-    known: bool | None = vars(typ).get("_holds_instants")  # cached in the type, as types hash slowly
-    if known is None:
-        parts = typ.types if isinstance(typ, RecordType) else [getattr(typ, "element_type", None)]
-        known = isinstance(typ, InstantType) or any(holds_instants(part) for part in parts if isinstance(part, Type))
-        vars(typ)["_holds_instants"] = known
-    return known
 
 
 def map_instants(typ: Any, value: Plain, function: Callable[[Any], Any]) -> Plain:

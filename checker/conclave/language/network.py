@@ -41,6 +41,9 @@ from conclave.language.params import UNLIMITED
 from conclave.language.party import merge_endpoint_types
 from conclave.language.steps import Message
 
+if TYPE_CHECKING:
+    from conclave.language.timestamps import Timestamps
+
 K = TypeVar("K")
 T = TypeVar("T")
 
@@ -93,11 +96,19 @@ class Links:
     """The fault that takes one of these back."""
     overtakes: bool = field(default=False, repr=False)
     """Whether a step may take any message of a queue. That is how a control copy keeps an unordered link."""
+    timestamps: Timestamps | None = field(default=None, compare=False, repr=False)
+    """Where a control copy keeps the instants of the messages, which ``carries`` then lacks."""
+
+    @property
+    def message(self) -> types.Type:
+        """The type that rules send and receive."""
+        return self.carries if self.timestamps is None else self.timestamps.message
 
     @property
     def companions(self) -> tuple[str, ...]:
         """The hidden variables with an entry for each link."""
-        return (*self.timing, self.last_sent) if self.last_sent else self.timing
+        names = self.timing if self.timestamps is None else (*self.timing, *self.timestamps.variables)
+        return (*names, self.last_sent) if self.last_sent else names
 
     @property
     def keeps_order(self) -> bool:
@@ -211,7 +222,13 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
         order = self._fault("order", known, model)
         if not isinstance(order, Order):
             raise ModelMistake(f"order={order!r}", "write order=FIFO or order=ANY")
-        carries = require_packable(self.carries.resolve(known, model), in_bag=order is ANY)
+        carries = bare = self.carries.resolve(known, model)
+        has_timestamps = types.holds_instants(carries)
+        if has_timestamps:
+            from conclave.language import timestamps
+
+            bare = timestamps.bare_type(carries)
+        require_packable(bare, in_bag=order is ANY)
 
         capacity = _INITIAL_CAPACITY if self.capacity is None else evaluate(self.capacity, known, model)
         links = Links(
@@ -230,8 +247,14 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
             size, current_capacity = capacity_of(model, self, "capacity", given, default=_INITIAL_CAPACITY)
             if order is ANY and variant_of(model).is_control:
                 links = replace(links, order=FIFO, overtakes=True)
+            if has_timestamps and variant_of(model).is_control:
+                layout = timestamps.lay_out_timestamps(size.name, carries, current_capacity)
+                links = replace(links, carries=bare, timestamps=layout)
             return replace(links, capacity=current_capacity, bound=size)
 
+        if has_timestamps:
+            problem = "a network that loses, duplicates and reorders without bound would keep every Instant forever"
+            raise ModelMistake(problem, "give duplicates= a number")
         if carries.size > MAX_MONOTONIC_MESSAGES:
             raise ModelMistake(
                 f"{carries.size} different messages on a network that loses, duplicates and reorders without bound; "

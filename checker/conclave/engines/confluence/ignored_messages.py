@@ -57,6 +57,8 @@ def only_handlers_see_messages(system: TransitionSystem, clock: Timing) -> bool:
     networks = system.model.networks.values()
     if system.inspected_networks or not all(links.is_open and links.keeps_order for links in networks):
         return False
+    if any(links.timestamps for links in networks):  # these would have to be dropped with their messages
+        return False
     if system.model.parameters[SLOW_LINKS] and _share_stalls(system):
         return False
     rules = (system.rules[instance.rule] for instance in system.instances)

@@ -91,7 +91,8 @@ class _Walk:
         self._location = search.space.record(Location, start)
         self._valuation = first_valuation(search.space, start)
         self._is_renamed = False
-        of_clock = search.space.automaton.timing.variables
+        layouts = (links.timestamps for links in search.space.system.model.networks.values() if links.timestamps)
+        of_clock = set(search.space.automaton.timing.variables).difference(*(layout.variables for layout in layouts))
         self._own_cells = [cell for cell in search.space.system.cells if cell.variable not in of_clock]
         self._evaluator = cache(evaluator)
         self.visits: list[Visit] = []

@@ -17,6 +17,7 @@ from conclave.engines.zones.automaton import Kind, Move
 from conclave.engines.zones.schedule import Event
 from conclave.engines.zones.search import initial_locations
 from conclave.engines.zones.space import ZoneSpace
+from conclave.engines.zones.timestamps import SentTimestamps
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.instants import relative_state
@@ -67,6 +68,7 @@ class ConcreteRun:
         self._phases = space.automaton.phases
         self._model = model
         self._to_control = Translation(model, space.system.model)
+        self._timestamps = SentTimestamps(model, space.system.model)
         row = space.native.initial[initial_locations(space).tolist().index(start)]
         self._initial = Translation(space.system.model, model)(space.system.decode(space.native.layout.unpack(row)))
         self._steps: list[Step] = []
@@ -97,7 +99,7 @@ class ConcreteRun:
         system = self._space.system
         if self.state not in self._cells:
             saturated = system.gaps.saturated(self.state) if system.gaps else self.state
-            cells = system.encode(self._to_control(saturated))
+            cells = system.encode(self._timestamps.separated(self._to_control(saturated), self.state))
             self._cells[self.state] = cells if self._phases is None else self._phases.completed(cells)
         return self._cells[self.state]
 
@@ -140,7 +142,10 @@ class ConcreteRun:
 
     def _take_move(self, location: int, move: Move) -> None:
         if move.kind is Kind.STEP:
-            self._take([self.step_from(location, move)])
+            outcome = self._take([self.step_from(location, move)])
+            if self._timestamps.has_unordered_links:
+                self._timestamps.follow(move, outcome.sent, self.state)
+                self._cells.pop(self.state, None)  # its messages may have been sent in another order
             self._receive_obsolete()
 
     def step_from(self, location: int, move: Move) -> Step | None:
@@ -150,7 +155,7 @@ class ConcreteRun:
             return self._step_of(move)
         from conclave.engines.zones.unordered import unordered_step
 
-        return unordered_step(self._space, move, location, self._nodes, self._model, self.state)
+        return unordered_step(self._space, move, location, self._nodes, self._model, self.state, self._timestamps)
 
     def repeat(self, loop: Iterable[Event]) -> None:
         """Follow a loop until the state of the model repeats, which makes the run a lasso."""
@@ -197,8 +202,8 @@ class ConcreteRun:
         expiry = self.moment.expiry(timer)
         return Step(move.rule.method + ("" if expiry is Expiry.EARLY else expiry.value), arguments)
 
-    def _take(self, steps: Iterable[Step | None]) -> None:
-        """Take the first of the steps that is enabled."""
+    def _take(self, steps: Iterable[Step | None]) -> StepOutcome:
+        """Take the first of the steps that is enabled, and return its outcome."""
         outcome = self.first_outcome(filter(None, steps))
         if outcome is None and self._space.system.gaps and self._space.system.gaps.has_choice:
             raise NoConcreteRun("a step of the path is disabled with the real numbers")
@@ -209,6 +214,7 @@ class ConcreteRun:
             raise FullLink(self.trace(outcome.step))
         self._steps.append(outcome.step)
         self._states.append(outcome.state)
+        return outcome
 
     def _receive_obsolete(self) -> None:
         while self._space.system.ignored and (queue := next(self._obsolete_heads(), None)) is not None:

@@ -14,6 +14,7 @@ from conclave.engines.search.symmetry.symmetry_reduction import node_domain
 from conclave.engines.zones.automaton import Move
 from conclave.engines.zones.kernels_matrix import Location
 from conclave.engines.zones.space import ZoneSpace
+from conclave.engines.zones.timestamps import SentTimestamps
 from conclave.language.faults.partial_sends import network_cut_by
 from conclave.language.model import Model, State
 from conclave.language.steps import Argument, Step
@@ -23,7 +24,13 @@ from conclave.semantics.transitions.expr import Terms
 
 
 def unordered_step(
-    space: ZoneSpace, move: Move, location: int, nodes: Int64Array, model: Model, state: State
+    space: ZoneSpace,
+    move: Move,
+    location: int,
+    nodes: Int64Array,
+    model: Model,
+    state: State,
+    timestamps: SentTimestamps,
 ) -> Step | None:
     """Return the step that a move stands for in a state of the model, or None if the state lacks its message.
 
@@ -46,9 +53,12 @@ def unordered_step(
     gaps = space.system.gaps
     path = list(model.variables).index(variable), *indices_of(ends)
     bag = entry(gaps.saturated(state) if gaps else state, path)
-    if stored not in bag:
+    if space.system.model.networks[network].timestamps is not None:
+        slot = timestamps.slot_of(network, indices_of(ends), place, stored, bag)
+    else:
+        slot = bag.index(stored) if stored in bag else None
+    if slot is None:
         return None
-    slot = bag.index(stored)
 
     if move.rule.network is None:
         return Step(move.rule.name, (*ends, Argument(arguments[2].name, arguments[2].type, slot)))

@@ -156,7 +156,7 @@ class Type:
     def bits(self) -> int:
         """Width of the packed form. Raises ``ValueError`` if it exceeds one packed word."""
         bits = sum(leaf.bits for leaf in self.scalar_leaves)
-        if bits > MAX_PACKED_BITS:
+        if bits > MAX_PACKED_BITS and not holds_instants(self):  # no compiled word has an instant
             raise ValueError(f"{self} takes {bits} bits a value; at most {MAX_PACKED_BITS} fit here")
         return bits
 
@@ -738,6 +738,16 @@ class FifoType(Type):
 
     def __str__(self) -> str:
         return f"Fifo({self.element_type}, capacity={self.capacity})"
+
+
+def holds_instants(typ: Type) -> bool:
+    """Return whether a value of a type may contain an instant."""
+    known: bool | None = vars(typ).get("_holds_instants")  # cached in the type, as types hash slowly
+    if known is None:
+        parts = typ.types if isinstance(typ, RecordType) else [getattr(typ, "element_type", None)]
+        known = isinstance(typ, InstantType) or any(holds_instants(part) for part in parts if isinstance(part, Type))
+        vars(typ)["_holds_instants"] = known
+    return known
 
 
 def _full_error(problem: str, size: Size | None, needed: int) -> ModelFault:

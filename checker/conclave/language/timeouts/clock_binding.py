@@ -18,7 +18,7 @@ from conclave.language.classes.referenced_names import is_mentioned, names_in_us
 from conclave.language.data.domains import Bool, Domain, Map, as_domain
 from conclave.language.data.lifted_bounds import is_lifted, is_saturated
 from conclave.language.data.sizes import INITIAL_SIZE
-from conclave.language.data.types import FifoType, IntType, MapType, Type
+from conclave.language.data.types import INSTANT, FifoType, IntType, MapType, Type
 from conclave.language.data.variant import Variant, copy_model, variant_of
 from conclave.language.diagnostics.source_positions import as_mistake
 from conclave.language.diagnostics.warnings import ModelWarning, warn
@@ -386,6 +386,8 @@ def _add_links(clock: Clock, model: Any, taken: set[str]) -> None:
         if links.order is not FIFO:
             older = HiddenVariable(links.type, network)
         clock.variables |= dict.fromkeys(timed.older, older)
+        if links.timestamps is not None:
+            clock.variables |= dict.fromkeys(links.timestamps.variables, _for_each_link(model, name, INSTANT))
         longest = 2 if variant_of(model).is_control else clock.longest_stall
         clock.variables[timed.stall] = _for_each_link(model, name, IntType(0, longest if budget else 0))
 

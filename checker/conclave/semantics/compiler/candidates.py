@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from itertools import product
 
 from conclave.language.data.ever_sent import SentSetType
-from conclave.language.model import Model
+from conclave.language.model import Model, RuleAction
 from conclave.language.network import Order
 from conclave.language.steps import Argument
 from conclave.semantics.compiler.cell_layout import cells_between
@@ -21,12 +21,14 @@ class Candidate:
 
     On a link that keeps all messages, each possible message has its own slot.
     In a queue whose messages overtake each other, ``place`` counts those ahead of the message.
+    If messages have timestamps, a handler has a candidate for each ``kind``; see ``timestamps.py``.
     """
 
     rule: int
     arguments: tuple[Argument, ...]
     slot: int | None = None
     place: int = 0
+    kind: int = 0
 
 
 def all_candidates(model: Model, from_bags: Mapping[int, ChosenElement]) -> Iterator[Candidate]:
@@ -61,6 +63,11 @@ def _candidates_of_links(model: Model, number: int, ranges: Sequence[Sequence[Ar
             if isinstance(link, SentSetType):
                 for k, message in enumerate(link.keys):
                     yield Candidate(number, (*ends, Argument(message_name, links.carries, message), *chosen), k)
+            elif links.timestamps is not None:
+                places = range(links.capacity if links.overtakes else 1)
+                kinds = range(links.timestamps.kinds if rule.action is RuleAction.METHOD else 1)
+                for place, kind in product(places, kinds):
+                    yield Candidate(number, (*ends, *chosen), place=place, kind=kind)
             elif links.overtakes and links.carries.size > 1:
                 yield from (Candidate(number, (*ends, *chosen), place=k) for k in range(links.capacity))
             else:

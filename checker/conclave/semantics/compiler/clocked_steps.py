@@ -126,6 +126,10 @@ class ClockedSteps:
             context.check_capacity(queue, "the link is full", None)
         elif is_copied:
             context.guard(terms.lt(terms.length(queue), terms.int(links.capacity)))
+        if links.timestamps is not None:
+            from conclave.semantics.compiler.timestamps import LinkTimestamps
+
+            LinkTimestamps(context, links, self._cell(network, link)).edit(place, is_copied)
         context.put(self._cell(network, link), terms.edit_at(queue, terms.narrow(place, 1, place.high), is_copied))
         for name in self._clock.links[network].older:
             older = self._old(context, name, link)

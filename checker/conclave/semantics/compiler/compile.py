@@ -784,6 +784,8 @@ class Compiler:
                 if not is_none(returned) and returned is not NOTHING:
                     raise _unused_result_mistake(rule.function)
 
+            if not is_group:
+                partial_sends.check_crash(evaluator, rule, candidate.arguments)
             if context.guard_reads_truncated:
                 raise _late_guard_mistake(rule)
             if chosen_bounds(self.model):

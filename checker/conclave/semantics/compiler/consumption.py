@@ -30,10 +30,14 @@ def take_message(evaluator: Evaluator, rule: Rule, candidate: Candidate) -> tupl
 
     code: Expr | None = None
     if candidate.slot is None:
-        packed = _queue_element(context, context.load(place).leaf, candidate.place)
+        packed = _queue_element(context, context.load(place).leaf, candidate.place, links.timestamps is not None)
     else:
         packed = code = slot_element(context, place, candidate.slot)
     message = unpack(terms, links.carries, packed)
+    if links.timestamps is not None:
+        from conclave.semantics.compiler.timestamps import LinkTimestamps
+
+        message = LinkTimestamps(context, links, cells[0]).take(message, candidate, rule.action)
 
     if rule.action is RuleAction.METHOD:
         target = constant(terms, links.node, candidate.arguments[0].value)
@@ -68,11 +72,13 @@ def take_message(evaluator: Evaluator, rule: Rule, candidate: Candidate) -> tupl
     return message, code
 
 
-def _queue_element(context: Context, queue: Expr, place: int) -> Expr:
+def _queue_element(context: Context, queue: Expr, place: int, is_bare: bool) -> Expr:
     """Return the packed message at a place, and disable the step unless it is the oldest of the equal ones."""
     terms = context.terms
     context.guard(terms.lt(terms.int(place), terms.length(queue)))
     packed = terms.item(queue, terms.int(place))
+    if is_bare:  # only the timestamps tell which messages are equal
+        return packed
     for k in range(place):
         context.guard(terms.not_(terms.eq(terms.item(queue, terms.int(k)), packed)))
     return packed

@@ -71,6 +71,11 @@ class ControlSteps(ClockedSteps):
         """Return whether a guard may refuse the head of a link, and take a message behind it."""
         if not any(step.place for step in self._due.get((network, link), ())):
             return False
+        if self._model.networks[network].timestamps is not None:
+            from conclave.semantics.compiler.timestamps import guards_read_message
+
+            guards = {step: guard for step, guard in self._due[network, link].items() if step.place == 0}
+            return guards_read_message(self._cells, self._model.networks[network], self._cell(network, link), guards)
         return any(term.op is Op.ITEM for term in subterms([self._takes_head(network, link)]))
 
     def _is_due(self, context: Context, network: str, link: Link, message: Expr | None) -> Expr:

@@ -55,6 +55,9 @@ def operation(evaluator: Evaluator, method: Method, values: Sequence[Any], node:
     if method.name == "count":
         return integer(size_of(evaluator, queue))
     links = evaluator.model.networks[name]
+    if links.timestamps is not None:
+        problem = f"self.{name}.between cannot list messages that carry an Instant"
+        raise node.refuse(problem, f"use self.{name}.count, or note in a variable what was sent")
     return _as_bag(evaluator.terms, links, queue.leaf) if links.overtakes else queue
 
 
@@ -93,7 +96,7 @@ def _send(evaluator: Evaluator, name: str, values: Sequence[Any], node: Node) ->
     links = evaluator.model.networks[name]
 
     try:
-        message = evaluator.convert(values[2], links.carries, node)
+        message = evaluator.convert(values[2], links.message, node)
     except ModelMistake:
         # If an end is no node either, the arguments are in another order.
         try:
@@ -110,6 +113,11 @@ def _send(evaluator: Evaluator, name: str, values: Sequence[Any], node: Node) ->
 
     # A message counts as sent even if it cannot arrive.
     arrives = is_deliverable(evaluator, source, target, node)
+    if links.timestamps is not None:
+        from conclave.semantics.compiler.timestamps import append_timestamps, strip
+
+        append_timestamps(context, links, place, message, arrives)
+        message = strip(terms, links.timestamps, message)
     context.put(context.SENT, terms.add(context.current(context.SENT), terms.int(1)))
     from_, to = (scalar_index(terms, links.node, end.leaf) for end in (source, target))
     context.sent.append(SentMessage(context.path, name, from_, to, pack(terms, message), arrives))
