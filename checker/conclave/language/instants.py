@@ -103,6 +103,11 @@ def instants_of(model: Any, state: _State) -> list[int]:
     return instants
 
 
+def without_instants(model: Any, state: _State) -> _State:
+    """Return a state with 0 for each instant and clock."""
+    return map_state(model, state, lambda _: 0)
+
+
 def relative_state(model: Any, state: _State) -> _State:
     """Shift all readings of a state, so that the present is ``ORIGIN``."""
     shift = elapsed(model, state)

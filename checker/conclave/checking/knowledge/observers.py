@@ -10,6 +10,8 @@ from conclave.language.election import Election
 from conclave.language.model import Model, Rule
 from conclave.language.rules import Fairness, RuleKind
 from conclave.language.steps import Argument
+from conclave.language.timeouts.waits import control_copy
+from conclave.language.timers import has_instants
 from conclave.semantics.compiler.access_log import StepLog
 from conclave.semantics.compiler.compile import Compiler
 from conclave.semantics.compiler.context import Context
@@ -24,7 +26,7 @@ def observer_logs(model: Model, names: Iterable[str], changing: Container[str]) 
     """Yield a log for each observer and node. ``changing``: the variables that some step changes."""
     if not isinstance(model, Election):
         return
-    compiler = Compiler(with_own_warnings(model))
+    compiler = Compiler(control_copy(model) if has_instants(model) else with_own_warnings(model))
     for cell in compiler.cells.cells:
         if cell.variable in changing:
             compiler.constants.pop(cell.number, None)

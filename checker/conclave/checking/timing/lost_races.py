@@ -12,6 +12,7 @@ from conclave.language.properties import Property, Scope
 from conclave.language.rules import Pace
 from conclave.language.timeouts.parameters import LONGEST_STALL
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.traces.trace import Trace, TraceStep
@@ -99,7 +100,7 @@ def _with_restart(trace: Trace, expiry: TraceStep, trials: Counterfactual | None
 
 def _event(trace: Trace, step: TraceStep) -> str:
     if step.rule.timing is Pace.TICK and not step.is_fault_of_environment:
-        return "the countdown of a timer"
+        return "the passing of time" if has_instants(trace.model) else "the countdown of a timer"
     if step.received is None:
         return str(step.step)
     return f"the message from {node_name(trace.model, step.received.source)}"

@@ -39,7 +39,8 @@ from conclave.language.model import Model, Rule, State
 from conclave.language.rules import Fairness, FairnessGroup, RuleKind
 from conclave.language.steps import Argument, Step
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timeouts.waits import own_timers
+from conclave.language.timeouts.waits import has_phases, tick_of
+from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.clocked_steps import has_stalled_link
 from conclave.semantics.interpreter.growth import closes_loop, map_numbers
 from conclave.semantics.interpreter.interpreter import Interpreter
@@ -102,6 +103,11 @@ class Observer:
         if rule.fairness is Fairness.STRONG and is_lifted(self.model):
             named = (a for a in step.arguments if a.name in key_names)
             arguments = ((a.name, map_numbers(a.type, a.value, self._number_key)) for a in named)
+        if rule.fairness is Fairness.STRONG and has_instants(self.model):  # the next round has later instants
+            from conclave.language.instants import map_instants
+
+            types = {a.name: a.type for a in step.arguments}
+            arguments = ((name, map_instants(types[name], value, lambda _: 0)) for name, value in arguments)
         key = group or (step.rule, tuple(arguments))
 
         if key not in self._groups:
@@ -174,8 +180,8 @@ def _predicates(formula: Formula) -> list[Callable[[Any], Any]]:
 
 
 def _with_inner_states(trace: Trace, formula: Formula) -> Trace:
-    """Split the waits in which a ``Timer`` may change an atom, or in a lasso which steps are owed."""
-    if not own_timers(trace.model):
+    """Split the waits in which time may change an atom, or in a lasso which steps are owed."""
+    if not has_phases(trace.model):
         return trace
     from conclave.semantics.traces.inner_states import with_inner_states
 
@@ -186,9 +192,24 @@ def _with_inner_states(trace: Trace, formula: Formula) -> Trace:
 def confirm_lasso(trace: Trace, formula: Formula) -> ObservedRun:
     """Return the lasso as the interpreter sees it. Raise ``ReplayError`` unless it is fair and violates the formula."""
     _require_ticks(trace, formula)
+    if has_instants(trace.model):
+        _require_endless_time(trace, formula)
     if (detailed := _with_inner_states(trace, formula)) is not trace:
         _observed_lasso(detailed, formula)
     return _observed_lasso(trace, formula)
+
+
+def _require_endless_time(trace: Trace, formula: Formula) -> None:
+    """Raise ``ReplayError`` unless a lasso stays as it is, however far its clocks advance."""
+    from conclave.semantics.interpreter.endless_time import is_idle, repeats_forever
+
+    interpreter = Interpreter(trace.model)
+    states = trace.states[trace.loop_start :]
+    loop = [taken.step for taken in trace.steps[trace.loop_start :]]
+    if not loop and not is_idle(interpreter, states[0], _predicates(formula)):
+        raise ReplayError("the run is said to end where time still changes something")
+    if loop and not repeats_forever(interpreter, states, loop, _predicates(formula)):
+        raise ReplayError("the loop of the run does not repeat as the clocks advance")
 
 
 def _observed_lasso(trace: Trace, formula: Formula) -> ObservedRun:
@@ -200,9 +221,11 @@ def _observed_lasso(trace: Trace, formula: Formula) -> ObservedRun:
     if trace.loop_start == len(trace):
         # A run may stutter forever only in a state that enables no fair step.
         fair_steps = [step for step in observer.enabled(last) if observer.fairness_group(step) >= 0]
+        if has_instants(trace.model):  # the run is idle, so that the tick stutters
+            fair_steps = [step for step in fair_steps if step.rule != tick_of(trace.model).name]
         if fair_steps:
             raise ReplayError(f"the run is said to end where {fair_steps[0]} has to happen")
-        positions.append(observer.observe(last, None, formula))
+        positions.append(observer.observe_atoms(last, None, formula))
 
     entry = trace.states[trace.loop_start]
     run = ObservedRun(tuple(positions), trace.loop_start, entry if closes_loop(trace.model, entry, last) else last)

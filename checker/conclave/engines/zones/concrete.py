@@ -4,7 +4,7 @@ For each event of a schedule, the interpreter waits for the delay and takes the 
 followed until the model's state repeats, which gives a lasso.
 """
 
-from collections.abc import Hashable, Iterable, Iterator
+from collections.abc import Callable, Hashable, Iterable, Iterator
 
 import numpy as np
 
@@ -20,7 +20,7 @@ from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.timestamps import SentTimestamps
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.classes.bound_rules import Expiry
-from conclave.language.instants import relative_state
+from conclave.language.instants import relative_state, without_instants
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import SLOW_LINKS_LEFT
@@ -28,6 +28,7 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import ticks_of, wait
 from conclave.language.timers import START_OF_RUN, has_instants
 from conclave.semantics.interpreter.clocked_steps import Moment
+from conclave.semantics.interpreter.endless_time import repeats_forever
 from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import Trace
@@ -35,6 +36,8 @@ from conclave.semantics.transitions.system import CellState
 
 _MAX_ROUNDS = 2000
 """Until a loop closes, a state may still count the time without a leader, or the age of a ripe message."""
+_MAX_SHIFTED_ROUNDS = 100
+"""With instants, each round is compared with all earlier ones."""
 
 
 class Translation:
@@ -164,6 +167,16 @@ class ConcreteRun:
             self._loop_start = len(self._steps)
             self.follow(loop)
 
+        if has_instants(self._model):
+            moves = self._space.automaton.moves
+            only_idles = all(edge is None or moves[edge.label].kind is Kind.IDLING for _, edge in loop)
+            while only_idles and (ticks := self.moment.next_deadline):  # an outage or a tie is still counted
+                self._wait(ticks)
+            if only_idles and not self.moment.waiting_clocks:
+                self._loop_start = len(self._steps)
+            else:
+                self._repeat_shifted(follow_loop)
+            return
         if gaps := self._space.system.gaps:
             self._loop_start, end = endless_rounds(gaps, self._states, follow_loop)
             del self._steps[end:], self._states[end + 1 :]
@@ -175,6 +188,37 @@ class ConcreteRun:
             starts[self.state] = len(self._steps)
             follow_loop()
         self._loop_start = starts[self.state]
+
+    def _repeat_shifted(self, follow_loop: Callable[[], None]) -> None:
+        """Follow a loop until it repeats up to a shift of the instants."""
+        gaps = self._space.system.gaps
+        starts: list[int] = []
+        for _ in range(_MAX_SHIFTED_ROUNDS):
+            starts.append(len(self._steps))
+            follow_loop()
+            for start in reversed(starts):
+                if repeats_forever(self.interpreter, self._states[start:], self._steps[start:]):
+                    if gaps and not self._keeps_gaps(start, len(starts) - starts.index(start), follow_loop):
+                        break
+                    self._loop_start = start
+                    return
+        if gaps:
+            raise NoConcreteRun("the loop does not repeat with the real numbers")
+        raise Undecided("a loop of the zones does not close in the model")
+
+    def _keeps_gaps(self, start: int, rounds: int, follow_loop: Callable[[], None]) -> bool:
+        """Return whether the growing numbers, too, allow the last rounds to repeat forever."""
+        gaps = self._space.system.gaps
+        assert gaps is not None
+        end = len(self._steps)
+        renaming = self.labels, self._nodes
+        for _ in range(rounds):
+            follow_loop()
+        first = [without_instants(self._model, state) for state in self._states[start : end + 1]]
+        second = [without_instants(self._model, state) for state in self._states[end:]]
+        del self._steps[end:], self._states[end + 1 :]
+        self.labels, self._nodes = renaming
+        return len(first) == len(second) and gaps.repeats_forever(first, second)
 
     def _wait(self, ticks: int) -> None:
         """Let some ticks pass, and join consecutive waits into one step.

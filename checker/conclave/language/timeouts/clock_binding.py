@@ -44,6 +44,7 @@ from conclave.language.timeouts.durations import (
     PossibleDurations,
     UnsteadyDuration,
     large_numbers,
+    longest_named_time,
     possible_durations,
 )
 from conclave.language.timeouts.expansion import RESUMPTIONS, active_repairs
@@ -70,6 +71,7 @@ from conclave.language.timeouts.stretching import (
     stretch_of,
 )
 from conclave.language.timeouts.timing import Clock, timing_of
+from conclave.language.timers import START_OF_RUN, has_instants
 
 _SAMPLED_NUMBERS = range(12)
 """The values of an ``int`` from which the common factor is guessed. A back-off has reached its cap by then."""
@@ -244,6 +246,8 @@ def _empty_clock(
     exact_tick = choose_resolution(model, ends if model.parameters[RESOLUTION] else ends | guesses)
 
     longest |= {timer.variable: model.variables[timer.variable].leaves[timer.leaf].high for timer in model._timers}
+    if has_instants(model):
+        longest[START_OF_RUN] = longest_named_time(model, MAX_TICKS // 4)
     all_waits = on_slowest_clock(model, sum(longest.values()), exact_tick)
     stall = exact(model.parameters[LONGEST_STALL]) or all_waits + exact(extra_stall) + exact_tick
 

@@ -18,10 +18,10 @@ from typing import Any, NamedTuple
 
 from conclave.base.errors import ModelMistake
 from conclave.base.exact import exact
-from conclave.language.classes.bytecode import is_plain_arithmetic, named_integers
-from conclave.language.classes.referenced_names import reachable
+from conclave.language.classes.bytecode import functions_of, is_environment_class, is_plain_arithmetic, named_integers
+from conclave.language.classes.referenced_names import names_in, reachable
 from conclave.language.data import types
-from conclave.language.data.expressions import evaluate
+from conclave.language.data.expressions import Expression, evaluate
 from conclave.language.data.read_tracking import LazilyTrackedVariables, Location, TrackedVariables
 from conclave.language.data.types import Plain, Type
 from conclave.language.params import UNLIMITED, PerNodeParameter
@@ -164,6 +164,22 @@ def large_numbers(model: Any, after: FunctionType) -> list[int]:
     named = {value for value in model.parameters.values() if type(value) is int}.union(*map(named_integers, functions))
     named |= {1 << k for k in range(4, 31, 2)}
     return sorted({abs(number + step) for number in named for step in (-1, 0, 1)}, reverse=True)
+
+
+def longest_named_time(model: Any, limit: int) -> int:
+    """Guess the longest duration that a model adds to an ``Instant``: the largest number that its methods name.
+
+    The guess chooses only default limits, which a verdict states.
+    """
+    cls = type(model)
+    own = [base for base in cls.__mro__ if not is_environment_class(base)]
+    functions = [*functions_of(own)]
+    numbers = {1}.union(*map(named_integers, functions))
+    for name in {name for function in functions for name in names_in(function.__code__)}:
+        if isinstance(getattr(cls, name, None), Expression | int):
+            value = getattr(model, name)
+            numbers.update(part for part in (value if isinstance(value, tuple) else [value]) if type(part) is int)
+    return max(number for number in numbers if number <= limit)
 
 
 def _in_all_states(model: Any, compute: Callable[[], Duration], numbers: Sequence[int]) -> PossibleDurations:

@@ -48,7 +48,7 @@ class Timing:
     links: dict[str, TimedLinks] = field(default_factory=dict)
     variables: dict[str, HiddenVariable] = field(default_factory=dict)
     waits: dict[str, int] = field(default_factory=dict)
-    """The longest duration of each timeout with ``after=``, and of each ``Timer``."""
+    """The longest duration of each timeout with ``after=``, and of each ``Timer``; one guess for all instants."""
     outages: list[str] = field(default_factory=list)
     """The rules that end a fault after at most ``longest_outage``. Each is among ``timeouts``."""
     common_duration: int = 1

@@ -15,7 +15,7 @@ from conclave.language.classes.declarations import trailing_comma
 from conclave.language.data.data_types import is_record_class
 from conclave.language.data.domains import Domain
 from conclave.language.diagnostics.remedies import known_name_remedy, missing_self
-from conclave.language.diagnostics.source_positions import is_checker_file
+from conclave.language.diagnostics.source_positions import is_checker_file, is_environment_file
 from conclave.language.election import Election
 from conclave.language.model import Model, did_you_mean
 from conclave.semantics.frontend import core
@@ -84,7 +84,9 @@ def _attribute_mistakes(
 ) -> Iterator[ModelMistake]:
     name = node.name
     if isinstance(node.base, Local) and node.base.name == self_name:
-        if not hasattr(type(model), name) and name not in model.variables:
+        # The environment reads its hidden variables only in the configurations that have them.
+        is_hidden = name.startswith("_") and is_environment_file(node.position.file)
+        if not hasattr(type(model), name) and name not in model.variables and not is_hidden:
             yield missing_member(model, name, node)
         elif mistake := trailing_comma(inspect.getattr_static(type(model), name, None)):
             yield mistake

@@ -8,6 +8,7 @@ from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.lifted_bounds import Ceiling, is_lifted
 from conclave.language.data.types import Plain, Type
 from conclave.language.model import Model, State
+from conclave.language.timers import has_instants
 
 
 def shape_of(model: Model, state: State) -> State:
@@ -59,7 +60,15 @@ def growing_variables(model: Model, before: State, after: State) -> Iterator[tup
 
 
 def closes_loop(model: Model, entry: State, last: State) -> bool:
-    """Return whether a run is back at ``entry``. In a lifted model, numbers and histories may have grown."""
+    """Return whether a run is back at ``entry``. In a lifted model, numbers and histories may have grown.
+
+    Instants may differ, too: ``endless_time.py`` decides whether such a loop repeats.
+    """
+    if has_instants(model):
+        from conclave.language.instants import without_instants
+
+        entry = without_instants(model, entry)
+        last = without_instants(model, last)
     return entry == last or (is_lifted(model) and outline_of(model, entry) == outline_of(model, last))
 
 

@@ -6,10 +6,10 @@ Until the first of these, the code takes the same path. Nothing here relies on t
 """
 
 import operator
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Any
 
-from conclave.language.instants import clock_variables, map_instants
+from conclave.language.instants import clock_variables, map_instants, map_state
 from conclave.language.model import Model, State
 from conclave.language.timeouts.waits import own_timers
 from conclave.language.timers import AWAITS_START
@@ -42,6 +42,22 @@ class Readings:
     def note(self, ticks: int) -> None:
         """Note that something changes with the last of so many ticks."""
         self.steady_ticks = min(ticks, self.steady_ticks or ticks)
+
+    def note_value(self) -> None:
+        """Note a use of a reading that is no comparison."""
+        self.note(1)
+
+
+class ShiftedReadings(Readings):
+    """``state`` has a reading for each instant that a loop advances. ``shifts`` are in the order of ``map_state``."""
+
+    def __init__(self, model: Model, state: State, shifts: Iterable[int]) -> None:
+        self.steady_ticks = None
+        remaining = iter(shifts)
+        self.state = map_state(model, state, lambda instant: _Reading(instant, 1, self) if next(remaining) else instant)
+
+    def note_value(self) -> None:
+        """Ignore it. A link sorts its messages by value, and a model that uses the value of an instant is refused."""
 
 
 def _comparison(compare: Callable[[Any, Any], bool]) -> Callable[..., bool]:
@@ -85,7 +101,7 @@ class _Reading:
         return _Reading(value, slope, self.readings) if slope else value
 
     def __index__(self) -> int:
-        self.readings.note(1)
+        self.readings.note_value()
         return self.value
 
     def __add__(self, other: Any) -> Any:

@@ -17,7 +17,7 @@ from conclave.language.rules import Pace
 from conclave.language.steps import Step
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import has_instants
-from conclave.semantics.interpreter.readings import Readings
+from conclave.semantics.interpreter.readings import Readings, ShiftedReadings
 
 Predicate = Callable[[Any], Any]
 _Question = Callable[[State], Any]
@@ -66,6 +66,18 @@ class Stretches:
         """Ask the guards of some rules, and some predicates."""
         values = (partial(self._value, predicate) for predicate in predicates)
         return self._steady_ticks(state, [*self._of_rules(state, rules), *values])
+
+    def survives_shifts(
+        self, state: State, shifts: Iterable[int], rules: Iterable[Rule], predicates: Iterable[Predicate]
+    ) -> bool:
+        """Return whether the rules, the predicates and all that a tick asks stay alike as some instants advance."""
+        check_deadlines()
+        readings = ShiftedReadings(self._model, state, shifts)
+        values = (partial(self._value, predicate) for predicate in predicates)
+        for question in (*self._of_rules(readings.state, rules), *values, *self._of_clock):
+            question(readings.state)
+        self._model.load(state)
+        return readings.steady_ticks is None
 
     @cached_property
     def _of_clock(self) -> list[_Question]:

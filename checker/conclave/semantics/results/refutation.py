@@ -5,6 +5,8 @@ from contextlib import suppress
 from conclave.base.errors import ModelFault
 from conclave.language.model import State
 from conclave.language.properties import Property, Scope, is_checked_if_enabled
+from conclave.language.rules import Pace
+from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
@@ -61,6 +63,11 @@ def _confirm_scope(interpreter: Interpreter, prop: Property, state: State) -> No
         return
     rules = {rule.name: rule for rule in interpreter.model.rules}
     for step in interpreter.enabled_steps(state):
+        if has_instants(interpreter.model) and rules[step.rule].timing is Pace.TICK:
+            from conclave.semantics.interpreter.endless_time import is_idle
+
+            if is_idle(interpreter, state, [prop.function]):
+                continue
         if not is_checked_if_enabled(rules[step.rule], prop.scope):
             raise ReplayError(f"{prop.name} is not asked in a state where {step} is possible")
 

@@ -31,6 +31,8 @@ from conclave.engines.zones.search import Approximation, ZoneSearch, initial_loc
 from conclave.engines.zones.undecided import Undecided, UnrealPath
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty, is_checked_if_enabled
+from conclave.language.timeouts.waits import NO_TICKS_FOR_INSTANTS
+from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.refutation import confirm_violation
@@ -197,6 +199,8 @@ class ZoneFindings:
             if self._space.automaton.timing.has_durations:
                 remedy = f"resolution= searches them all, or {ROUND_DURATIONS}"
             reason = f"{problem}, and ticks have too many states; {remedy}"
+            if has_instants(self._model):
+                reason = f"{problem}, and {NO_TICKS_FOR_INSTANTS}"
             self.verdicts[prop.name] = self.builder.unknown(prop, Stop(Cause.INCONCLUSIVE, reason))
 
     def _state_verdict(self, runs: ZoneRuns, prop: Property) -> Verdict:
