@@ -46,6 +46,7 @@ from conclave.language.data.sizes import (
     resized,
     size_overrides,
 )
+from conclave.language.data.types import holds_instants
 from conclave.language.data.variant import AS_WRITTEN, copy_model, variant_of
 from conclave.language.model import Model
 from conclave.language.network import Order, fifo_networks
@@ -80,6 +81,7 @@ _LARGE_INT = 64
 """If some ``int`` needs more, a growing one would overflow too late to be noticed."""
 _SHORT_CLIMB = 1 << 10
 """A number that ends by then gets no bound. The widest limits that a check tries by itself get as far."""
+_FIRST_TIMESTAMPS = 2
 _LINK_BITS = 63
 """A link whose messages have at most this many bits takes one word of the state."""
 
@@ -259,7 +261,7 @@ class _SizeSearch:
         capacities = _guess_capacities(model)
         for size, value in open_sizes(model).items():
             needed = backlog.get(size.name, 0)
-            if has_zones:
+            if has_zones and not _has_timestamps(model, size.name):
                 needed += min(2 * needed, max(needed, _ROOM_FOR_ELECTIONS))
             if size.name in _unsized_links(model) and needed > capacities.get(size.name, value):
                 capacities[size.name] = needed if has_zones else _round_up(model, size, needed)
@@ -536,11 +538,18 @@ def _guess_capacities(model: Model) -> dict[str, int]:
         links = model.networks[name]
         fitting = _LINK_BITS // max(1, links.carries.bits)
         share = _FIRST_SLOTS // max(1, perm(links.node.size, 2))
-        if fitting >= INITIAL_SIZE:
+        if _has_timestamps(model, name):
+            guess[name] = _FIRST_TIMESTAMPS
+        elif fitting >= INITIAL_SIZE:
             guess[name] = min(fitting, max(share, INITIAL_SIZE), _FIRST_CAPACITY)
         elif size_overrides(model) or variant_of(model) != AS_WRITTEN:  # as after any overflow; see ``_search_larger``
             guess[name] = INITIAL_SIZE
     return guess
+
+
+def _has_timestamps(model: Model, name: str) -> bool:
+    """Return whether a size is that of links with instants. Each pair of their places may cost an order bit."""
+    return name in model.networks and holds_instants(model.networks[name].carries)
 
 
 def _unsized_links(model: Model) -> set[str]:
@@ -553,6 +562,8 @@ def _values(model: Model) -> dict[str, int]:
 
 def _round_up(model: Model, size: Size, needed: int) -> int:
     """Round ``needed`` up to the next size to try. Bags grow more slowly, since each slot compiles to its own code."""
+    if _has_timestamps(model, size.name):
+        return needed + needed // 2
     is_bag = size.keyword == "most" or (size.name in model.networks and model.networks[size.name].order is Order.ANY)
     grows_fast = size.name in (INT_SIZE, NEGATIVE_INT_SIZE) or (size.keyword and not is_bag)
 
