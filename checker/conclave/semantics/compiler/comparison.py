@@ -158,6 +158,8 @@ def _less(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Exp
     terms = evaluator.terms
     a = evaluator.operand(a, node)
     b = evaluator.operand(b, node)
+    if checks := evaluator.context.cells.number_checks:
+        checks.check_comparison(evaluator, a, b, node)
     if not (has_type(a, types.IntType) and has_type(b, types.IntType)):
         result = _less_non_integer(evaluator, a, b, strict, node)
         if result is not None:
@@ -280,6 +282,8 @@ def equal(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
     terms = evaluator.terms
     a = evaluator.rvalue(a, node)
     b = evaluator.rvalue(b, node)
+    if checks := evaluator.context.cells.number_checks:
+        checks.check_comparison(evaluator, a, b, node)
     if type(a) is type(b) is Value and isinstance(a.type, _SIMPLE_TYPES) and (a.type is b.type or a.type == b.type):
         return terms.eq(a.leaves[0], b.leaves[0])  # fast path
     if isinstance(a, Cases) or isinstance(b, Cases):

@@ -83,6 +83,7 @@ from conclave.semantics.transitions.expr import Expr, Sort, Terms
 from conclave.semantics.transitions.system import CutOffStep, Instance, LabelBlock, Predicate, TransitionSystem
 
 if TYPE_CHECKING:
+    from conclave.semantics.compiler.provenance import Provenance
     from conclave.semantics.compiler.timed_steps import TimedSteps
 
 _MAX_POSSIBLE_ELEMENTS = 12
@@ -201,6 +202,12 @@ class Compiler:
         self._from_sets: dict[int, ChosenElement] = {}
         """The rules that choose from a set with a cell for each element."""
         self._timed: TimedSteps | None = None
+        self._provenance: Provenance | None = None
+        self._instant_uses = None
+        if has_instants(model):
+            from conclave.semantics.compiler.instant_uses import InstantUses
+
+            self._instant_uses = self.cells.number_checks = InstantUses(model, self.cells)
         self._clocked = None
         if (clock := timing_of(model)).has_durations:
             from conclave.semantics.compiler.clocked_steps import ClockedSteps
@@ -320,7 +327,19 @@ class Compiler:
         self._executions.clear()
         durations = () if self._clocked is None else self._clocked.duration_logs
         ON_COMPILED.get()(CompiledSteps(self.model, self.cells.cells, [*self._step_logs.values(), *durations]))
-        return self._assemble(live, properties)
+        system = self._assemble(live, properties)
+        self._check_instants(system, [instance for _, instance in live])
+        return system
+
+    def _check_instants(self, system: TransitionSystem, steps: Sequence[Instance]) -> None:
+        """Refuse the uses of instants that only all steps together reveal, and tell the system their clocks."""
+        if self._instant_uses is None:
+            return
+        from conclave.semantics.compiler.provenance import Provenance
+
+        self._instant_uses.check_steps(steps)
+        system.provenance = self._provenance = Provenance(self.model, self.cells, self._instant_uses, steps)
+        self._provenance.check_system(system)
 
     def _with_timing(self, live: list[tuple[Candidate, Instance]]) -> list[tuple[Candidate, Instance]]:
         """Let the timeouts wait for the other steps, whose guards are final by now."""
@@ -622,6 +641,8 @@ class Compiler:
             return Predicate(name, self._timed.is_running(must_expire), (), self.terms.false)
         try:
             self._later_predicates.append(self.predicate(name, function, arguments))
+            if self._provenance is not None:
+                self._provenance.check_predicate(self._later_predicates[-1])
             return self._later_predicates[-1]
         except ModelMistake as mistake:
             raise combine_mistakes([mistake, *Compiler(self.model, Terms()).all_mistakes([])]) from None

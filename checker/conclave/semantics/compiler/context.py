@@ -15,7 +15,7 @@ from contextlib import contextmanager
 from copy import copy
 from dataclasses import dataclass, field, replace
 from operator import is_
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, Protocol
 
 from conclave.base.errors import Disabled, ModelMistake, Position
 from conclave.base.work import COMPILED_NODE, spend
@@ -30,6 +30,14 @@ from conclave.semantics.results.limits import Limit
 from conclave.semantics.transitions.execution_log import Reached, ReachedCall
 from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, subterms
 from conclave.semantics.transitions.system import Cell, Check, SentMessage
+
+
+class NumberChecks(Protocol):
+    """Sees what an evaluator does with numbers, and may refuse it. ``instant_uses.py`` implements this."""
+
+    def check_operation(self, evaluator: Any, symbol: str, a: Any, b: Any, node: Node) -> None: ...
+    def check_comparison(self, evaluator: Any, a: Any, b: Any, node: Node) -> None: ...
+    def check_stored(self, evaluator: Any, value: Value, node: Node) -> None: ...
 
 
 @dataclass
@@ -66,6 +74,7 @@ class Cells:
     """For some cells that hold a set, a mask of the elements that it is assumed to be limited to."""
     inspected_networks: set[str] = field(default_factory=set)
     meter: Meter = field(default_factory=Meter)
+    number_checks: NumberChecks | None = None
     _reads: dict[int, Expr] = field(default_factory=dict)
     _counted_terms: int = 0
 

@@ -281,10 +281,13 @@ class Evaluator(ABC):
         if type(value) is Value and value.type is value_type:
             return value
         try:
-            return convert(self.terms, self.snapshot(value, node), value_type, require)
+            converted = convert(self.terms, self.snapshot(value, node), value_type, require)
         except ConversionError as problem:
             remedy = SORT_REMEDY if str(problem) == NO_ORDER else self.type_remedy(value_type)
             raise node.refuse(str(problem), remedy) from None
+        if checks := self.context.cells.number_checks:
+            checks.check_stored(self, converted, node)
+        return converted
 
     def to_stored(self, obj: Any, value_type: types.Type, node: Node) -> Value:
         """Convert an object for storing it in the state. See ``Context.defer_range_checks``."""

@@ -77,6 +77,8 @@ def binary(evaluator: Evaluator, symbol: str, left: Any, right: Any, node: Node)
     """Apply a binary operator to two objects (see ``Evaluator.to_object``)."""
     a = evaluator.operand(left, node)
     b = evaluator.operand(right, node)
+    if checks := evaluator.context.cells.number_checks:
+        checks.check_operation(evaluator, symbol, a, b, node)
     if has_type(a, types.IntType) and has_type(b, types.IntType):  # fast path
         return _integer_operator(evaluator, symbol, a, b, node)
 

@@ -178,5 +178,7 @@ def foreign_call(function: Any, name: str, node: Node, model: Model) -> ModelMis
     elif name.rpartition(".")[2] == "sleep":
         remedy = "delete the call, since any time may pass between two steps; to wait, use @timeout or a Timer"
     elif module == "time" or name.startswith("datetime."):
-        remedy = "time passes by itself: declare a Timer, and ask whether it has run out"
+        is_monotonic = getattr(function, "__name__", "").startswith(("monotonic", "perf_counter"))
+        reading = "self.monotonic(i)" if is_monotonic else "self.now(i)"
+        remedy = f"read the clock of node i with {reading}, and keep the result in an Instant; or declare a Timer"
     return ForeignCall(f"a call of {name}, which is no function of the model", remedy, node.position)

@@ -12,7 +12,7 @@ from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple, Protocol
 
 from conclave.base.errors import Position
 from conclave.language.data.types import FifoLeaf, Leaf, Type
@@ -326,6 +326,13 @@ class Deadlines(NamedTuple):
     overdue: Mapping[int, Expr]
 
 
+class InstantClocks(Protocol):
+    """The result of ``compiler/provenance.py``."""
+
+    def clocks_of(self, cell: int) -> frozenset[int]:
+        """Return the cells of the clocks that the instant in a cell may belong to."""
+
+
 @dataclass
 class LabeledSystem:
     """The encoding of states and labels, and the predicates: what is needed to read the result of a search.
@@ -451,6 +458,8 @@ class TransitionSystem(LabeledSystem):
     """Only the control copy for a search of zones has them, since its guards ignore the time."""
     attached: Mapping[tuple[Hashable, tuple[int, ...]], int] = field(default_factory=dict)
     """The last cells, which no variable has, by their role and the cells that they describe and are renamed with."""
+    provenance: InstantClocks | None = None
+    """None if the model has no instants."""
 
     @property
     def fanout(self) -> int:

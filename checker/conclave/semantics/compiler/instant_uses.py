@@ -1,0 +1,227 @@
+"""Refuses, at its line, each use of an instant that zones cannot check or that is surely a mistake.
+
+The evaluator reports operations, comparisons and stored values as it meets them. The constant 0 may be a duration or
+the instant before all readings, so what is computed from it gets the benefit of the doubt. Zones check all sums, too.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from conclave.base.errors import ModelMistake, Position
+from conclave.language.data.types import InstantType, IntType
+from conclave.language.diagnostics.source_positions import is_conclave_file
+from conclave.language.instants import clock_variables, instant_leaves
+from conclave.language.model import Model
+from conclave.semantics.compiler.context import Cells
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.kinds import base_type, cases_of, is_float
+from conclave.semantics.compiler.symbolic_values import Value
+from conclave.semantics.compiler.time_forms import Form, TimeForms
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.transitions.expr import Expr, cells_in, subterms
+from conclave.semantics.transitions.system import Instance
+
+_OPERATIONS = {"*": "a product", "/": "a quotient", "//": "a quotient", "%": "a remainder"}
+_SCALE_DURATION = "compute with the fixed duration instead, as in self.now(i) - began > self.ttl * 9 // 10"
+_USE_TIMEOUT = "to act once in each period, write @timeout(after=period)"
+_STORE_INSTANTS = "store the instant in an Instant, and subtract when you compare: self.now(i) - self.began > limit"
+
+
+class _Copy(NamedTuple):
+    """A step gives ``target`` the instant of another cell, plus ``shift``."""
+
+    target: int
+    shift: int
+    step: Instance
+
+
+class InstantUses:
+    """The uses of instants in one compilation.
+
+    zeros: for the cell of each time, the number by which it encodes the instant 0.
+    clocks: the cells of the clocks.
+    """
+
+    def __init__(self, model: Model, cells: Cells) -> None:
+        self._model = model
+        self._cells = cells
+        self._terms = cells.terms
+        places = cells.places
+        self.zeros = {one.rows[0][leaf]: zero for one in places.values() for leaf, zero in instant_leaves(one.type)}
+        self.clocks = frozenset(cell for name in clock_variables(model) for cell in places[name].rows[0])
+        self.forms = TimeForms(cells.terms, self.zeros)
+        self._from_zero: set[Expr] = set()
+        self._differences: dict[frozenset[int], Position] = {}
+        self._stores: dict[Expr, Position] = {}
+        self._postponed: ModelMistake | None = None
+
+    # What the evaluator reports.
+
+    def check_operation(self, evaluator: Evaluator, symbol: str, a: Any, b: Any, node: Node) -> None:
+        """Raise unless a binary operator keeps a sum of times linear, with whole numbers."""
+        if is_conclave_file(node.at.file):
+            return
+        numbers = [*self._numbers(a), *self._numbers(b)]
+        forms = [form for number in numbers for form in self.forms.of(number) if form.times]
+        is_sum = symbol in ("+", "-")
+        if is_sum and len(numbers) == 2:
+            self._note_sum(evaluator, symbol, (a, b), node)
+        if not forms:
+            return
+
+        if any(is_float(case) for operand in (a, b) for case, _ in cases_of(self._terms, operand)):
+            problem = f"{node.text} combines a time with a float, but a clock shows whole units"
+            raise node.refuse(problem, "write whole numbers, such as self.ttl * 9 // 10, if need be in a finer unit")
+        is_duration = any(form.weight == 0 for form in forms)
+        is_multiple = symbol == "*" and any(number.is_const for number in numbers)
+        if is_sum or len(numbers) < 2 or (is_multiple and (is_duration or self._may_be_from_zero(evaluator, numbers))):
+            return
+        problem = f"{node.text} is {_OPERATIONS.get(symbol, 'no sum or difference')} of a time, which cannot be checked"
+        raise node.refuse(problem, _USE_TIMEOUT if symbol == "%" else _SCALE_DURATION)
+
+    def check_comparison(self, evaluator: Evaluator, a: Any, b: Any, node: Node) -> None:
+        """Raise if two numbers differ by more than two stored instants, or if only one is an instant."""
+        numbers = [*self._numbers(a), *self._numbers(b)]
+        if len(numbers) != 2 or is_conclave_file(node.at.file) or not any(map(self.forms.has_times, numbers)):
+            return
+        forms = self._note_difference(numbers, node)
+        if not all(map(self._is_comparable, forms)):
+            problem = f"{node.text} compares a sum of several stored instants, which cannot be checked"
+            raise node.refuse(problem, "compare one instant, plus a fixed duration, with a clock or another instant")
+
+        is_balanced = any(form.weight == 0 for form in forms)
+        if is_balanced or self._terms.int(0) in numbers or self._may_be_from_zero(evaluator, numbers):
+            return
+        if any(form.weight > 1 for number in numbers for form in self.forms.of(number)):
+            raise _sum_mistake(node)
+        remedy = "compare two instants, as in self.now(i) > START + 5000, or subtract one: self.now(i) - began > 5000"
+        raise node.refuse(f"{node.text} compares an instant with a duration", remedy)
+
+    def check_stored(self, evaluator: Evaluator, value: Value, node: Node) -> None:
+        """Raise unless each ``Instant`` of a converted value gets one instant, and no other part gets a time."""
+        if is_conclave_file(node.at.file):
+            return
+        zeros = dict(instant_leaves(value.type))
+        for k, leaf in enumerate(value.leaves):
+            if k in zeros:
+                self._stores.setdefault(leaf, node.position)
+                self._check_instant(evaluator, leaf, zeros[k], node)
+            elif forms := [form for form in self.forms.of(leaf) if form.times]:
+                if any(form.weight != 1 for form in forms):
+                    raise _difference_mistake(node)
+                problem = f"{node.text} stores an instant as a plain number"
+                self._postponed = node.refuse(problem, "declare the variable, the field or the message as Instant")
+                if not self._reads_constant_instant(evaluator):  # else a later execution may show a difference
+                    raise self._postponed
+
+    def _check_instant(self, evaluator: Evaluator, leaf: Expr, zero: int, node: Node) -> None:
+        forms = self.forms.of(leaf)
+        for form in forms:
+            factors = self._stored_factors(form)
+            if factors not in ([], [1]):
+                raise _sum_mistake(node) if min(factors) > 0 else _difference_mistake(node)
+
+        if any(form.weight == 1 for form in forms) or self._may_be_from_zero(evaluator, [leaf]):
+            return
+        if any(form.times for form in forms):
+            raise _sum_mistake(node) if any(form.weight > 1 for form in forms) else _difference_mistake(node)
+        if not {leaf.low, leaf.high} <= {0, zero}:
+            remedy = "add it to a reading, as in self.now(i) + self.ttl; for no time at all, write 0 or None"
+            raise node.refuse(f"{node.text} stores a duration in an Instant", remedy)
+
+    def _numbers(self, value: Any) -> Iterator[Expr]:
+        for case, _ in cases_of(self._terms, value):
+            if isinstance(case, Value) and isinstance(base_type(case), IntType):
+                yield case.leaf
+
+    def _stored_factors(self, form: Form) -> list[int]:
+        return sorted(factor for cell, factor in form.times if cell not in self.clocks)
+
+    def _is_comparable(self, form: Form) -> bool:
+        factors = self._stored_factors(form)
+        return len(factors) < 2 or factors == [-1, 1]
+
+    def _note_sum(self, evaluator: Evaluator, symbol: str, operands: tuple[Any, Any], node: Node) -> None:
+        terms = self._terms
+        numbers = [number for operand in operands for number in self._numbers(operand)]
+        if symbol == "-":
+            self._note_difference(numbers, node)
+        # A cell may be constant only by an assumption, which a later execution drops.
+        has_argument = evaluator.in_pure_call and any(isinstance(base_type(one), InstantType) for one in operands)
+        if has_argument or self._reads_constant_instant(evaluator):
+            return
+        if terms.int(0) in numbers or not self._from_zero.isdisjoint(numbers):
+            self._from_zero.add((terms.add if symbol == "+" else terms.sub)(*numbers))
+
+    def _note_difference(self, numbers: Sequence[Expr], node: Node) -> list[Form]:
+        forms = [*self.forms.difference(*numbers)]
+        for form in forms:
+            self._differences.setdefault(frozenset(dict(form.times)), node.position)
+        return forms
+
+    def _may_be_from_zero(self, evaluator: Evaluator, numbers: Sequence[Expr]) -> bool:
+        return self._reads_constant_instant(evaluator) or not self._from_zero.isdisjoint(subterms(numbers))
+
+    def _reads_constant_instant(self, evaluator: Evaluator) -> bool:
+        return not self.zeros.keys().isdisjoint(evaluator.context.used)
+
+    # The places of what is found after the execution.
+
+    def comparison_position(self, form: Form) -> Position | None:
+        """Return where the model first compares or subtracts the times of a form."""
+        return self._differences.get(frozenset(dict(form.times)))
+
+    def store_position(self, step: Instance, cell: int, source: int) -> Position | None:
+        """Return where a step gives a cell a value that it computes from the cell ``source``."""
+        stored = (expr for expr in subterms([step.own_updates[cell]]) if expr in self._stores)
+        positions = (self._stores[expr] for expr in stored if source in cells_in([expr]))
+        return next(positions, self._model.rules[step.rule].position)
+
+    # The compiled steps.
+
+    def check_steps(self, steps: Sequence[Instance]) -> None:
+        """Raise the mistakes that are certain only once all steps are compiled."""
+        if self._postponed is not None:
+            raise self._postponed
+        self._check_copies(steps)
+
+    def _check_copies(self, steps: Sequence[Instance]) -> None:
+        """Raise if a circle of copies moves an instant. Each round would make another of its values matter."""
+        copies = defaultdict[int, list[_Copy]](list)
+        for step in steps:
+            for cell in sorted(step.own_updates.keys() & self.zeros.keys() - self.clocks):
+                for form in self.forms.of(step.own_updates[cell]):
+                    if len(form.times) == 1 and form.low == form.high:
+                        source, _ = form.times[0]
+                        copies[source].append(_Copy(cell, form.low + self.zeros[source] - self.zeros[cell], step))
+
+        for source, outgoing in copies.items():
+            for copy in outgoing:
+                if copy.shift and _shifts_from(copy, copies).get(source):
+                    name = self._cells.cells[copy.target].name.partition("#")[0]
+                    raise ModelMistake(
+                        f"{name} moves by {copy.shift} from its own earlier value, which cannot be checked",
+                        f"count from the clock, as in self.now(i) + period; {_USE_TIMEOUT}",
+                        self.store_position(copy.step, copy.target, source),
+                    )
+
+
+def _shifts_from(first: _Copy, copies: Mapping[int, list[_Copy]]) -> dict[int, int]:
+    """Return the total shift of a shortest chain of copies to each cell."""
+    shifts = {first.target: first.shift}
+    reached = [first.target]
+    for cell in reached:  # the list grows during the loop
+        for copy in copies.get(cell, ()):
+            if copy.target not in shifts:
+                shifts[copy.target] = shifts[cell] + copy.shift
+                reached.append(copy.target)
+    return shifts
+
+
+def _sum_mistake(node: Node) -> ModelMistake:
+    return node.refuse(f"{node.text} adds two instants", "add a fixed duration to one, as in self.now(i) + self.ttl")
+
+
+def _difference_mistake(node: Node) -> ModelMistake:
+    return node.refuse(f"{node.text} stores a difference of instants, which cannot be checked", _STORE_INSTANTS)
