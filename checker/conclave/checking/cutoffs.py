@@ -17,6 +17,7 @@ from conclave.language.network import fifo_networks
 from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION, SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timers import has_instants
 from conclave.semantics.compiler.reuse import kept_systems
 from conclave.semantics.requests.checker import Checker
 from conclave.semantics.results.assumptions import AssumptionKind
@@ -40,6 +41,10 @@ def cutoffs_of(found: Run, proof: Verdict) -> tuple[Cutoff, ...]:
     if proof.extent.method is not Method.EVERY_N:  # such a proof is about any timing
         cutoffs += [*_of_stalls(model), *_of_early_timeouts(model, proof), *_of_ticks(model, proof)]
         cutoffs += _of_queued_faults(model, proof)
+    if has_instants(model) and model.parameters.get("skew"):
+        from conclave.checking.offsets import offset_cutoffs
+
+        cutoffs += offset_cutoffs(found, proof)
     return tuple(dict.fromkeys(cutoffs))
 
 

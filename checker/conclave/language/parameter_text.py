@@ -66,6 +66,8 @@ def _parameter(model: type[Model], name: str) -> Parameter:
         hint = "; in a Program, declare leader_within = Param(3); in an Election, give the timeouts after="
     if name in ("start_within", "drift_rate"):
         hint = "; it needs an Election with time: give a @timeout a duration with after=, or declare a Timer"
+    if name in ("skew", "clock_steps") and not hint and not hasattr(model, "__conclave_facets__"):
+        hint = "; it needs an Election that reads self.now(i), and has no other use for the names now and skew"
     listed = ", ".join(f"{p.name}={p.show(p.default)}" for p in declared.values()) or "none"
     raise UsageError(f"{model.__name__} has no parameter {name}{hint}\n    its parameters and defaults: {listed}")
 

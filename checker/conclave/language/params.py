@@ -38,6 +38,8 @@ class Parameter(Expression):
     """It takes decimals, even if its default is whole."""
     is_rate = False
     """It is the ``drift_rate`` of the clocks."""
+    is_of_wall_clocks = False
+    """It is the ``skew`` or the ``clock_steps`` of a model with instants."""
 
     def __init__(
         self,

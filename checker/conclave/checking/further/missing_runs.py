@@ -31,6 +31,8 @@ def missing_runs(check: Check) -> Iterator[Evidence]:
         limits = []
         if not _outlasts_stalls(result.model, formula):
             limits += [cutoff for cutoff in cutoffs_of(result, violation) if cutoff.kind is CutoffKind.STALL]
+        if result.model.parameters.get("clock_steps") and not _outlasts_clock_steps(result.model, formula):
+            limits += [cutoff for cutoff in cutoffs_of(result, violation) if cutoff.kind is CutoffKind.OFFSETS]
         if has_unstated_budget(result.model) and not _is_dead_end(formula):
             any_timing = with_limits_of(result.model, with_early_timeouts(check.request.model, UNLIMITED))
             found = check.explore(any_timing, [prop.name], budgets.MISSING_RUNS_STATES)
@@ -55,6 +57,10 @@ def _may_need_run_with_faults(formula: Formula, is_positive: bool = True) -> boo
 def _is_dead_end(formula: Formula) -> bool:
     """Return whether the formula is ``AG(EF(p))``, which every state after a violation violates, too."""
     return reachability_goal(formula) is not None and not isinstance(formula.parts[0], Implies)
+
+
+def _outlasts_clock_steps(model: Model, formula: Formula) -> bool:
+    return _is_dead_end(formula) and model.parameters["clock_steps"] != UNLIMITED
 
 
 def _outlasts_stalls(model: Model, formula: Formula) -> bool:

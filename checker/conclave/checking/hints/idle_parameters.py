@@ -119,7 +119,7 @@ def _reasons(model: Model, name: str, source: _Source) -> Iterator[str]:
             yield "it has no network"
         if name == LONGEST_OUTAGE and not timing_of(model).outages:
             yield "it limits only partitions=, broken_links=, party_cuts= and the crash of a Party that restarts"
-    elif parameter.is_rate:
+    elif parameter.is_rate or parameter.is_of_wall_clocks:
         return
     elif all(map(is_user_class, owners)):
         yield from _reasons_for_own(model, parameter, source)

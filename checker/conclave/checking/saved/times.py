@@ -8,6 +8,7 @@ from fractions import Fraction
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.checking.saved.saved_run import TIME, SavedRun, SavedStep
 from conclave.language.data.variant import ClockSetting, copy_model, variant_of
+from conclave.language.faults.skew import OFFSET, OFFSET_VARIABLES, is_clock_step, with_offsets
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table
 from conclave.language.rules import Pace
@@ -27,6 +28,15 @@ def with_saved_rates(model: Model, saved: SavedRun) -> Model:
     if any(abs(rate - 1) > bound for rate in rates.values()):
         rates = dict.fromkeys(rates, Fraction(1))
     return copy_model(model, variant=replace(variant_of(model), clocks=ClockSetting(tuple(rates.items()))))
+
+
+def with_saved_offsets(model: Model, saved: SavedRun) -> Model:
+    """Return the model with the offsets of the run's wall clocks, as far as its skew allows them."""
+    clock_steps = {rule.name for rule in model.rules if is_clock_step(rule)}
+    texts = [step.arguments.get(OFFSET) for step in saved.steps if step.rule in clock_steps]
+    for initial in map(saved.initial.get, OFFSET_VARIABLES):
+        texts += initial if isinstance(initial, list) else []
+    return with_offsets(model, (int(text) for text in map(str, texts) if re.fullmatch("[0-9]{1,10}", text)))
 
 
 def with_common_tick(model: Model, saved: SavedRun) -> tuple[Model, SavedRun]:

@@ -1,4 +1,4 @@
-"""The one loop that widens all artificial limits together: the horizon and the default stall.
+"""The one loop that widens all artificial limits together: the horizon, the default stall and clock offsets.
 
 Each stage is a whole check of a wider model, so its proofs are true of the scope that they name. It may refute a
 property with a run that replays, prove it, or widen the scope of its ◐. A stage that does not end changes nothing,
@@ -8,6 +8,7 @@ unless the user has demanded it with ``--wider``.
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
+from typing import Any
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible, time_limit
 from conclave.base.errors import ModelMistake, UsageError
@@ -18,6 +19,7 @@ from conclave.checking.asking.follow_up import Ask, follow_up, widening_work
 from conclave.checking.asking.log import asking_all
 from conclave.checking.asking.search import Check
 from conclave.checking.asking.unknown import all_unknown, remedy_for, stop_with_remedy
+from conclave.checking.cutoffs import cutoffs_of
 from conclave.checking.decision import decide, has_run
 from conclave.checking.evidence import Answer, Carries, CutShort, Doubt, Evidence, Ran, Widened
 from conclave.checking.questions import has_default_stall, longest_stall, with_longer_stall
@@ -53,6 +55,7 @@ class _Widening:
         self._engine = check.engine
         self._run_check = run_check
         self._first = check.result
+        self._last_parameters: dict[str, Any] = {}
 
     def within_budget(self) -> Iterator[Evidence]:
         request = self._request
@@ -110,9 +113,12 @@ class _Widening:
     def _is_open(self, verdict: Verdict) -> bool:
         """Early timeouts have a question of their own, which can prove any number."""
         if may_lack_run(verdict):
-            return has_default_stall(self._first.model)
-        is_narrow = any(one.kind in HORIZON_KINDS or one.kind is CutoffKind.STALL for one in verdict.bounded_by)
+            return has_default_stall(self._first.model) or self._lacks_offsets(verdict)
+        is_narrow = any(one.can_be_widened and one.kind is not CutoffKind.EARLY_TIMEOUTS for one in verdict.bounded_by)
         return is_narrow and verdict.extent.method is not Method.EVERY_N
+
+    def _lacks_offsets(self, verdict: Verdict) -> bool:
+        return any(cutoff.kind is CutoffKind.OFFSETS for cutoff in cutoffs_of(self._first, verdict))
 
     def _unmet(self, name: str, stop: Stop) -> Doubt:
         if stop.safeguard is Safeguard.MISSING_RUN:  # its reason names the wider limits
@@ -140,6 +146,9 @@ class _Widening:
             return all_unknown(request, engine, stop_with_remedy(problem.cause, problem))
 
         for model in models:
+            if has_rules and model.parameters == self._last_parameters:  # no further offsets are affordable
+                return None
+            self._last_parameters = model.parameters
             question = replace(
                 follow_up(request, model, asked or names),
                 deadline=deadline,
@@ -167,6 +176,10 @@ class _Widening:
             from conclave.checking.beyond.widening import widened_copies
 
             copies = widened_copies(self._request, first, names, factor)
+        if any(self._lacks_offsets(first.verdict(name)) for name in names):
+            from conclave.checking.offsets import with_more_offsets
+
+            copies = (with_more_offsets(copy, factor, is_demanded=self._request.wider > 1) for copy in copies)
         extra_stall = (factor - 1) * longest_stall(model) if has_default_stall(model) else 0
         for copy in copies:
             with suppress(ModelMistake):  # the stall may have too many ticks
@@ -201,7 +214,7 @@ class _Widening:
         """Return the verdict with a run of the user's model. One beyond a ``within`` may turn out to be spurious."""
         copy = found.model
         has_rules = Traits.of(copy).has_editable_rules
-        if has_rules and not is_widened(copy):  # only its stall is longer
+        if has_rules and not is_widened(copy):  # only its stall and its offsets differ
             return verdict
         if has_rules:
             from conclave.checking.saved.replaying import replay_of_copy

@@ -27,6 +27,7 @@ from conclave.engines.zones.search import ZoneSearch, first_valuation, initial_l
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.classes.bound_rules import Expiry, Rule
 from conclave.language.faults.partial_sends import last_sent_variables
+from conclave.language.faults.skew import SKEW_VARIABLES
 from conclave.language.model import Model
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step
@@ -93,6 +94,7 @@ class _Walk:
         self._is_renamed = False
         layouts = (links.timestamps for links in search.space.system.model.networks.values() if links.timestamps)
         of_clock = set(search.space.automaton.timing.variables).difference(*(layout.variables for layout in layouts))
+        of_clock -= {*SKEW_VARIABLES}
         self._own_cells = [cell for cell in search.space.system.cells if cell.variable not in of_clock]
         self._evaluator = cache(evaluator)
         self.visits: list[Visit] = []

@@ -21,6 +21,7 @@ from conclave.engines.zones.timestamps import SentTimestamps
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.instants import relative_state, without_instants
+from conclave.language.faults.skew import SKEW_VARIABLES
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import SLOW_LINKS_LEFT
@@ -49,7 +50,8 @@ class Translation:
         self._blank = dict(zip(target.variables, next(target.initial_states()), strict=True))
         timing = timing_of(target)
         self._of_clock = timing.variables.keys() - {timeout.kept for timeout in timing.timeouts.values()}
-        self._of_clock -= {SLOW_LINKS_LEFT, START_OF_RUN, *(links.stall for links in timing.links.values())}
+        self._of_clock -= {SLOW_LINKS_LEFT, START_OF_RUN, *SKEW_VARIABLES}
+        self._of_clock -= {links.stall for links in timing.links.values()}
 
     def __call__(self, state: State) -> State:
         if has_instants(self._source):

@@ -21,7 +21,7 @@ from conclave.language.data.counters import (
     CounterVariable,
     counter_variables,
 )
-from conclave.language.data.domains import Domain
+from conclave.language.data.domains import Anything, Domain
 from conclave.language.data.initial_values import InitialValues, declared_values, initial_values
 from conclave.language.data.sizes import Overflow
 from conclave.language.data.types import IntType, Type
@@ -224,7 +224,7 @@ def _set_clocks(model: BoundModel, of_instants: Mapping[str, HiddenVariable]) ->
     """Let the functions for durations and initial values read the clocks."""
     for name, hidden in of_instants.items():
         model.variables[name] = hidden.type
-        vars(model)["_state"][name] = hidden.initial
+        vars(model)["_state"][name] = hidden.type.first if hidden.initial is Anything else hidden.initial
 
 
 def _bind_late_starts(model: BoundModel, initializers: _Initializers) -> Iterator[Rule]:
@@ -268,9 +268,11 @@ def _bind_rules(model: BoundModel, initializers: _Initializers) -> None:
     pass_time: Callable[[Any], None] = tick
     if has_instants(model):
         from conclave.language import instants
+        from conclave.language.faults.skew import clock_step_rules, skew_variables
 
         pass_time = instants.tick
-        of_instants = instants.instant_variables(model)
+        of_instants = instants.instant_variables(model) | skew_variables(model)
+        rules += clock_step_rules(model)
         _set_clocks(model, of_instants)
     if timing_of(model).has_durations:
         _bind_clock(model, rules, initializers, of_instants)

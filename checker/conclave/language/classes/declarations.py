@@ -130,6 +130,10 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
         from conclave.language.timeouts.rates import declare_drift_rate
 
         declare_drift_rate(cls)
+    if cls.__has_instants__:
+        from conclave.language.faults.skew import declare_skew
+
+        declare_skew(cls)
 
 
 def _declares_instant(cls: type[Declarations]) -> bool:

@@ -72,6 +72,8 @@ class Variant:
     """The limits that take the place of ``within`` in a widened copy."""
     extra_stall: Time = 0
     """The time that is added to the default stall. It is negative for a shorter one."""
+    offsets: tuple[int, ...] = ()
+    """The offsets of wall clocks that are tried beside 0 and the skew."""
 
     # The runs that count, and what is asked of them.
     removed_rules: frozenset[str] = frozenset()
@@ -100,7 +102,7 @@ class Variant:
 
     def with_clocks_only(self) -> "Variant":
         """Return the model as it is written, but with these clocks."""
-        return Variant(clocks=self.clocks)
+        return Variant(clocks=self.clocks, offsets=self.offsets)
 
     @property
     def absent_rules(self) -> frozenset[str]:
@@ -124,6 +126,7 @@ _LIMITS = (
     "widening",
     "ceilings",
     "extra_stall",
+    "offsets",
 )
 
 

@@ -9,4 +9,5 @@ Five modules take part in binding any model: ``fault_bounds.py`` gives a fault t
 ``party_crashes.py`` adds the crashes and restarts of external processes, ``party_cuts.py`` cuts nodes off from them,
 ``partial_sends.py`` lets a crash cut a broadcast short, and ``queued_faults.py`` reaches behind the head of a link.
 With ``start_within``, ``late_starts.py`` keeps each node down until it starts.
+In a model with instants, ``skew.py`` lets wall clocks differ and jump.
 """

@@ -20,7 +20,7 @@ from conclave.language.rules import Fairness, Pace, RuleKind, RuleMark, fault, r
 from conclave.language.timeouts.budget import has_timeouts
 from conclave.language.timeouts.parameters import has_durations
 from conclave.language.timeouts.timing import TickLength, timing_of
-from conclave.language.timers import count_down, runs
+from conclave.language.timers import count_down, has_instants, runs
 
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -105,6 +105,20 @@ class _AllParties(Expression):
         return self if model is None else tuple(model.party_type or ())
 
 
+class _Offsets(Expression):
+    """As a member of a class, it lets rules list the offsets that a wall clock may have."""
+
+    def __init__(self) -> None:
+        super().__init__(lambda _: (0,), "(0,)")
+
+    def __get__(self, model: Any, owner: type) -> Any:
+        if model is None or not has_instants(model):
+            return self
+        from conclave.language.faults.skew import offsets_for_reading
+
+        return offsets_for_reading(model)
+
+
 class Clocks(Crashes):
     """Paused nodes and drifting clocks, limited per run by the parameters.
 
@@ -121,6 +135,7 @@ class Clocks(Crashes):
     __has_now__ = flags.NOW
     __has_monotonic__ = flags.MONOTONIC
     __parties__ = _AllParties()
+    __offsets__ = _Offsets()
     __tick__ = TickLength("numerator")
     __unit__ = TickLength("denominator")  # ``drift_left`` counts so many parts of the unit of time
 
@@ -145,9 +160,13 @@ class Clocks(Crashes):
         reading: int = self._party_clocks[i] if i in self.__parties__ else self._node_clocks[i]
         return reading
 
-    def __offset__(self, i: int) -> int:
+    def __offset__(self: Any, i: int) -> int:
         """Return by how much the wall clock of a process is ahead of real time."""
-        return 0
+        offsets: tuple[int, ...] = self.__offsets__
+        if len(offsets) == 1:
+            return 0
+        index: int = self._party_offsets[i] if i in self.__parties__ else self._node_offsets[i]
+        return offsets[index]
 
     def __advance_clocks__(self: Any, ticks: int) -> None:
         self._wall_clock += ticks

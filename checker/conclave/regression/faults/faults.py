@@ -8,7 +8,7 @@ fault. ``switched_off`` gives the configuration without faults, from which each 
 """
 
 from collections.abc import Collection, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from fractions import Fraction
 from itertools import combinations
 from typing import Any
@@ -28,6 +28,7 @@ from conclave.language.faults.partial_sends import (
     cuttable_networks,
 )
 from conclave.language.faults.party_cuts import PARTY_CUTS
+from conclave.language.faults.skew import CLOCK_STEPS, SKEW, has_skew_parameter
 from conclave.language.model import Model, RuleAction
 from conclave.language.network import ANY, FIFO, Network
 from conclave.language.parameter_text import instantiate
@@ -40,6 +41,7 @@ from conclave.language.timeouts.parameters import SLOW_LINKS, START_WITHIN, has_
 from conclave.language.timeouts.rates import DRIFT_RATE, has_rate_parameter
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import longest_waits, own_timers
+from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.systems.programs.program import SHARED_PARTY
@@ -100,6 +102,8 @@ GENERAL = (
 
 _STAGGERED_START = Fault("staggered start", {START_WITHIN: 1})
 _CLOCK_RATE = Fault("clock rate", {DRIFT_RATE: Fraction(1, 100)})
+_SKEW_SHARE = 10
+"""A row's skew is the longest wait divided by this."""
 
 _TIMING = {SLOW_LINKS: "slow link", EARLY_TIMEOUTS: "early timeout"}
 """The faults of the models with ``@timeout``. In others, a parameter of such a name is the model's own."""
@@ -134,6 +138,10 @@ def faults_of(cls: type[Model]) -> list[Fault]:
         faults.append(_STAGGERED_START)
     if has_rate_parameter(cls):
         faults.append(_CLOCK_RATE)
+    if has_skew_parameter(cls):
+        faults.append(Fault("clock skew", {SKEW: 1}))
+    if has_skew_parameter(cls, CLOCK_STEPS):
+        faults.append(Fault("clock step", {SKEW: 1, CLOCK_STEPS: 1}))
     own = (*_of_parties(cls), *_of_networks(cls), *_of_rules(cls))
     for fault in sorted(own, key=lambda fault: fault.is_variant):
         if not general & fault.values.keys() and all(fault.values != known.values for known in faults):
@@ -179,10 +187,20 @@ def in_units_of(model: Model, fault: Fault) -> Fault:
     """A drift of 1 among durations in milliseconds would be harmless, and would make each millisecond a tick."""
     if fault == _STAGGERED_START:
         return Fault(fault.name, {START_WITHIN: _longest_wait(model)})
+    if SKEW in fault.values and has_skew_parameter(model):
+        return replace(fault, values={**fault.values, SKEW: _skew_to_try(model)})
     clock = timing_of(model)
     if not clock.has_durations or fault not in GENERAL or "drift" not in fault.values:
         return fault
     return Fault(fault.name, {"drift": clock.resolution})
+
+
+def _skew_to_try(model: Model) -> int:
+    """Return the model's default skew, or else one that is in proportion to its times."""
+    skew = model.declared_parameters[SKEW]
+    numbers = (value for value in model.parameters.values() if type(value) is int)
+    longest = _longest_wait(model) if timing_of(model).waits else max(numbers)
+    return int(skew.default or min(max(longest // _SKEW_SHARE, 1), skew.most or 1))
 
 
 def _longest_wait(model: Model) -> float:
@@ -275,6 +293,8 @@ def _general_parameters(cls: type[Model]) -> set[str]:
     names = inherited & cls.declared_parameters.keys() & _OFF.keys()
     if not cls.declared_parties:
         names.discard(PARTY_CUTS)
+    if has_instants(cls):
+        names.discard("drift")
     return {name for name in names if not is_shadowed(cls, name) and not is_leftover_parameter(cls, name)}
 
 

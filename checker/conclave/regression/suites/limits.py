@@ -5,6 +5,7 @@ from conclave.language.model import Model
 from conclave.regression.suites.bound_definitions import BoundFinder
 from conclave.semantics.compiler.conversion import describe_spread
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
+from conclave.semantics.results.cutoffs import CutoffKind
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.verdict import Run, Verdict
 
@@ -16,6 +17,8 @@ def assumptions_of(verdict: Verdict, model: Model, with_limits: bool = True) -> 
     found = list(verdict.assumptions)
     if verdict.is_almost_sure:
         found.append(Assumption(AssumptionKind.ALMOST_SURE))
+    if any(cutoff.kind is CutoffKind.OFFSETS for cutoff in (verdict.narrower or verdict).bounded_by):
+        found.append(Assumption(AssumptionKind.OFFSETS, text="some of the clock offsets within the skew"))
     if with_limits:
         found += [as_assumption(limit, model) for limit in verdict.limits if limit.kind is not LimitKind.TIMING]
     return found

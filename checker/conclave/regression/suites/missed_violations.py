@@ -22,7 +22,12 @@ def missed_violations(configuration: Configuration, result: Run) -> list[str]:
     A bounded configuration asks about the model's own bounds, so only the limits that Conclave chooses count.
     """
     missed = (verdict for name, verdict in result.bounded.items() if configuration.expected(name) in FAILURES)
-    kinds = {CutoffKind.STALL, CutoffKind.LAST_TICK, *(() if configuration.bounded else HORIZON_KINDS)}
+    kinds = {
+        CutoffKind.STALL,
+        CutoffKind.LAST_TICK,
+        CutoffKind.OFFSETS,
+        *(() if configuration.bounded else HORIZON_KINDS),
+    }
     return [verdict.property for verdict in missed if any(cutoff.kind in kinds for cutoff in verdict.bounded_by)]
 
 

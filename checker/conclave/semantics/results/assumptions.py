@@ -25,6 +25,8 @@ class AssumptionKind(Enum):
     COMMON_START = "common start"
     """Timers run from the start, and so in phase. Suites do not store this."""
     NO_DRIFT = "no drift"
+    OFFSETS = "clock offsets"
+    """Only some offsets of wall clocks are tried. A verdict has this as a cutoff, and suites store it as such."""
     LATENCY = "latency"
     """Messages take at most ``covered``, in the unit of the model's durations."""
     SLOW_LINKS = "slow links"

@@ -18,6 +18,8 @@ class CutoffKind(Enum):
     """The capacity of a link or a queue, or the room of an ``int``."""
     RESOLUTION = "resolution"
     """The length of a tick, where ticks are not exact."""
+    OFFSETS = "clock offsets"
+    """The offsets of wall clocks that are tried within the skew."""
     ENVIRONMENT = "environment"
     """A limit of the environment in which actors and programs run."""
 
@@ -40,7 +42,11 @@ class Cutoff:
     @property
     def can_be_widened(self) -> bool:
         """Whether ``--wider`` applies to it."""
-        return self.kind in HORIZON_KINDS or self.kind in (CutoffKind.STALL, CutoffKind.EARLY_TIMEOUTS)
+        return self.kind in HORIZON_KINDS or self.kind in (
+            CutoffKind.STALL,
+            CutoffKind.EARLY_TIMEOUTS,
+            CutoffKind.OFFSETS,
+        )
 
 
 def cutoff_while(kind: CutoffKind, condition: str) -> Cutoff:

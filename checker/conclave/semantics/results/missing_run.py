@@ -8,6 +8,7 @@ from conclave.semantics.results.verdict import Stop, Verdict
 _REMEDIES = {
     CutoffKind.STALL: "give longest_stall=, or search further with --wider",
     CutoffKind.EARLY_TIMEOUTS: "give early_timeouts=",
+    CutoffKind.OFFSETS: "--wider tries more offsets",
 }
 
 

@@ -27,6 +27,7 @@ from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of, has_unstated_budget
 from conclave.language.timeouts.parameters import SLOW_LINKS, START_WITHIN, start_window
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timers import has_instants
 from conclave.semantics.results.limits import Limit, describe_bounds
 
 
@@ -141,6 +142,13 @@ def _fault_phrases(model: Model) -> list[str]:
     phrases.append(_describe_early_timeouts(model))
     phrases = [phrase for phrase in phrases if phrase]
 
+    if has_instants(model):
+        from conclave.language.faults.skew import clock_steps_of, skew_of
+
+        if skew := skew_of(model):
+            phrases.append(f"wall clocks up to {skew} apart")
+        if steps := clock_steps_of(model):
+            phrases.append(_describe_budget(steps, "clock step", "clock steps"))
     if model.parameters.get("drift_rate"):
         from conclave.language.timeouts.rates import drift_rate_of, show_rate
 

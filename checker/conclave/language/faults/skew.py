@@ -1,0 +1,188 @@
+"""``skew`` and ``clock_steps``: the wall clock of each process is ahead of real time by an *offset* from 0 to the skew.
+
+The offsets are chosen in the initial state, and a clock step changes one. Each possible offset adds a cut to the zones,
+so a model has only the two ends of the range, unless its variant lists more; see ``checking/offsets.py``.
+"""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
+from typing import Any, TypeVar
+
+from conclave.base.errors import ModelMistake, UsageError
+from conclave.language.classes.bound_rules import Rule, RuleParameter
+from conclave.language.data.domains import Anything, Bool, Map
+from conclave.language.data.types import IntType, MapType, Plain
+from conclave.language.data.variant import copy_model, variant_of
+from conclave.language.params import UNLIMITED, Parameter
+from conclave.language.rules import Fairness, RuleKind, when
+from conclave.language.timeouts.clock import HiddenVariable
+from conclave.language.timeouts.parameters import names_read
+
+M = TypeVar("M")
+
+SKEW = "skew"
+CLOCK_STEPS = "clock_steps"
+OFFSET = "offset"
+"""The parameter of a clock step that has the new offset."""
+
+_NODE_OFFSETS = "_node_offsets"
+_PARTY_OFFSETS = "_party_offsets"
+_STEPS_LEFT = "_clock_steps_left"
+OFFSET_VARIABLES = (_NODE_OFFSETS, _PARTY_OFFSETS)
+SKEW_VARIABLES = (*OFFSET_VARIABLES, _STEPS_LEFT)
+
+_NODE_STEP = "clock_step"
+_PARTY_STEP = "party_clock_step"
+_MAX_SKEW = 100_000_000
+"""Together with a duration, it must fit into a zone."""
+
+
+class SkewParameter(Parameter):
+    """``skew`` or ``clock_steps``, unless the model has its own of that name."""
+
+    is_of_wall_clocks = True
+
+
+@dataclass(frozen=True)
+class OffsetType(IntType):
+    """The indices of the offsets that are tried. Each is shown, and so saved, as its time."""
+
+    offsets: tuple[int, ...]
+
+    def show(self, value: Plain) -> str:
+        return str(self.offsets[value])
+
+
+def declare_skew(cls: Any) -> None:
+    """Add the parameters to a class with instants. A ``Param`` with a whole number sets the default of each."""
+    has_own_clock = not getattr(cls, "__has_now__", False)
+    skew = _parameter(cls, SKEW, "the most by which two wall clocks differ", _MAX_SKEW)
+    if skew is None or has_own_clock:
+        return
+    cls.declared_parameters[SKEW] = skew
+    if not hasattr(cls, SKEW):
+        setattr(cls, SKEW, skew)
+
+    has_own_step = hasattr(cls, _NODE_STEP) or hasattr(cls, _PARTY_STEP)
+    is_read = hasattr(cls, CLOCK_STEPS) and CLOCK_STEPS in names_read(cls, CLOCK_STEPS)
+    steps = _parameter(cls, CLOCK_STEPS, "times a wall clock jumps within the skew in a run", None)
+    if steps is not None and not has_own_step and not is_read:
+        cls.declared_parameters[CLOCK_STEPS] = steps
+
+
+def _parameter(cls: Any, name: str, doc: str, most: int | None) -> SkewParameter | None:
+    """Return the parameter of this name, or None if the class uses the name for something else."""
+    parameter = SkewParameter(0, doc, least=0, most=most, unlimited=most is None)
+    parameter.name = name
+    if not hasattr(cls, name):
+        return parameter
+    own = getattr(cls, name)
+    if type(own) not in (Parameter, SkewParameter) or type(own.default) is not int:
+        return None
+    parameter.default = own.default
+    parameter.doc = own.doc or doc
+    parameter.least = max(own.least or 0, 0)
+    parameter.most = min((limit for limit in (own.most, most) if limit is not None), default=None)
+    parameter.position = own.position
+    return parameter
+
+
+def has_skew_parameter(cls: Any, name: str = SKEW) -> bool:
+    return isinstance(cls.declared_parameters.get(name), SkewParameter)
+
+
+def skew_of(model: Any) -> int:
+    """Return the most by which two wall clocks differ; 0 if the model has no such parameter."""
+    return int(model.parameters[SKEW]) if has_skew_parameter(model) else 0
+
+
+def clock_steps_of(model: Any) -> int:
+    """Return the budget of clock steps, which may be ``UNLIMITED``."""
+    return int(model.parameters[CLOCK_STEPS]) if has_skew_parameter(model, CLOCK_STEPS) else 0
+
+
+def tried_offsets(model: Any) -> tuple[int, ...]:
+    """Return the offsets that a wall clock may have, in ascending order."""
+    skew = skew_of(model)
+    between = (offset for offset in variant_of(model).offsets if 0 < offset < skew)
+    return tuple(sorted({0, *between, skew}))
+
+
+def with_offsets(model: M, offsets: Iterable[int]) -> M:
+    """Return a copy that also tries those of the offsets that lie within its skew."""
+    tried = tried_offsets(model)
+    new = {offset for offset in offsets if 0 < offset < skew_of(model)}.difference(tried)
+    if not new:
+        return model
+    return copy_model(model, variant=replace(variant_of(model), offsets=tuple(sorted(new.union(tried)))))
+
+
+def offsets_for_reading(model: Any) -> tuple[int, ...]:
+    """Return ``tried_offsets``. Raise ``ModelMistake`` if an initial value asks, since no offset is chosen by then."""
+    is_initializing = "rules" in vars(model) and "initial_values" not in vars(model)
+    if is_initializing and skew_of(model):
+        raise ModelMistake(f"with {SKEW}, an initial value cannot read a wall clock", "write START in place of now()")
+    return tried_offsets(model)
+
+
+def _offset_type(model: Any) -> OffsetType:
+    offsets = tried_offsets(model)
+    return OffsetType(0, len(offsets) - 1, offsets)
+
+
+def skew_variables(model: Any) -> dict[str, HiddenVariable]:
+    """Return the hidden variables. Raise ``UsageError`` for clock steps without a skew."""
+    if model.parameters.get("drift_rate"):
+        raise UsageError("drift_rate does not work with an Instant")
+    steps = clock_steps_of(model)
+    if not skew_of(model):
+        if steps:
+            raise UsageError(f"{CLOCK_STEPS} needs a skew, within which a wall clock jumps: give one, as in {SKEW}=500")
+        return {}
+
+    offset = _offset_type(model)
+    variables = {_NODE_OFFSETS: HiddenVariable(MapType(model.Node, offset), Map(type(model).Node, Bool), Anything)}
+    if model.party_type is not None:
+        variables[_PARTY_OFFSETS] = HiddenVariable(MapType(model.party_type, offset), Map(Bool, Bool), Anything)
+    if steps > 0:
+        variables[_STEPS_LEFT] = HiddenVariable(IntType(0, steps), Bool, steps)
+    return variables
+
+
+def clock_step_rules(model: Any) -> Iterator[Rule]:
+    """Yield the faults that set the wall clock of a node, and of an external process."""
+    budget = clock_steps_of(model)
+    if not budget:
+        return
+    offset = RuleParameter(OFFSET, _offset_type(model), is_random=False)
+    of_node = Rule(
+        name=_NODE_STEP,
+        kind=RuleKind.FAULT,
+        fairness=Fairness.NONE,
+        parameters=(RuleParameter("i", model.Node, is_random=False), offset),
+        function=_step_node_clock,
+        doc="A wall clock jumps, so that it is this far ahead of real time.",
+        actor=0,
+        first_node=0,
+        bound=CLOCK_STEPS,
+        is_bounded=budget != UNLIMITED,
+        counter=None if budget == UNLIMITED else _STEPS_LEFT,
+    )
+    yield of_node
+    if model.party_type is not None:
+        party = RuleParameter("party", model.party_type, is_random=False)
+        yield replace(of_node, name=_PARTY_STEP, parameters=(party, offset), function=_step_party_clock)
+
+
+def is_clock_step(rule: Rule) -> bool:
+    return rule.function in (_step_node_clock, _step_party_clock)
+
+
+def _step_node_clock(self: Any, i: int, offset: int) -> None:
+    when(self._node_offsets[i] != offset)
+    self._node_offsets[i] = offset
+
+
+def _step_party_clock(self: Any, party: int, offset: int) -> None:
+    when(self._party_offsets[party] != offset)
+    self._party_offsets[party] = offset
