@@ -17,6 +17,7 @@ from conclave.language.data.lifted_bounds import is_saturated
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import has_phases
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.cutoffs import CutoffKind
@@ -63,7 +64,7 @@ def _may_fold(request: Request, result: Run) -> bool:
     has_numbers = is_saturated(model) or model.counting or result.counted is not None
     is_simple = model.parameters[SLOW_LINKS] == 1 and not timing.pauses and not timing.random_timeouts(model.rules)
     has_zones = Traits.of(model).has_editable_rules and uses_zones(replace(request, prefers_zones=True))
-    return may_widen and has_one_question and is_simple and has_zones and not has_numbers
+    return may_widen and has_one_question and is_simple and has_zones and not has_numbers and not has_phases(model)
 
 
 def _search_folded(request: Request, engine: str) -> Run:

@@ -14,6 +14,7 @@ from itertools import product
 from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
+from conclave.base.work import ORDER_BIT, spend
 from conclave.engines.zones.undecided import UnsupportedTime
 from conclave.language.data.types import ORIGIN, Plain
 from conclave.language.instants import is_reading
@@ -24,6 +25,8 @@ from conclave.semantics.transitions.substitution import with_args
 _MAX_CUTS = 64
 """Of one time. A step that adds to a time, again and again, would otherwise give it a cut for every value."""
 _MAX_BITS = 400
+_BITS_PER_PAIR = 4
+"""Further bits for each pair of instants. A comparison with a timestamp extends to all places of its link."""
 _MAX_SUMS = 256
 _ARITHMETIC = {Op.ADD: operator.add, Op.SUB: operator.sub, Op.MUL: operator.mul}
 _USES = {Op.MUL: "multiplies", Op.FLOORDIV: "divides", Op.MOD: "takes a remainder of"}
@@ -85,6 +88,7 @@ class Comparisons:
         self._times = times
         self.presents = presents
         self._new_bit = new_bit
+        self._max_bits = _MAX_BITS + _BITS_PER_PAIR * sum(not time.stops for time in times.values()) ** 2
         self._rewritten: dict[Expr, Expr] = {}
         self._sums: dict[Expr, Sums] = {}
         self._values: dict[Expr, set[int] | None] = {}
@@ -241,8 +245,9 @@ class Comparisons:
 
         question = Question(cell, other, limit)
         if question not in self.bits:
-            if len(self.bits) == _MAX_BITS:
+            if len(self.bits) == self._max_bits:
                 raise self.refusal("makes too many differences of {} matter", [cell, other])
+            spend(ORDER_BIT)
             self._ask(question)
             self.bits[question] = self._new_bit(question)
         answer = self.bits[question]
