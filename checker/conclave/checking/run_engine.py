@@ -20,6 +20,7 @@ from conclave.language.faults.clocks import has_drift_steps
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_fine_ticks
+from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import listed_claims
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, POR, SIMULATE
@@ -36,6 +37,10 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     Raise ``UsageError`` for an unknown engine or option. Exceptions of ``Engine.check`` propagate.
     """
     _validate_options(request, name)
+    if has_instants(request.model) and not request.is_follow_up:
+        from conclave.checking.tick_features import require_zones
+
+        require_zones(request, name)
     if name == AUTO and request.is_single:  # suites and comparisons record exact failover times
         request = replace(request, may_use_hulls=True)
     if name in (AUTO, POR):

@@ -1,6 +1,7 @@
 """The features that zones cannot take, so that the explorer searches tick by tick. An *unknown* names them."""
 
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 from typing import NamedTuple
 
 from conclave.base.deadline import Cause
@@ -15,7 +16,7 @@ from conclave.language.rules import FairnessGroup, Pace
 from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import AUTO, EXPLORER
+from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE
 from conclave.semantics.results.verdict import Run
 
 ROUND_DURATIONS = "round all times to multiples of a longer tick"
@@ -53,6 +54,16 @@ def tick_features(request: Request, engine: str = EXPLORER) -> Iterator[TickFeat
             yield TickFeature(f"{prop.name} is a step property", "assert it in the steps, or omit it with --property")
     if len(states) > _MAX_PREDICATES:
         yield TickFeature(f"there are more than {_MAX_PREDICATES} invariants", "choose some with --property")
+
+
+def require_zones(request: Request, engine: str) -> None:
+    """Raise ``UsageError`` if anything rules out zones, without which instants cannot be checked."""
+    if engine == SIMULATE:  # its timed runs use the locations of zones
+        request = replace(request, options={})
+        engine = EXPLORER
+    for cause, way_round in tick_features(request, engine):
+        remedy = way_round.removesuffix(f", or {ROUND_DURATIONS}")
+        raise UsageError(f"a model with an Instant needs zones, but {cause}: {remedy}")
 
 
 def _names_message(model: Model, text: str) -> bool:

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.errors import Position
 from conclave.base.version import VERSION
 from conclave.language.diagnostics.warnings import ModelWarning
+from conclave.language.timers import has_instants
 from conclave.semantics.results.cutoffs import Cutoff
 from conclave.semantics.results.election_properties import unclaimed_among
 from conclave.semantics.results.verdict import Bound, Cost, Run, Statistics, Verdict
@@ -131,6 +132,8 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
             data["times"] = list(times[1:])
         if rates := fixed_rates(verdict.trace.model):
             data["clock_rates"] = {name: float(rate) for name, rate in rates.items()}
+        if has_instants(verdict.trace.model):
+            data |= _clocks_as_dict(verdict.trace)
         if any(step.output for step in verdict.trace):
             data["output"] = [list(step.output) for step in verdict.trace]
 
@@ -155,6 +158,12 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
     if verdict.certificate:
         data["certificate"] = str(verdict.certificate)
     return data
+
+
+def _clocks_as_dict(trace: Trace) -> dict[str, Any]:
+    from conclave.semantics.traces.clock_readings import describe_step, initial_offsets
+
+    return {"clock_offsets": initial_offsets(trace), "readings": [describe_step(trace.model, step) for step in trace]}
 
 
 def cutoffs_as_list(cutoffs: Iterable[Cutoff]) -> list[dict[str, str]]:

@@ -46,6 +46,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.terminal import labeled
     from conclave.language.parameter_text import instantiate, parse_parameters
     from conclave.language.properties import NO_MODEL_ERROR
+    from conclave.language.timers import refuse_instants
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
     from conclave.semantics.requests.request import Request
     from conclave.semantics.results.covering import shared_cutoffs
@@ -56,6 +57,7 @@ def run(args: argparse.Namespace) -> int:
     memory = parse_memory(args.memory) if args.memory else default_memory()
     load_kernels(quiet=args.json)
     model = find_model(args.model)
+    refuse_instants(model, "conclave chance")
     bound = first_question(instantiate(model, parse_parameters(model, args.parameters)))
 
     options = {"chances": True, "until": args.until, "umb": args.umb}

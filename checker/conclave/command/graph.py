@@ -37,6 +37,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.reports.graphs.svg import small_graph_svg
     from conclave.command.write_reports import check_picture, write_file, write_picture
     from conclave.language.parameter_text import instantiate, parse_parameters, title_of
+    from conclave.language.timers import refuse_instants
     from conclave.semantics.interpreter.rebinder import Rebinder
 
     suffix = Path(args.output).suffix
@@ -48,6 +49,7 @@ def run(args: argparse.Namespace) -> int:
         check_picture("--output", args.output)
 
     model = find_model(args.model)
+    refuse_instants(model, "conclave graph")
     bound = first_question(instantiate(model, parse_parameters(model, args.parameters)))
     title = title_of(args.model, bound)
     graph = reachable_graph(Rebinder.of(bound).for_single_runs(fit_sizes), title, args.most)

@@ -4,15 +4,18 @@ All are absolute integers. The clocks are hidden variables, which begin at ``ORI
 Such a model has infinitely many states, so only zones search it: they keep each instant relative to the present.
 """
 
+import re
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from conclave.base.errors import UsageError
+from conclave.base.errors import ModelMistake, Position, UsageError
 from conclave.language.data.domains import Bool, Map
+from conclave.language.data.initial_values import InitialValues
 from conclave.language.data.types import (
     INSTANT,
     ORIGIN,
     InstantType,
+    IntType,
     MapType,
     OptionalType,
     Plain,
@@ -55,6 +58,28 @@ def instant_variables(model: Any) -> dict[str, HiddenVariable]:
     if (parties := model.party_type) is not None:
         variables[PARTY_CLOCKS] = HiddenVariable(MapType(parties, INSTANT), Map(Bool, Bool), (ORIGIN,) * parties.size)
     return variables
+
+
+def check_initial_instants(name: str, values: InitialValues, position: Position | None) -> None:
+    """Raise ``ModelMistake`` unless each ``Instant`` of a variable begins as 0 or a reading, and nothing else does."""
+    zeros = dict(instant_leaves(values.type))
+    remedy = "write START, START + 5000, or 0 for long ago; Among([...]) lists several"
+    if zeros and values.count >= INSTANT.size:
+        raise ModelMistake(f"{name} cannot begin at every instant", remedy, position)
+    element = values.type
+    while isinstance(element, MapType | OptionalType):
+        element = element.element_type
+    for value in values.listed:
+        for k, leaf in enumerate(values.type.split(value)):
+            if k in zeros and leaf not in (0, zeros[k]) and not is_reading(leaf):
+                raise ModelMistake(f"{name} begins with a duration in an Instant", remedy, position)
+            if type(element) is IntType and is_reading(leaf):
+                raise ModelMistake(f"{name} begins with an instant as a plain number", "declare an Instant", position)
+
+
+def with_readable_instants(text: str) -> str:
+    """Show the readings in a text that Python has formatted. A model has no other use for numbers of their size."""
+    return re.sub(r"\b1[01]\d{11}\b", lambda number: INSTANT.show(int(number[0])), text)
 
 
 def clock_variables(model: Any) -> list[str]:

@@ -12,7 +12,7 @@ from itertools import groupby
 from operator import attrgetter
 from typing import Any, Protocol, TypeVar, overload
 
-from conclave.base.errors import ModelMistake
+from conclave.base.errors import ModelMistake, UsageError
 from conclave.language.data.domains import Bound, Domain, Map, TypeSpec, Var, is_same_domain
 from conclave.language.data.expressions import evaluate
 from conclave.language.data.types import INSTANT, ORIGIN, IntType, MapType, OptionalType, Plain, RecordType, Type
@@ -92,6 +92,12 @@ START: int = SinceStart(ORIGIN)
 def has_instants(model: Any) -> bool:
     """Return whether a model or its class declares an ``Instant``, or reads a clock."""
     return bool(getattr(model, "__has_instants__", False))
+
+
+def refuse_instants(model: Any, subject: str, remedy: str = "check it with conclave run") -> None:
+    """Raise ``UsageError`` if the model has instants, and so infinitely many single states."""
+    if has_instants(model):
+        raise UsageError(f"{subject} needs single states, but only zones can search a model with an Instant: {remedy}")
 
 
 @dataclass(frozen=True)

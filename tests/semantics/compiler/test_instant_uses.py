@@ -109,6 +109,8 @@ def assert_refused(folder: Path, members: str, words: str, **parameters: Any) ->
         ("old = self.shared; self.shared = self.monotonic(i); when(old + 5 < self.monotonic(i))", "another process"),
         ("when(abs(self.now(i) - self.began[i]) > 5)", "different origins"),
         ("self.shared = self.now(i) + (self.began[i] - self.monotonic(0))", "is combined with"),
+        ("when(self.now(i) > 0.5)", "an instant with a duration"),
+        ("self.shared = self.now(i) + 10**9", "a larger unit"),
         ("self.shared = time.time()", r"self\.now\(i\)"),
         ("self.shared = datetime.now()", r"self\.now\(i\)"),
         ("self.shared = time.monotonic()", r"self\.monotonic\(i\)"),
@@ -136,6 +138,25 @@ def test_a_use_is_refused_at_its_line(tmp_path: Path, statements: str, words: st
 )
 def test_an_idiom_is_accepted(tmp_path: Path, statements: str) -> None:
     compiled(tmp_path, in_step(statements))
+
+
+@pytest.mark.parametrize(
+    ("members", "words"),
+    [
+        ("seen = Set(Instant)  # here", "a Set cannot hold"),
+        ("seen = Bag(Instant)  # here", "a Bag cannot hold"),
+        ("seen = Fifo(Record(at=Instant))  # here", "a Fifo cannot hold"),
+        ("seen = Map(Instant, bool)  # here", "the key of a Map"),
+        ("seen = Var(Instant, initial=Anything)  # here", "every instant"),
+        ("seen = Map(Election.Node, Optional(Instant), initial=5000)  # here", "begins with a duration"),
+        ("seen = Var(int, initial=START)  # here", "as a plain number"),
+        ("@rule(at=Instant)  # here\ndef choose(self, at): self.shared = at", "cannot choose"),
+        ("@timeout(after=lambda m: max(START + 9 - m.now(0), 1))  # here\ndef wake(self): pass", "prompt=True"),
+        ("left = Timer(most=9, initial=9)" + in_step("self.shared = self.now(i) + self.left"), "a Timer with"),
+    ],
+)
+def test_a_declaration_is_refused_at_its_line(tmp_path: Path, members: str, words: str) -> None:
+    assert_refused(tmp_path, members, words)
 
 
 def test_an_echo_returns_to_its_own_clock(tmp_path: Path) -> None:

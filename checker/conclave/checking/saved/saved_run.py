@@ -18,6 +18,7 @@ from conclave.language.tables import NumberedType
 from conclave.language.timeouts.stretching import fixed_rates
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_waits, is_wait, ticks_of
+from conclave.language.timers import START_OF_RUN, has_instants
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
@@ -91,6 +92,10 @@ def save(result: Run, verdict: Verdict) -> SavedRun:
         for (name, typ), value in zip(model.variables.items(), trace.initial, strict=True)
         if model.initial_values[name].count > 1 or (Traits.of(model).has_editable_rules and name not in model.networks)
     }
+    if has_instants(model):
+        from conclave.language.instants import clock_variables
+
+        initial = {name: text for name, text in initial.items() if name not in (START_OF_RUN, *clock_variables(model))}
     return SavedRun(
         model=result.name,
         parameters=parameters,

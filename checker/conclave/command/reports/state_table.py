@@ -8,11 +8,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any
 
-from conclave.language.data.types import BoolType, MapType, OptionalType, Plain, RecordType, Type
+from conclave.language.data.types import INSTANT, BoolType, MapType, OptionalType, Plain, RecordType, Type
 from conclave.language.model import Model, State
 from conclave.language.tables import NumberedType
+from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.parties import node_type
 from conclave.semantics.traces.shown_variables import shown_variables
 from conclave.semantics.traces.trace_text import budget_names, format_variable, printable, short_node_name
@@ -77,7 +79,7 @@ class StateTable:
         self.first: State = tuple(value_type.first for value_type in model.variables.values())
 
         budgets = budget_names(model)
-        rows: list[TableRow] = []
+        rows = [*_clock_rows(model, self.columns)] if has_instants(model) else []
         for number, name, label, value_type in shown_variables(model):
             is_internal = bool(run) and name in budgets and name.endswith("stopwatch")
             if name not in model.networks and value_type.size > 1 and not is_internal:
@@ -126,6 +128,24 @@ class StateTable:
     def row_data(self, row: TableRow) -> dict[str, Any]:
         flags = {"apart": row.is_nested, "budget": row.is_budget, "own": row.is_algorithm}
         return {"name": row.name, "heads": row.headings, "first": row.texts(self.first), **flags}
+
+
+def _clock_rows(model: Any, columns: tuple[str, ...]) -> Iterator[TableRow]:
+    """Yield what the clocks show. The monotonic ones get rows if they may differ from the wall clocks."""
+    from conclave.language.faults.skew import skew_of
+    from conclave.language.timeouts.rates import drift_rate_of
+    from conclave.semantics.traces.clock_readings import monotonic_reading, processes_of, wall_reading
+
+    clocks = {"clock": wall_reading}
+    if skew_of(model) or drift_rate_of(model):
+        clocks["monotonic clock"] = monotonic_reading
+    for name, reading in clocks.items():
+        cells = [
+            TableCell(f"{name} of {short_node_name(model, process)}", INSTANT, partial(reading, model, process))
+            for process in processes_of(model)
+        ]
+        yield TableRow(name, columns, tuple(cells[: len(columns)]))
+        yield from (TableRow(cell.path, (), (cell,)) for cell in cells[len(columns) :])
 
 
 def _is_algorithm_variable(model: Model, name: str) -> bool:

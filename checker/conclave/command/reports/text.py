@@ -15,7 +15,7 @@ from conclave.language.rules import Pace
 from conclave.semantics.results.probabilistic_results import Average, Chances, Value, format_exact, format_rounded
 from conclave.semantics.results.verdict import Bound, Cost
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
-from conclave.semantics.traces.clock_rates import footnote
+from conclave.semantics.traces.clock_rates import footnote, step_readings
 from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.time_axis import TimeAxis
@@ -115,7 +115,7 @@ def _step_lines(trace: Trace, step: TraceStep, margin: int, axis: TimeAxis) -> I
         return
 
     yield f"{step.number:>{margin}}  {text}", indent + 4
-    for line in step.output:
+    for line in (*step.output, *step_readings(trace.model, step)):
         yield printable(f"{'':{indent}}    {line}"), indent + 8
     for message in step.sent:
         yield f"{'':{indent}}    {format_send(trace.model, message)}", indent + 6

@@ -8,6 +8,7 @@ from conclave.command.reports.flow import MessageFlow
 from conclave.command.reports.sequence.frame import arrow_tooltip
 from conclave.command.reports.state_table import StateTable
 from conclave.semantics.traces.arrows import Arrow
+from conclave.semantics.traces.clock_rates import step_readings
 from conclave.semantics.traces.executed_lines import LineTracer, MethodSource
 from conclave.semantics.traces.trace import TraceStep
 from conclave.semantics.traces.trace_text import (
@@ -62,7 +63,8 @@ def _message_data(flow: MessageFlow, arrow: Arrow) -> dict[str, Any]:
 
 def _step_data(flow: MessageFlow, step: TraceStep) -> dict[str, Any]:
     model = flow.trace.model
-    events = [*map(printable, step.output), *(format_send(model, message) for message in step.sent)]
+    events = [*map(printable, step.output), *step_readings(model, step)]
+    events += [format_send(model, message) for message in step.sent]
     dropped = [
         f"{format_content(model, a.message)} from {short_node_name(model, a.message.source)} is dropped"
         for a in flow.arrows

@@ -12,6 +12,7 @@ Start with ``explain_violation``.
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
+from typing import Any
 
 from conclave.base.errors import ConclaveError
 from conclave.engines.counterexamples.blame import BlameAnalysis, FaultEvents, Hypothesis, deliver_in_order
@@ -24,6 +25,7 @@ from conclave.language.model import State
 from conclave.language.properties import Property
 from conclave.language.rules import Pace
 from conclave.language.timeouts.expansion import slow_link
+from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.trace import Trace, TraceStep
 
@@ -54,6 +56,8 @@ def explain_violation(counterfactual: Counterfactual) -> tuple[str, Trace]:
 
     has_events = counterfactual.is_invariant and len(trace) in critical
     clauses = explainer.explain_events(critical) if has_events else explainer.explain_run()
+    if has_instants(trace.model) and counterfactual.is_safety:
+        clauses += explainer.explain_clocks()
     return " ".join(_sentence(clause) for clause in clauses if clause), trace
 
 
@@ -101,6 +105,23 @@ class _Explainer:
             steps = list(filter(counterfactual.goal.is_undone_by, loop))
         events = (self._describe_event(step, cells) for step in steps if (cells := self._variables_changed(step)))
         return [*faults, next(events, "")]
+
+    def explain_clocks(self) -> list[str]:
+        """Say which instants and clocks the last step reads, and by which of them the other leaders lead."""
+        from conclave.semantics.traces.clock_readings import describe_call, describe_step
+
+        trace = self.trace
+        model: Any = trace.model
+        last = trace.states[-1]
+        leaders = [node for node in trace.nodes if self._leads(last, node)]
+        clauses = []
+        if trace.steps and (read := describe_step(model, trace[-1])):
+            clauses.append(f"in step {len(trace)}, {read}")
+            leaders = [node for node in leaders if node != trace[-1].actor]
+        for node in leaders:
+            if read := describe_call(model, last, node, type(model).is_leader, [node]):
+                clauses.append(f"{self.faults.name(node)} leads at the end: {read}")
+        return clauses
 
     def _all_faults(self) -> list[str]:
         texts = list(dict.fromkeys(filter(None, map(self.blame.describe_fault, self.blame.fault_steps()))))

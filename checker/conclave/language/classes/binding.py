@@ -292,8 +292,14 @@ def _initial_values(model: BoundModel, initializers: _Initializers, name: str) -
     initial, position = initializers[name]
     try:
         if isinstance(initial, Domain):
-            return name, declared_values(variable_type, initial, model)
-        return name, initial_values(variable_type, initial, model)
+            values = declared_values(variable_type, initial, model)
+        else:
+            values = initial_values(variable_type, initial, model)
+        if has_instants(model) and name not in timing_of(model).variables:
+            from conclave.language.instants import check_initial_instants
+
+            check_initial_instants(name, values, position)
+        return name, values
     except Exception as error:
         if isinstance(error, Overflow) and error.size.is_open:
             raise

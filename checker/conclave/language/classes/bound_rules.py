@@ -19,7 +19,7 @@ from conclave.base.errors import ModelMistake, Position
 from conclave.language.classes.marks import mark_value
 from conclave.language.data.counters import counters_in
 from conclave.language.data.domains import Domain, Uniform, as_domain, is_same_domain
-from conclave.language.data.types import EnumType, MapType, OptionalType, Plain, Type
+from conclave.language.data.types import EnumType, MapType, OptionalType, Plain, Type, holds_instants
 from conclave.language.data.weighted import Weighted
 from conclave.language.diagnostics.mistakes import map_all
 from conclave.language.diagnostics.remedies import missing_self, typed_parameters
@@ -335,6 +335,9 @@ def _check_instance_count(rule: str, parameters: Sequence[RuleParameter], pos: P
 
     if is_environment_file(pos.file):
         raise ModelMistake(f"the fault {rule} can happen in {count} ways, too many to check", "choose a smaller n")
+
+    if any(holds_instants(parameter.type) for parameter in parameters):
+        raise ModelMistake(f"{rule} cannot choose an Instant", "choose a duration, and add it to self.now(i)", pos)
 
     remedy = "give its parameters smaller types"
     if any(isinstance(parameter.type, MapType) for parameter in parameters):

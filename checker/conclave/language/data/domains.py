@@ -473,7 +473,7 @@ class Map(Domain["Map[K, V]"], Generic[K, V]):
         self.initial = initial
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
-        domain = self.domain.resolve(known, model)
+        domain = _without_instants(self.domain.resolve(known, model), "the key of a Map")
         if not domain.is_scalar:
             problem = f"the domain of a Map is {domain}, which is not a simple type"
             raise ModelMistake(problem, "use Bool, Range, an Enum or Optional of these; nest maps for several keys")
@@ -513,7 +513,7 @@ class Set(Domain["Set[T]"], Generic[T]):
         self.initial = initial
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
-        element = self.of.resolve(known, model)
+        element = _without_instants(self.of.resolve(known, model), "a Set")
         if not element.is_numbered:
             problem = f"a Set of {element}, which is not a simple type"
             raise ModelMistake(problem, "use a Set of a Range, an Enum or small records, or a Bag")
@@ -582,7 +582,8 @@ class Bag(Domain["Bag[T]"], Generic[T]):
         size, capacity = capacity_of(model, self, "most", given)
         if capacity < 1:
             raise ModelMistake(f"a Bag of at most {plural(capacity, 'element')}", "give it room for one at least")
-        return types.BagType(require_packable(self.of.resolve(known, model), in_bag=True), capacity, size)
+        element = _without_instants(self.of.resolve(known, model), "a Bag")
+        return types.BagType(require_packable(element, in_bag=True), capacity, size)
 
     if TYPE_CHECKING:
 
@@ -615,7 +616,8 @@ class Fifo(Domain["Fifo[T]"], Generic[T]):
         size, capacity = capacity_of(model, self, "capacity", given)
         if capacity < 1:
             raise ModelMistake(f"a Fifo of capacity {capacity}", "give it room for one element at least")
-        return types.FifoType(require_packable(self.of.resolve(known, model), in_bag=False), capacity, size)
+        element = _without_instants(self.of.resolve(known, model), "a Fifo")
+        return types.FifoType(require_packable(element, in_bag=False), capacity, size)
 
     if TYPE_CHECKING:
 
@@ -669,6 +671,14 @@ class Variable(Domain[Any]):
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
         return self.of.resolve(known, model)
+
+
+def _without_instants(element: types.Type, container: str) -> types.Type:
+    """Return the type of an element, or raise if it has an instant. Zones need a fixed place for each."""
+    if types.holds_instants(element):
+        remedy = "keep instants as the values of a Map, as in Map(Election.Node, Instant), or send them on a Network"
+        raise ModelMistake(f"{container} cannot hold an Instant", remedy)
+    return element
 
 
 def Var(of: TypeSpec[T], initial: Any = None) -> T:

@@ -308,6 +308,12 @@ class InstantType(IntType):
     def contains(self, value: Plain) -> bool:
         return isinstance(value, int) and not isinstance(value, bool)
 
+    def show(self, value: Plain) -> str:
+        """Return the time since the start of the run. The instant 0 is not the start, but long before it."""
+        if value > ORIGIN // 2:
+            return str(value - ORIGIN)
+        return f"long ago {'+' if value > 0 else '-'} {abs(value)}" if value else "long ago"
+
     def __str__(self) -> str:
         return "Instant"
 

@@ -337,7 +337,7 @@ class Compiler:
             return
         from conclave.semantics.compiler.provenance import Provenance
 
-        self._instant_uses.check_steps(steps)
+        self._instant_uses.check_system(system)
         system.provenance = self._provenance = Provenance(self.model, self.cells, self._instant_uses, steps)
         self._provenance.check_system(system)
 

@@ -338,6 +338,8 @@ class Evaluator(ABC):
             return f"call its Record, as in Message({fields}), or self.Message({fields}) if the class declares it"
 
         needed = f"a value of {wanted} is needed here"
+        if isinstance(inner, types.InstantType):
+            return f"{needed}, such as self.now(i) + 5000; for no time at all, use None in an Optional(Instant)"
         if isinstance(inner, types.IntType):
             return f"{needed}; // divides whole numbers, and int(...) makes one of a truth value"
         if isinstance(inner, types.SetType):

@@ -6,13 +6,15 @@ the instant before all readings, so what is computed from it gets the benefit of
 
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
+from math import ceil
 from typing import Any, NamedTuple
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.language.data.types import InstantType, IntType
+from conclave.language.data.types import ORIGIN, InstantType, IntType
 from conclave.language.diagnostics.source_positions import is_conclave_file
 from conclave.language.instants import clock_variables, instant_leaves
 from conclave.language.model import Model
+from conclave.language.timeouts.waits import own_timers
 from conclave.semantics.compiler.context import Cells
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.kinds import base_type, cases_of, is_float
@@ -20,8 +22,10 @@ from conclave.semantics.compiler.symbolic_values import Value
 from conclave.semantics.compiler.time_forms import Form, TimeForms
 from conclave.semantics.frontend.core import Node
 from conclave.semantics.transitions.expr import Expr, cells_in, subterms
-from conclave.semantics.transitions.system import Instance
+from conclave.semantics.transitions.system import Instance, TransitionSystem
 
+_MAX_DURATION = 1 << 29
+"""No longer one fits into a zone."""
 _OPERATIONS = {"*": "a product", "/": "a quotient", "//": "a quotient", "%": "a remainder"}
 _SCALE_DURATION = "compute with the fixed duration instead, as in self.now(i) - began > self.ttl * 9 // 10"
 _USE_TIMEOUT = "to act once in each period, write @timeout(after=period)"
@@ -51,6 +55,8 @@ class InstantUses:
         self.zeros = {one.rows[0][leaf]: zero for one in places.values() for leaf, zero in instant_leaves(one.type)}
         self.clocks = frozenset(cell for name in clock_variables(model) for cell in places[name].rows[0])
         self.forms = TimeForms(cells.terms, self.zeros)
+        timers = {places[timer.variable].rows[0][timer.leaf] for timer in own_timers(model)}
+        self._timer_forms = TimeForms(cells.terms, timers)
         self._from_zero: set[Expr] = set()
         self._differences: dict[frozenset[int], Position] = {}
         self._stores: dict[Expr, Position] = {}
@@ -70,7 +76,12 @@ class InstantUses:
         if not forms:
             return
 
-        if any(is_float(case) for operand in (a, b) for case, _ in cases_of(self._terms, operand)):
+        if any(map(self._timer_forms.has_times, numbers)):
+            raise _timer_mistake(node)
+        if any(number.is_const and abs(number.data) > _MAX_DURATION for number in self._durations(a, b)):
+            remedy = "count in a larger unit; for an instant that never comes, use None in an Optional(Instant)"
+            raise node.refuse(f"{node.text} has a duration of more than {_MAX_DURATION}", remedy)
+        if self._has_float(a, b):
             problem = f"{node.text} combines a time with a float, but a clock shows whole units"
             raise node.refuse(problem, "write whole numbers, such as self.ttl * 9 // 10, if need be in a finer unit")
         is_duration = any(form.weight == 0 for form in forms)
@@ -83,7 +94,12 @@ class InstantUses:
     def check_comparison(self, evaluator: Evaluator, a: Any, b: Any, node: Node) -> None:
         """Raise if two numbers differ by more than two stored instants, or if only one is an instant."""
         numbers = [*self._numbers(a), *self._numbers(b)]
-        if len(numbers) != 2 or is_conclave_file(node.at.file) or not any(map(self.forms.has_times, numbers)):
+        if is_conclave_file(node.at.file) or not any(map(self.forms.has_times, numbers)):
+            return
+        if any(map(self._timer_forms.has_times, numbers)):
+            raise _timer_mistake(node)
+        numbers += [self._terms.int(ceil(one.value)) for one in (a, b) if is_float(one) and abs(one.value) < ORIGIN]
+        if len(numbers) != 2:
             return
         forms = self._note_difference(numbers, node)
         if not all(map(self._is_comparable, forms)):
@@ -135,6 +151,12 @@ class InstantUses:
             if isinstance(case, Value) and isinstance(base_type(case), IntType):
                 yield case.leaf
 
+    def _durations(self, *operands: Any) -> Iterator[Expr]:
+        return (operand.leaf for operand in operands if isinstance(operand, Value) and type(operand.type) is IntType)
+
+    def _has_float(self, *operands: Any) -> bool:
+        return any(is_float(case) for operand in operands for case, _ in cases_of(self._terms, operand))
+
     def _stored_factors(self, form: Form) -> list[int]:
         return sorted(factor for cell, factor in form.times if cell not in self.clocks)
 
@@ -180,11 +202,19 @@ class InstantUses:
 
     # The compiled steps.
 
-    def check_steps(self, steps: Sequence[Instance]) -> None:
+    def check_system(self, system: TransitionSystem) -> None:
         """Raise the mistakes that are certain only once all steps are compiled."""
         if self._postponed is not None:
             raise self._postponed
-        self._check_copies(steps)
+        self._check_copies(system.instances)
+        for timer, state in system.deadlines.timers.items() if system.deadlines else ():
+            if not cells_in([state.shortest, state.longest]).isdisjoint(self.zeros):
+                raise ModelMistake(
+                    f"the duration of {timer.timeout.rule.method} depends on an instant",
+                    "to wait for an instant, write when(self.now(i) >= instant) in a @rule(prompt=True); "
+                    "to choose between durations, write a @timeout for each, with a guard",
+                    timer.timeout.rule.position,
+                )
 
     def _check_copies(self, steps: Sequence[Instance]) -> None:
         """Raise if a circle of copies moves an instant. Each round would make another of its values matter."""
@@ -217,6 +247,11 @@ def _shifts_from(first: _Copy, copies: Mapping[int, list[_Copy]]) -> dict[int, i
                 shifts[copy.target] = shifts[cell] + copy.shift
                 reached.append(copy.target)
     return shifts
+
+
+def _timer_mistake(node: Node) -> ModelMistake:
+    remedy = "replace the Timer by the Instant at which it runs out: self.monotonic(i) + duration"
+    return node.refuse(f"{node.text} combines a Timer with an instant", remedy)
 
 
 def _sum_mistake(node: Node) -> ModelMistake:

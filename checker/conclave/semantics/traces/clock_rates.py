@@ -1,17 +1,33 @@
-"""States the rates at which the clocks run in a trace."""
+"""What reports say about the clocks of a trace: their rates, and with instants their readings."""
 
 from fractions import Fraction
 
 from conclave.language.data.variant import DRIFT_RULES
+from conclave.language.model import Model
 from conclave.language.timeouts.rates import show_rate
 from conclave.language.timeouts.stretching import fixed_rates
-from conclave.semantics.traces.trace import Trace
+from conclave.language.timers import has_instants
+from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import join_with_and
 
 
 def footnote(trace: Trace) -> str:
-    """Return what reports print below a run: its remark, and the rates of its clocks."""
-    return f"{trace.remark} {_describe_rates(trace)}".strip()
+    """Return what reports print below a run: its remark, and the rates and offsets of its clocks."""
+    sentences = [trace.remark, _describe_rates(trace)]
+    if has_instants(trace.model):
+        from conclave.semantics.traces.clock_readings import describe_offsets
+
+        sentences.append(describe_offsets(trace))
+    return " ".join(filter(None, sentences))
+
+
+def step_readings(model: Model, step: TraceStep) -> list[str]:
+    """Return a line with the clocks and the instants that a step reads, or none if it reads no clock."""
+    if not has_instants(model):
+        return []
+    from conclave.semantics.traces.clock_readings import describe_step
+
+    return [text] if (text := describe_step(model, step)) else []
 
 
 def _describe_rates(trace: Trace) -> str:

@@ -6,6 +6,7 @@ from typing import Any, ClassVar
 from conclave.language.data.types import Type
 from conclave.language.data.values import TypeView, show_nested
 from conclave.language.model import Model
+from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.subject import Facet
 from conclave.semantics.traces.trace import Trace
 
@@ -20,7 +21,16 @@ class StateWording(Facet):
 
     def value_formatter(self, trace: Trace) -> Callable[[Any], str | None]:
         """Return the function that formats values at the end of a run. It returns None for the model and for types."""
-        return lambda value: None if isinstance(value, Model | Type | TypeView | range) else show_nested(value)
+        return self._format_value
+
+    def _format_value(self, value: Any) -> str | None:
+        if isinstance(value, Model | Type | TypeView | range):
+            return None
+        if not has_instants(self.model):
+            return show_nested(value)
+        from conclave.language.instants import with_readable_instants
+
+        return with_readable_instants(show_nested(value))
 
     def networked_parties(self) -> Sequence[int]:
         """Return the parties that a partition divides, as it does the nodes."""

@@ -14,6 +14,7 @@ from conclave.language.data.types import Plain
 from conclave.language.data.variant import copy_model
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
+from conclave.language.timers import refuse_instants
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
@@ -40,6 +41,7 @@ class LazyStateGraph:
     """
 
     def __init__(self, model: Model, size_warning: str = "") -> None:
+        refuse_instants(model, "conformance testing")
         self._native = compile_native(compile_model(model, []))
         self.model = self._native.system.model
         self._size_warning = size_warning

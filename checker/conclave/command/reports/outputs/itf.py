@@ -77,6 +77,10 @@ def itf_value(typ: Type, value: Plain) -> Any:
     match typ:
         case types.BoolType():
             return bool(value)
+        case types.InstantType():
+            from conclave.language.instants import is_reading
+
+            return {"#bigint" if is_reading(value) else "#unserializable": typ.show(value)}
         case types.IntType() | types.CounterType():
             return {"#bigint": str(value)}
         case types.EnumType() | LiteralType():

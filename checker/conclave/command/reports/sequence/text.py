@@ -24,6 +24,7 @@ from conclave.command.reports.sequence.frame import box_text, global_text, lane_
 from conclave.command.reports.text import trace_text
 from conclave.command.reports.timeline.diagram import timeline_diagram
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timers import has_instants
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome
 from conclave.semantics.traces.clock_rates import footnote
 from conclave.semantics.traces.narrator import Narrator
@@ -254,6 +255,17 @@ class _TextDiagram:
         for arrow in arrows:
             if arrow.outcome is MessageOutcome.VANISHED:
                 yield from self._lost_message(arrow, step, number)
+        if has_instants(self.model):
+            yield from self._instant_lines(step, lane or 0, number)
+
+    def _instant_lines(self, step: TraceStep, lane: int, number: int) -> Iterator[list[str]]:
+        """Yield a line for each instant that a step stores."""
+        from conclave.semantics.traces.clock_readings import written_instants
+
+        for text in written_instants(self.model, step):
+            line = self._blank_line(number)
+            self._put_centered(line, lane, text)
+            yield self._with_gutter(line, step)
 
     def _put_stars(self, line: list[str], lanes: list[int]) -> list[int]:
         """Mark the lanes of new leaders. Return those that a label covers in this line."""

@@ -23,6 +23,7 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import budget_of
 from conclave.language.timeouts.rivals import present_timing
 from conclave.language.timeouts.timing import TooManyTicks
+from conclave.language.timers import refuse_instants
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.checker import Checker
@@ -67,6 +68,7 @@ def standalone_page(name: str, model: Model, check: Callable[[], Run], limit: in
     check: gives the verdicts. For a state property without one, the page searches the states in the browser.
     limit: the maximum number of rule instances (default ``MAX_INSTANCES``). Exceeding it raises ``UsageError``.
     """
+    refuse_instants(model, "a page that explores", "use conclave explore without --output, or conclave run --report")
     unclaimed = unclaimed_properties(type(model))
     title = title_of(name, first_question(model))
     properties = [prop for prop in state_properties(model) if prop.name not in unclaimed]
