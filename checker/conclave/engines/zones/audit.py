@@ -96,6 +96,7 @@ class _Walk:
         of_clock = set(search.space.automaton.timing.variables).difference(*(layout.variables for layout in layouts))
         of_clock -= {*SKEW_VARIABLES}
         self._own_cells = [cell for cell in search.space.system.cells if cell.variable not in of_clock]
+        self._unpacked: dict[int, CellState] = {}
         self._evaluator = cache(evaluator)
         self.visits: list[Visit] = []
 
@@ -230,7 +231,10 @@ class _Walk:
 
     def _stored(self) -> CellState:
         native = self._space.native
-        return native.layout.unpack(self._space.array(self._location.state, native.words, np.uint64))
+        address = int(self._location.state)
+        if address not in self._unpacked:
+            self._unpacked[address] = native.layout.unpack(self._space.array(address, native.words, np.uint64))
+        return self._unpacked[address]
 
     def _agrees(self, number: int, stored: Any, real: Any) -> bool:
         phases = self._space.automaton.phases
@@ -255,7 +259,8 @@ class _Walk:
         if not self._is_renamed and not system.ignored:
             stored = self._stored()
             for cell in self._own_cells:
-                if not self._agrees(cell.number, stored[cell.number], cells[cell.number]):
+                is_equal = stored[cell.number] == cells[cell.number]
+                if not is_equal and not self._agrees(cell.number, stored[cell.number], cells[cell.number]):
                     self._require(False, f"{cell.name} has this value")
 
         predicates = [one for one in (*system.predicates, *system.later_predicates) if one.name != TIME_LIMIT]

@@ -160,13 +160,16 @@ class Type:
             raise ValueError(f"{self} takes {bits} bits a value; at most {MAX_PACKED_BITS} fit here")
         return bits
 
+    def scalars(self, value: Plain) -> Sequence[int]:
+        """Return the values of ``scalar_leaves``."""
+        return self.flatten(
+            self.split(value), lambda leaf, queue: [len(queue), *queue, *[0] * (leaf.capacity - len(queue))]
+        )
+
     def pack(self, value: Plain) -> int:
         """Encode ``value`` as an unsigned integer of ``bits`` bits, with the first leaf in the lowest bits."""
         packed = shift = 0
-        numbers = self.flatten(
-            self.split(value), lambda leaf, queue: [len(queue), *queue, *[0] * (leaf.capacity - len(queue))]
-        )
-        for leaf, number in zip(self.scalar_leaves, numbers, strict=True):
+        for leaf, number in zip(self.scalar_leaves, self.scalars(value), strict=True):
             packed |= (number - leaf.low) << shift
             shift += leaf.bits
         return packed
@@ -313,6 +316,10 @@ class InstantType(IntType):
         if value > ORIGIN // 2:
             return str(value - ORIGIN)
         return f"long ago {'+' if value > 0 else '-'} {abs(value)}" if value else "long ago"
+
+    def index(self, value: Plain) -> int:
+        rank: int = value - self.least  # ``int`` would use up a reading of ``interpreter/readings.py``
+        return rank
 
     def __str__(self) -> str:
         return "Instant"
@@ -665,6 +672,8 @@ class BagType(Type):
 
     def canonical(self, elements: Sequence[Plain]) -> Plain:
         """Return the bag of ``elements`` in canonical order."""
+        if holds_instants(self):  # the same order, but by comparisons, which a reading can follow
+            return tuple(sorted(elements, key=lambda one: self.element_type.scalars(one)[::-1], reverse=True))
         return tuple(sorted(elements, key=self.element_type.pack, reverse=True))
 
     def contains(self, value: Plain) -> bool:
