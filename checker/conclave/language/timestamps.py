@@ -8,7 +8,7 @@ Each *kind* of message has its own columns. A request and its reply may thus use
 clocks, or for an instant and a later one, and the analysis of comparisons does not confuse them.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any, NamedTuple
 
@@ -75,6 +75,16 @@ def lay_out_timestamps(network: str, message: Type, capacity: int) -> Timestamps
                 names = tuple(f"{network}{kind_name}{path}#{place + 1}" for place in range(capacity))
                 columns.append(Column(kind, leaf, typ.split(0)[0], names))
     return Timestamps(message, bare_type(message), tag, len(kinds), tuple(columns))
+
+
+def bare_links(control: Any, values: Mapping[str, Plain]) -> dict[str, Plain]:
+    """Return the variables of a state that hold messages with timestamps, as a control copy has them."""
+    return {
+        name: tuple(tuple(tuple(map(links.timestamps.strip, link)) for link in row) for row in values[name])
+        for network, links in control.networks.items()
+        for name in (network, links.last_sent)
+        if name and links.timestamps is not None
+    }
 
 
 def bare_type(typ: Any) -> Any:

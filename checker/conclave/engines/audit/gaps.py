@@ -8,6 +8,7 @@ from conclave.base.stopwatch import AUDIT, activity
 from conclave.engines.audit.discrepancy import AuditError
 from conclave.language.model import State
 from conclave.language.rules import RuleKind
+from conclave.language.timestamps import bare_links
 from conclave.semantics.interpreter.gaps import Gaps
 from conclave.semantics.interpreter.remembering import RememberingInterpreter
 from conclave.semantics.interpreter.waiting import prolonged
@@ -59,6 +60,7 @@ def _leads_to(native: NativeSystem, gaps: Gaps, holders: set[str], before: State
 
     def packed(state: State) -> np.typing.NDArray[np.uint64]:
         values = dict(zip(gaps.real.variables, state, strict=True))
+        values |= bare_links(system.model, values)
         own = (values[name] if name in holders else typ.first for name, typ in system.model.variables.items())
         return native.layout.pack(system.encode(tuple(own)) + (0,) * len(system.attached))
 

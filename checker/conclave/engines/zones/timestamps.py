@@ -14,6 +14,7 @@ from conclave.language.model import Model, RuleAction, State
 from conclave.language.steps import Message
 from conclave.language.timeouts.clock import indices_of
 from conclave.language.timeouts.durations import entry, with_entry
+from conclave.language.timestamps import bare_links
 from conclave.semantics.interpreter.clocked_steps import Link
 
 
@@ -74,9 +75,7 @@ class SentTimestamps:
                     for column, instant in layout.of_message(message):
                         name = column.variables[place]
                         values[name] = with_entry(values[name], link, instant)
-
-            for name in filter(None, (network, links.last_sent)):
-                values[name] = tuple(tuple(tuple(map(layout.strip, queue)) for queue in row) for row in values[name])
+        values |= bare_links(self._control, values)
         return tuple(values.values())
 
     def _is_unordered(self, network: str) -> bool:
