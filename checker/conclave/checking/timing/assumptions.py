@@ -13,6 +13,7 @@ from conclave.language.params import UNLIMITED
 from conclave.language.timeouts.budget import budget_of, has_unstated_budget
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_OUTAGE, LONGEST_STALL, SLOW_LINKS, outage_limit
 from conclave.language.timeouts.timing import Timing, timing_of
+from conclave.language.timers import has_instants
 from conclave.semantics.results.assumptions import ON_TIME, Assumption, AssumptionKind
 from conclave.semantics.results.notes import certificate_note
 from conclave.semantics.results.scope_text import Method
@@ -58,6 +59,8 @@ def _assumptions_on_clock(model: Model, clock: Timing) -> Iterator[Assumption]:
         for name in sorted(exact):
             text = f"drift does not affect {join_with_and(sorted(exact))}, which no node's clock drives"
             yield Assumption(AssumptionKind.NO_DRIFT, name, text=text)
+    if has_instants(model):
+        yield Assumption(AssumptionKind.WHOLE_UNITS, text="clocks show whole units")
     if clock.outages:
         limit = outage_limit(model)
         text = f"a fault that ends with {' or '.join(clock.outages)} lasts at most {limit} (see {LONGEST_OUTAGE}=)"

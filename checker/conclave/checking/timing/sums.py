@@ -19,6 +19,7 @@ from conclave.language.steps import Step
 from conclave.language.timeouts.clock import RuleTimer
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_waits, wait
+from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.clocked_steps import Moment
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.waiting import due_steps
@@ -139,7 +140,12 @@ class Chains:
         return not after.waited(timer) and (before.waited(timer) > 0 or not before.runs(timer))
 
     def _start_of_lease(self, tick: TraceStep, earlier: Iterator[TraceStep]) -> tuple[int, str, None]:
-        """A tick matters if a ``Timer`` runs out in it."""
+        """A tick matters if a ``Timer`` runs out in it, or a clock passes an ``Instant``."""
+        if has_instants(self._trace.model):
+            from conclave.checking.timing.passed_instants import origin_of_passed_instant
+
+            if origin := origin_of_passed_instant(self._interpreter, self._trace, tick):
+                return *origin, None
         ended = {change.place: change.variable for change in tick.changes if change.after == "0"}
         for step in earlier:
             for change in step.changes if step.rule.timing is not tick.rule.timing else ():

@@ -34,7 +34,7 @@ from conclave.language.properties import ReportHints
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timers import runs
+from conclave.language.timers import has_instants, runs
 from conclave.semantics.interpreter.interpreter import Message
 from conclave.semantics.interpreter.parties import parties
 from conclave.semantics.traces.absolute_counters import loop_growth, shift_step, with_absolute_counters
@@ -102,6 +102,8 @@ def _describe_end(trace: Trace, observer: Observer, steps: StepWording) -> str:
     """Describe why the run may end in its last state."""
     rules = {rule.name: rule for rule in trace.model.rules}
     enabled = [step for step in observer.enabled(trace.states[-1]) if not rules[step.rule].is_delivery_optional]
+    if has_instants(trace.model):  # time still passes, but changes nothing
+        enabled = [step for step in enabled if rules[step.rule].timing is not Pace.TICK]
     if not enabled:
         text = "no step is enabled" if len(trace) else "no step is ever enabled"
     elif all(rules[step.rule].kind is RuleKind.FAULT for step in enabled):

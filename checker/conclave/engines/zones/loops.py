@@ -7,7 +7,8 @@ renamings, and then also without covers. A loop counts only once it has a schedu
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from itertools import pairwise
+from functools import cache
+from itertools import chain, pairwise, product
 
 import numpy as np
 
@@ -17,10 +18,11 @@ from conclave.engines.zones.automaton import Kind, Move
 from conclave.engines.zones.graph import Components, ZoneGraph
 from conclave.engines.zones.kernels_locations import Edge
 from conclave.engines.zones.kernels_matrix import Location
-from conclave.engines.zones.schedule import Schedule, schedule_loop
+from conclave.engines.zones.schedule import Schedule, periodic_cycle, schedule_loop
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.rules import Fairness
 from conclave.language.timeouts.expansion import fairness_for_starvation
+from conclave.language.timers import has_instants
 from conclave.semantics.transitions.expr import Expr
 
 _MAX_EXACT_WORK = 200_000_000
@@ -111,7 +113,9 @@ class LoopQuery:
 
     def _scheduled(self, suspects: Components, attempts: int = _ATTEMPTS) -> Schedule | None:
         """Return a lasso for the first of some cycles in the components that a run can repeat, or None."""
-        for cycle in self._cycles(suspects, attempts):
+        lacks_ticks = has_instants(suspects.zones.space.system.model)  # else these decide what stays open
+        periodic = self._periodic_cycles(suspects) if lacks_ticks and suspects and attempts == _ATTEMPTS else ()
+        for cycle in chain(periodic, self._cycles(suspects, attempts)):
             if schedule := schedule_loop(suspects.zones.search, cycle):
                 return schedule
         return None
@@ -136,14 +140,36 @@ class LoopQuery:
         vertices = np.flatnonzero(suspects.vertices)
         for start in vertices[:: vertices.size // attempts + 1].tolist():
             inner = suspects.with_transition(zones.sources[suspects.inner] == start).inner
-            demands = [wanted[zones.sources[inner]] for wanted in self._wanted_vertices(zones)]
-            for bits in (zones.kept_clocks(inner), zones.neglected_groups(inner, self.is_fair)):
-                demands += (bits >> bit & 1 == 0 for bit in range(64) if (bits >> bit & 1).any())
-            taken = zones.space.groups.view(np.int64)[zones.graph.labels[inner]] & self._strong_groups(zones)
-            demands += (taken == group for group in np.unique(taken) if group)
-            demands.append(zones.graph.targets[inner] == start)
+            demands = [*self._demands(zones, inner), zones.graph.targets[inner] == start]
             transitions = inner[_tour(zones, inner, start, demands)]
             yield [zones.space.record(Edge, edge) for edge in zones.edges[transitions]]
+
+    def _periodic_cycles(self, suspects: Components) -> Iterator[list[Edge]]:
+        """Yield cycles of single runs that meet all demands. In a tour of the graph, timers tend to drift apart."""
+        zones = suspects.zones
+        edges = zones.edges[suspects.inner]
+        sources = zones.locations[zones.sources[suspects.inner]]
+        demands = self._demands(zones, suspects.inner)
+
+        @cache
+        def edges_from(location: int) -> list[Edge]:
+            return [zones.space.record(Edge, edge) for edge in np.unique(edges[sources == location])]
+
+        starts = dict.fromkeys(sources[:: sources.size // _ATTEMPTS + 1].tolist())
+        for start, is_late in product(starts, (True, False)):
+            cycle = periodic_cycle(zones.search, start, edges_from, is_late)
+            is_taken = np.isin(edges, [*map(int, cycle)])
+            if all(demand[is_taken].any() for demand in demands):
+                yield cycle
+
+    def _demands(self, zones: ZoneGraph, inner: Int64Array) -> list[BoolArray]:
+        """Return masks of some transitions. A loop among these must take one of each mask."""
+        demands = [wanted[zones.sources[inner]] for wanted in self._wanted_vertices(zones)]
+        for bits in (zones.kept_clocks(inner), zones.neglected_groups(inner, self.is_fair)):
+            demands += (bits >> bit & 1 == 0 for bit in range(64) if (bits >> bit & 1).any())
+        taken = zones.space.groups.view(np.int64)[zones.graph.labels[inner]] & self._strong_groups(zones)
+        demands += (taken == group for group in np.unique(taken) if group)
+        return demands
 
 
 def _enabled_groups(found: Components) -> Int64Array:

@@ -4,7 +4,7 @@ Going backward, each edge gets the valuations from which the rest can follow. Go
 until it has one of them. A loop goes back until these sets stay the same, and forward until a valuation returns.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
@@ -28,6 +28,7 @@ from conclave.engines.zones.undecided import Undecided
 
 _MAX_ROUNDS = 40
 """A loop that takes longer to settle is not confirmed."""
+_MAX_PERIODIC_EVENTS = 300
 
 
 class Stay(NamedTuple):
@@ -99,6 +100,40 @@ def schedule_loop(search: ZoneSearch, cycle: Sequence[Edge]) -> Schedule | None:
     return None
 
 
+def periodic_cycle(
+    search: ZoneSearch, location: int, edges_from: Callable[[int], Sequence[Edge]], is_late: bool
+) -> list[Edge]:
+    """Return the cycle into which a run settles if it takes each edge as late, or as early, as it can; or no edges.
+
+    Each timer then has one period, so that a valuation soon returns. The edges of one instant take turns.
+    """
+    space = search.space
+    stays = _path_to(search, stay_in(space, location))
+    if stays is None:
+        return []
+    chooser = _DelayChooser(space, stays[0].location)
+    list(chooser.follow(stays))
+
+    path: list[Edge] = []
+    starts: dict[tuple[int, bytes], int] = {}
+    last_turns: dict[int, int] = {}
+    while (key := (location, chooser.valuation_key(location))) not in starts:
+        check_deadlines()
+        starts[key] = len(path)
+        edges = sorted(edges_from(location), key=lambda edge: last_turns.get(edge.label, -1))
+        exits = (_before(space, edge, stay_in(space, int(edge.target))) for edge in edges)
+        possible = [stay for stay in exits if stay is not None and chooser.can_reach(stay)]
+        if not possible or len(path) == _MAX_PERIODIC_EVENTS:
+            return []
+        chosen = (max if is_late else min)(possible, key=lambda stay: chooser.delay(stay, is_late))
+        ((_, edge),) = chooser.follow([chosen], is_late)
+        assert edge is not None
+        last_turns[edge.label] = len(path)
+        path.append(edge)
+        location = int(edge.target)
+    return path[starts[key] :]
+
+
 def valuation_after(space: ZoneSpace, valuation: Int64Array, edge: Edge) -> Int64Array:
     """Return a valuation after the clock update of an edge. A fault also resets the clock of the outage."""
     target = space.record(Location, edge.target)
@@ -138,16 +173,9 @@ def _path_to(search: ZoneSearch, end: Stay) -> list[Stay] | None:
         if search.base is not None and address < search.end_of_roots:
             search = search.base
         elif not edge:
-            return stays[::-1] if not has_hulls or _is_reached_by_waiting(space, stays[-1]) else None
+            is_run = not has_hulls or _DelayChooser(space, stays[-1].location).can_reach(stays[-1])
+            return stays[::-1] if is_run else None
     return None
-
-
-def _is_reached_by_waiting(space: ZoneSpace, stay: Stay) -> bool:
-    """Return whether a delay takes the initial valuation into a stay."""
-    valuation = first_valuation(space, stay.location)
-    if not space.record(Location, stay.location).is_urgent:
-        valuation[1:] += (-stay.valuations[0] - valuation).max()
-    return bool((point_dbm(valuation) <= stay.valuations).all())
 
 
 def _repeatable(space: ZoneSpace, cycle: Sequence[Edge]) -> list[Stay] | None:
@@ -177,15 +205,28 @@ class _DelayChooser:
 
     def follow(self, stays: Sequence[Stay], is_late: bool = False) -> Iterator[Event]:
         """Yield an event for each stay, with the shortest delay that reaches it, or the longest if ``is_late``."""
-        for location, dbm, edge in stays:
-            delay = int((-dbm[0] - self._valuation).max())
-            if is_late and not self._space.record(Location, location).is_urgent:
-                left = (dbm[:, 0] - self._valuation)[dbm[:, 0] != UNBOUNDED]
-                delay = int(min(left[1:], default=delay + self._idle_time))
+        for stay in stays:
+            delay = self.delay(stay, is_late)
             self._valuation[1:] += delay
-            if edge is not None:
-                self._valuation = valuation_after(self._space, self._valuation, edge)
-            yield Event(delay, edge)
+            if stay.edge is not None:
+                self._valuation = valuation_after(self._space, self._valuation, stay.edge)
+            yield Event(delay, stay.edge)
+
+    def delay(self, stay: Stay, is_late: bool = False) -> int:
+        """Return the shortest or the longest delay that leads into a stay, provided that one does."""
+        dbm = stay.valuations
+        shortest = int((-dbm[0] - self._valuation).max())
+        if not is_late or self._space.record(Location, stay.location).is_urgent:
+            return shortest
+        left = (dbm[:, 0] - self._valuation)[dbm[:, 0] != UNBOUNDED]
+        return int(min(left[1:], default=shortest + self._idle_time))
+
+    def can_reach(self, stay: Stay) -> bool:
+        """Return whether a delay leads into a stay."""
+        valuation = self._valuation.copy()
+        if not self._space.record(Location, stay.location).is_urgent:
+            valuation[1:] += self.delay(stay)
+        return bool((point_dbm(valuation) <= stay.valuations).all())
 
     def valuation_key(self, location: int) -> bytes:
         """Return the valuation with its free clocks capped. A loop closes when this key repeats."""

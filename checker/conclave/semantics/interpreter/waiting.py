@@ -7,13 +7,16 @@ from conclave.language.model import State
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import indices_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_fine_ticks, has_phases, tick_of, wait
+from conclave.language.timers import START_OF_RUN
 from conclave.semantics.interpreter.interpreter import Interpreter
 
 
 def ticks_to_wait(interpreter: Interpreter, state: State, random: Random | None = None) -> int:
     """Return the ticks until the enabled steps may change; with ``random``, perhaps others up to the next deadline."""
-    latest = interpreter.next_deadline(state) or 1
+    # Clocks advance even if nothing is due.
+    latest = interpreter.next_deadline(state) or timing_of(interpreter.model).waits.get(START_OF_RUN, 1)
     changes = [latest]
     if interpreter.clocked is not None:
         now = interpreter.clocked.moment(state)

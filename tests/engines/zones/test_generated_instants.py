@@ -1,0 +1,162 @@
+"""Zones with an ``Instant`` agree with two references: ticks of a ``Timer``, and a search of the interpreter."""
+
+import re
+from collections import Counter, deque
+from random import Random
+
+import pytest
+
+from conclave.checking.dispatch import dispatch
+from conclave.checking.loading.find_model import find_model
+from conclave.language.timeouts.waits import wait
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
+from tests.engines.zones import test_phases
+from tests.engines.zones.test_against_ticks import require_answers
+from tests.generation.examples import batches
+
+pytestmark = pytest.mark.soundness
+
+
+def searched(model, seed, **settings):
+    """Odd seeds use the reductions."""
+    budget = Budget(has_many_zones=seed % 2 == 1, drops_messages=seed % 2 == 1)
+    request = Request(model, memory=512 << 20, threads=1, options={"exhaustive": True}, budget=budget, **settings)
+    return dispatch(request, "explorer")
+
+
+def with_instants(source: str) -> str:
+    """Replace each ``Timer`` by the instant at which it expires."""
+    timer = r"self\.(?:own\[i\]|row)"
+    source = re.sub(rf"{timer}(?! = )", r"max(\g<0> - self.now(i), 0)", source)
+    source = re.sub(rf"{timer} = ", r"\g<0>self.now(i) + ", source)
+    source = source.replace("Timer(Election.Node, most=30)", "Map(Election.Node, Instant)")
+    return source.replace("Timer(most=30, initial=", "Var(Instant, initial=START + ")
+
+
+def compared_with_timers(seed, folder) -> Counter:
+    number = 4 * seed + 2  # these models have durations
+    original = test_phases.generated(number, folder)
+    ticks = searched(original, 0, prefers_zones=False, max_states=300_000)
+    if not ticks.is_complete:
+        return Counter()
+    path = folder / f"instants_{seed}.py"
+    path.write_text(with_instants((folder / f"timers_{number}.py").read_text()))
+    zones = searched(find_model(str(path))(**{name: original.parameters[name] for name in original.__given__}), seed)
+
+    pairs = Counter()
+    for expected in ticks.verdicts:
+        found = zones.verdict(expected.property)
+        pairs[expected.outcome, found.outcome] += 1
+        assert found.outcome in (expected.outcome, Outcome.UNKNOWN), f"seed {seed}, {expected.property}"
+        if found.failover is not None:
+            assert found.failover == expected.failover, f"seed {seed}"
+    return pairs
+
+
+@pytest.mark.middle
+@batches(1, middle=3, full=400)
+def test_an_instant_can_replace_a_timer(seeds: range, tmp_path) -> None:
+    require_answers(sum((compared_with_timers(seed, tmp_path) for seed in seeds), Counter()))
+
+
+HEAD = """from conclave import *
+class Generated(Election):
+    own = Map(Election.Node, Instant, initial={initial})
+    maybe = Var(Optional(Instant))
+    row = Var(Record(since=Instant, is_set=Bool))
+    at = Map(Election.Node, Range(3))
+    def forget(self, i):
+        self.own[i] = 0
+    def is_leader(self, i):
+        return self.at[i] > 0 and {test}
+"""
+
+
+def generated(seed, folder):
+    """Return a model that also compares instants of the past, and with 0, None and ``START``."""
+    random = Random(seed)
+    stored = ["self.own[i]", "self.row.since", "(self.maybe or 0)"]
+
+    def test():
+        one, other, third = random.sample([*stored, "self.now(i)"], 3)
+        sign = random.choice(["<", "<=", ">", ">=", "==", "!="])
+        number = random.randint(-1, 2)
+        return random.choice(
+            [
+                f"self.now(i) - {random.choice(stored)} {sign} {number}",
+                f"{one} {sign} {other} + {number}",
+                f"{one} {sign} {random.choice([0, 'START + 2'])}",
+                f"abs({one} - {other}) {sign} 1",
+                f"sorted([{one}, {other}, {third}])[1] + {number} {sign} self.now(i)",
+                f"(self.maybe is None or self.maybe {sign} {one})",
+                f"self.maybe == {one}",
+            ]
+        )
+
+    def action():
+        target = random.choice(["self.own[i]", "self.row.since", "self.maybe"])
+        reading = f"self.now(i) + {random.randint(-1, 3)}"
+        return random.choice(
+            [
+                *[f"{target} = {reading}"] * 3,
+                f"{target} = {random.choice([0, 'START'])}",
+                f"self.own[i] = {random.choice(['min', 'max'])}(self.own[i], {random.choice([reading, *stored])})",
+                f"self.own[i] = self.row.since + {random.randint(-1, 1)}",
+                f"self.maybe = {random.choice([None, 'self.row.since'])}",
+            ]
+        )
+
+    source = HEAD.format(initial=random.choice([0, "START", "START + 2"]), test=test())
+    for number in range(3):
+        decorator = random.choice(["timeout(after=2, ", "timeout(after=(1, 2), ", *["rule(prompt=True, "] * number])
+        guard = test() if random.random() < 0.3 else "self.n > 0"
+        parts = {"guard": guard, "test": test(), "action": action(), "last_action": action()}
+        source += test_phases.STEP.format(decorator=decorator, number=number, at=number, **parts)
+        source += test_phases.INVARIANT.format(number=number, at=number, test=test(), other_test=test())
+    path = folder / f"past_{seed}.py"
+    path.write_text(source)
+    faults = random.choice([{}, {"crashes": 1, "restarts": 1}, {"pauses": 1}, {"start_within": 1}])
+    return find_model(str(path))(n=2, **faults)
+
+
+def first_states(model, count):
+    """Search breadth first, tick by tick."""
+    interpreter = Interpreter(model)
+    seen = dict.fromkeys(model.initial_states())
+    waiting = deque(seen)
+    while waiting and len(seen) < count:
+        for outcome in interpreter.outcomes(waiting.popleft()):
+            if outcome.state not in seen:
+                seen[outcome.state] = None
+                waiting.append(outcome.state)
+    return [*seen]
+
+
+@batches(1, middle=4, full=300)
+def test_zones_find_each_violation_of_the_interpreter(seeds: range, tmp_path) -> None:
+    """The converse holds, since each counterexample is replayed."""
+    for seed in seeds:
+        model = generated(seed, tmp_path)
+        result = searched(model, seed)
+        interpreter = Interpreter(model)
+        states = first_states(model, 400)
+        for name in model.invariant_names:
+            holds = all(interpreter.evaluate(getattr(type(model), name), state) for state in states)
+            allowed = (Outcome.HOLDS, Outcome.VIOLATED) if holds else (Outcome.VIOLATED,)
+            assert result.verdict(name).outcome in allowed, f"seed {seed}: {result.verdict(name).reason}"
+
+
+@batches(2, middle=4, full=300)
+def test_a_wait_is_its_ticks(seeds: range, tmp_path) -> None:
+    for seed in seeds:
+        model = generated(seed, tmp_path)
+        interpreter = Interpreter(model)
+        for state in first_states(model, 30):
+            expected = interpreter.perform(state, wait(model, 1))
+            for ticks in range(2, 5):
+                expected = expected and interpreter.perform(expected.state, wait(model, 1))
+                found = interpreter.perform(state, wait(model, ticks))
+                assert (found and found.state) == (expected and expected.state), f"seed {seed}"
