@@ -311,4 +311,4 @@ def test_a_model_keeps_its_own_names(cls):
     model = cls(n=1)
     assert "latency" not in model.parameters
     assert not warnings_of(model)
-    assert check(model).figures.states == 2
+    assert check(model, properties=["no model error"]).figures.states == 2
