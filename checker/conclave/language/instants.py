@@ -89,13 +89,15 @@ def clock_variables(model: Any) -> list[str]:
 
 def advance_clocks(model: Any, ticks: int) -> None:
     """Advance all clocks of the current state."""
-    model.__advance_clocks__(ticks)
+    state = model._state
+    for name in clock_variables(model):
+        state[name] = map_instants(model.variables[name], state[name], lambda reading: reading + ticks)
 
 
 def tick(self: Any) -> None:
     """Time passes on all clocks."""
     count_down(self)
-    self.__advance_clocks__(1)
+    self.__advance_clocks__()
 
 
 def elapsed(model: Any, state: _State) -> int:

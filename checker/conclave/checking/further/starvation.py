@@ -17,6 +17,7 @@ from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.params import UNLIMITED
 from conclave.language.timeouts.budget import budget_of, with_early_timeouts
 from conclave.language.timeouts.expansion import fairness_for_starvation
+from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.engine_names import AUTO, BDD, EXPLORER, POR, SIMULATE
@@ -117,6 +118,8 @@ def search_starvation(request: Request, ask: Ask) -> Verdict | None:
     with suppress(ModelMistake):
         found = search(ask, short).verdict(name)
         if not is_unfinished(found) or found.cause is Cause.INTERRUPT:
+            return found
+        if has_instants(model) and found.cause is Cause.INCONCLUSIVE:  # only the same zones could be asked again
             return found
         sampled = search(ask, as_sample(question, budgets.STARVATION_RUNS), SIMULATE).verdict(name)
         if shows_starvation(sampled):

@@ -12,7 +12,7 @@ from conclave.language.model import Model, State
 from conclave.language.rules import RuleKind
 from conclave.language.timeouts.parameters import has_start_parameter, start_window
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timers import bound_timers
+from conclave.language.timers import bound_timers, has_instants
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.parties import parties
 from conclave.semantics.results.assumptions import COMMON_START, DEFAULT_START, Assumption
@@ -47,8 +47,13 @@ def _has_timers_from_start(model: Model) -> bool:
 
 
 def _has_running_timer(interpreter: Interpreter, state: State) -> bool:
-    """Return whether a ``Timer`` runs, or a timeout with a duration."""
+    """Return whether a ``Timer`` runs, or a timeout with a duration, or whether a clock has been read."""
     model = interpreter.model
+    if has_instants(model):
+        from conclave.checking.timing.passed_instants import stored_readings
+
+        if stored_readings(model, state):
+            return True
     values = dict(zip(model.variables, state, strict=True))
     for timer in bound_timers(model):
         if model.variables[timer.variable].split(values[timer.variable])[timer.leaf] > 0:

@@ -20,16 +20,16 @@ def origin_of_passed_instant(interpreter: Interpreter, trace: Trace, wait: Trace
     states = trace.states[: wait.number + 1]
     with suppress(ModelFault):
         actual = _observation(interpreter, states[-1])
-        for name, instant in _stored_readings(model, states[-1]):
+        for name, instant in stored_readings(model, states[-1]):
             values = dict(zip(model.variables, states[-1], strict=True))
             values[name] = map_instants(model.variables[name], values[name], partial(_postponed, instant))
             if _observation(interpreter, tuple(values.values())) != actual:
-                holders = (k for k, state in enumerate(states) if (name, instant) in _stored_readings(model, state))
+                holders = (k for k, state in enumerate(states) if (name, instant) in stored_readings(model, state))
                 return next(holders), name
     return None
 
 
-def _stored_readings(model: Model, state: State) -> list[tuple[str, int]]:
+def stored_readings(model: Model, state: State) -> list[tuple[str, int]]:
     """Return the readings in the author's variables, each with the name of its variable."""
     readings: list[tuple[str, int]] = []
     for (name, typ), value in zip(model.variables.items(), state, strict=True):

@@ -18,6 +18,7 @@ The automaton differs from the textbook's in these ways:
 * An unordered link is a queue in the order of sending, with an edge for each place (``unordered.py``). With partial
   sends, a location is urgent until a silent edge lets the messages of the last step *leave*.
 * A ``Timer`` has a clock for its *phase*, which lasts until a comparison of the model gets another result.
+  So has an ``Instant``, which a location keeps relative to the present.
 * Zones are merged if their convex hull adds no behaviour. So a counterexample is computed backward from its end.
 
 A search may have an ``Approximation`` (``search.py``). With one convex *hull* for each location, it has every run and
@@ -30,8 +31,8 @@ The files:
   ``symmetry.py`` proves which nodes are interchangeable, and ``space.py`` makes machine code of it all.
 * The search: ``kernels_search.py`` has the passed and waiting lists, ``kernels_locations.py`` makes locations and
   edges, and ``kernels_matrix.py`` has the operations on DBMs. ``kernels_backward.py`` searches backward.
-* ``Timer``: ``comparisons.py`` finds what a model asks of its timers, and ``phases.py`` turns that into clocks. Any
-  other use raises an exception of ``undecided.py``. ``ways_out.py`` proves that their loops are no dead ends.
+* ``Timer`` and ``Instant``: ``comparisons.py`` finds what a model asks of them, and ``phases.py`` makes clocks of that.
+  Any other use raises an exception of ``undecided.py``. ``ways_out.py`` proves that their loops are no dead ends.
 * A stall of any length: ``folding.py`` says how links fold, and ``kernels_folding.py`` does it.
 * Random runs with a single valuation, which only refute: ``kernels_runs.py`` takes them, and ``runs.py`` shrinks them.
 * Liveness: ``graph.py`` has a path for each run, but also cycles that no run follows. ``loops.py`` tells them apart.

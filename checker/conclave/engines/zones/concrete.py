@@ -14,14 +14,15 @@ from conclave.engines.search.real_numbers import endless_rounds, step_in
 from conclave.engines.search.restored_runs import FullLink, satisfies
 from conclave.engines.search.search import NoConcreteRun
 from conclave.engines.zones.automaton import Kind, Move
+from conclave.engines.zones.kernels_matrix import UNBOUNDED
 from conclave.engines.zones.schedule import Event
 from conclave.engines.zones.search import initial_locations
 from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.timestamps import SentTimestamps
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.classes.bound_rules import Expiry
-from conclave.language.instants import relative_state, without_instants
 from conclave.language.faults.skew import SKEW_VARIABLES
+from conclave.language.instants import relative_state, without_instants
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import SLOW_LINKS_LEFT
@@ -145,6 +146,14 @@ class ConcreteRun:
                 self._take_move(int(edge.source), move)
                 self._nodes = self._nodes[self._space.renamings[edge.renaming].old_nodes]
 
+    def settle(self) -> None:
+        """Let time pass until nothing waits. Clocks with instants would go on forever."""
+        if not has_instants(self._model):
+            self.follow([Event(UNBOUNDED, None)])
+            return
+        while ticks := self.moment.next_deadline:
+            self.follow([Event(ticks, None)])
+
     def _take_move(self, location: int, move: Move) -> None:
         if move.kind is Kind.STEP:
             outcome = self._take([self.step_from(location, move)])
@@ -172,8 +181,8 @@ class ConcreteRun:
         if has_instants(self._model):
             moves = self._space.automaton.moves
             only_idles = all(edge is None or moves[edge.label].kind is Kind.IDLING for _, edge in loop)
-            while only_idles and (ticks := self.moment.next_deadline):  # an outage or a tie is still counted
-                self._wait(ticks)
+            if only_idles:
+                self.settle()
             if only_idles and not self.moment.waiting_clocks:
                 self._loop_start = len(self._steps)
             else:

@@ -168,12 +168,12 @@ class Clocks(Crashes):
         index: int = self._party_offsets[i] if i in self.__parties__ else self._node_offsets[i]
         return offsets[index]
 
-    def __advance_clocks__(self: Any, ticks: int) -> None:
-        self._wall_clock += ticks
+    def __advance_clocks__(self: Any) -> None:
+        self._wall_clock += 1
         for i in self.Node:
-            self._node_clocks[i] += ticks
+            self._node_clocks[i] += 1
         for party in self.__parties__:
-            self._party_clocks[party] += ticks
+            self._party_clocks[party] += 1
 
     def is_paused(self, i: int) -> bool:
         """Return whether node ``i`` is paused."""

@@ -5,6 +5,8 @@ Start with ``interpreter.py``. Every other back end is tested against it, and it
 * What a step means: ``timed_steps.py`` adds the timing of timeouts, ``horizon.py`` the states in which a bound cuts
   off a step, and ``instrumented.py`` rewrites functions where the language differs from plain Python.
   ``clocked_steps.py`` adds durations, and ``partial_sends.py`` lets a crash cut a step short.
+* ``Timer`` and ``Instant``: ``timer_waits.py`` divides a wait where a comparison changes, which ``readings.py`` finds.
+  ``endless_time.py`` shows that a lasso repeats although its clocks advance.
 * Growing numbers: ``gaps.py`` defines their saturated form, and ``number_slots.py`` finds them in a state.
 * Searches without the compiler: ``pruning_interpreter.py`` skips steps that are known to be disabled, from what
   ``language/data/read_tracking.py`` and ``marks.py`` record. ``swarm.py`` and ``random_states.py`` make random runs.

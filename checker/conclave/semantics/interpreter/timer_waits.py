@@ -7,6 +7,7 @@ and the others only count down. ``readings.py`` finds where a stretch ends.
 from collections.abc import Callable, Iterable, Iterator
 from functools import cached_property, partial
 from typing import Any, Protocol
+from weakref import WeakKeyDictionary
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import Disabled, ModelFault
@@ -23,6 +24,8 @@ Predicate = Callable[[Any], Any]
 _Question = Callable[[State], Any]
 
 _MAX_REMEMBERED = 10_000
+_LENGTHS: WeakKeyDictionary[Model, dict[State, int | None]] = WeakKeyDictionary()
+"""Shared by the interpreters of a model, since shrinking and explanations replay the same run many times."""
 
 
 class PlainSteps(Protocol):
@@ -50,7 +53,7 @@ class Stretches:
         self._interpreter = interpreter
         self._model = interpreter.model
         self._timing = timing_of(self._model)
-        self._lengths: dict[State, int | None] = {}
+        self._lengths = _LENGTHS.setdefault(self._model, {})
 
     def length(self, state: State) -> int | None:
         """Ask all that a tick depends on: the urgent steps, which timeouts run and how long, and who leads."""

@@ -25,6 +25,7 @@ from conclave.language.steps import Step
 from conclave.language.tables import NumberedType
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS_LEFT, budget_of
 from conclave.language.timeouts.expansion import DUE
+from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.interpreter import Interpreter, Message
 from conclave.semantics.interpreter.parties import is_party_of, party_types
 from conclave.semantics.traces.shown_variables import hidden_names
@@ -353,6 +354,11 @@ def describe_round(lifted: Model, before: State, after: State) -> str:
     """Say what grows between the first and the last state of a loop; "" if nothing does."""
     from conclave.semantics.interpreter.growth import growing_variables, shape_of
 
+    if has_instants(lifted):  # these advance in every loop
+        from conclave.language.instants import without_instants
+
+        before = without_instants(lifted, before)
+        after = without_instants(lifted, after)
     shapes = zip(lifted.variables, shape_of(lifted, before), shape_of(lifted, after), strict=True)
     if histories := [f"{name} grows" for name, old, new in shapes if old != new]:
         return join_with_and(histories)

@@ -25,8 +25,8 @@ from conclave.engines.zones.audit import Visit, audit_zones
 from conclave.engines.zones.automaton import Kind
 from conclave.engines.zones.following import run_of
 from conclave.engines.zones.graph import ZoneGraph
-from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
-from conclave.engines.zones.schedule import Event, schedule_to, stay_in
+from conclave.engines.zones.kernels_matrix import Location
+from conclave.engines.zones.schedule import schedule_to, stay_in
 from conclave.engines.zones.search import Approximation, ZoneSearch, initial_locations
 from conclave.engines.zones.undecided import Undecided, UnrealPath
 from conclave.language.model import Model
@@ -117,8 +117,8 @@ class ZoneFindings:
         if self._space.automaton.is_folded:
             return self.builder.unknown(prop, Stop(Cause.INCONCLUSIVE, "a path over folded links violates it"))
         run = run_of(self._space, self._model, schedule_to(self.search, stay_in(self._space, location)))
-        if prop.scope is not Scope.ALWAYS:  # until nothing waits
-            run.follow([Event(UNBOUNDED, None)])
+        if prop.scope is not Scope.ALWAYS:
+            run.settle()
         return confirm_violation(self.builder, prop, run.trace())
 
     def failing_run(self) -> Trace:
