@@ -20,6 +20,7 @@ from conclave.language.timeouts.stretching import fixed_rates
 from conclave.language.timeouts.timer_clocks import clocks_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers, has_fine_ticks
+from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EVERY_N, SIMULATE
 from conclave.semantics.results.verdict import Run, Stop, Verdict
@@ -66,8 +67,9 @@ def _check_with_timers(request: Request, engine: str, check: Ask) -> Run:
         raise UsageError(
             f"{DRIFT_RATE} needs timers of many ticks: give their real durations, as in milliseconds, or give drift="
         )
+    kind = "an Instant" if has_instants(model) else "a Timer"
     for cause, way_round in tick_features(request, engine):
-        raise UsageError(f"with a Timer, {DRIFT_RATE} needs zones, but {cause}: {way_round}")
+        raise UsageError(f"with {kind}, {DRIFT_RATE} needs zones, but {cause}: {way_round}")
 
     searches = DriftSearches(request, engine, check, with_clocks(model, ClockSetting()), _border(model))
     exact = _with_exact_clocks(model)

@@ -23,6 +23,7 @@ from conclave.engines.liveness.graph.labels import is_tick
 from conclave.engines.search.symmetry.renaming import cells_of
 from conclave.engines.zones.clocks import Slot, owed_leader
 from conclave.engines.zones.comparisons import Comparisons, Question, TimeCell
+from conclave.engines.zones.instant_clocks import InstantRates, instant_clocks
 from conclave.engines.zones.kernels_matrix import UNBOUNDED
 from conclave.language.data.types import ORIGIN, ScalarLeaf
 from conclave.language.instants import clock_variables, instant_leaves, is_reading
@@ -64,7 +65,10 @@ def time_cells(control: TransitionSystem) -> dict[int, TimeCell]:
         for leaf, zero in () if name in clock_variables(control.model) else instant_leaves(typ):
             cell = cells[leaf]
             times[cell] = TimeCell(control.cells[cell].name, values[cell], stops=False, clock="", node=None, zero=zero)
-    return {cell: time for cell, time in times.items() if cell not in control.constants}
+    times = {cell: time for cell, time in times.items() if cell not in control.constants}
+    if has_drifting_timers(control.model) and (instants := [cell for cell in times if cell not in timers]):
+        times |= {cell: times[cell]._replace(clock=clock) for cell, clock in instant_clocks(control, instants).items()}
+    return times
 
 
 def _holds(control: TransitionSystem) -> dict[int, int]:
@@ -97,6 +101,7 @@ class Phases:
         self.due = {cell: self._flag(_DUE, cell) for cell in self.times}
         self._resets = {cell: self._flag(_RESET, cell) for cell in self.times}
         self._copies: dict[int, dict[int, Expr]] = {cell: {} for cell in self.times}
+        self.rates = InstantRates(original, self.times, self._flag)
         self.is_crossing = self._terms.or_(*self.due.values())
 
         self._require_plain_ticks()
@@ -117,24 +122,33 @@ class Phases:
             kept = terms.number(terms.not_(self._resets[cell]))
             for source, is_copied in self._copies[cell].items():
                 kept = terms.ite(is_copied, terms.int(-numbers[source]), kept)
-            shortest, longest = self._in_real_time(terms.sub(time.value, self._next_cut(cell)), time.clock)
+            length = terms.sub(time.value, self._next_cut(cell))
+            shortest, longest = self._in_real_time(length, time)
+            for clock, has_its_rate in self.rates.flags.get(cell, {}).items():
+                fixed, _ = self._in_real_time(length, time._replace(clock=clock))
+                shortest = longest = terms.ite(has_its_rate, fixed, longest)
             runs = self._has_clock(cell)
             if cell in self._holds:
                 runs = terms.and_(runs, terms.not_(self._values[self._holds[cell]]))
             slots[cell] = Slot(cell, runs, kept, shortest, longest, terms.true, self.due[cell])
         return slots
 
-    def _in_real_time(self, length: Expr, clock: str) -> tuple[Expr, Expr]:
+    def _in_real_time(self, length: Expr, time: TimeCell) -> tuple[Expr, Expr]:
         """Return the bounds L and U of a phase. A fixed rate is rounded towards an exact clock."""
         model = self.original.model
-        if not has_drifting_timers(model):
+        is_of_wall_clock = not time.stops and not time.clock
+        if is_of_wall_clock or not has_drifting_timers(model):
             return length, length
-        stretch = phase_stretch(model, clock)
-        shortest, longest = stretched(self._terms, stretch, length, length)
+        terms = self._terms
+        if not time.stops:  # the range of an instant, times a rate, would not fit into a word
+            is_length = terms.and_(terms.le(terms.int(0), length), terms.le(length, terms.int(UNBOUNDED)))
+            length = terms.narrow(terms.ite(is_length, length, terms.int(0)), 0, UNBOUNDED)
+        stretch = phase_stretch(model, time.clock)
+        shortest, longest = stretched(terms, stretch, length, length)
         if stretch.least == stretch.most:
             return (shortest, shortest) if stretch.most > 1 else (longest, longest)
         # Steps end a tick before U, but in continuous time they may come right up to the cut.
-        return shortest, self._terms.add(longest, self._terms.int(1))
+        return shortest, terms.add(longest, terms.int(1))
 
     def settled(self) -> dict[int, Expr]:
         """Return the updates that clear the marks of a step, and forget what no comparison can tell."""
@@ -229,7 +243,8 @@ class Phases:
             use = "compares {}, of which one waits for the start of its node"
             raise self._comparisons.refusal(use, [question.cell, question.other])
         cells = question.cell, question.other
-        if has_drifting_timers(self.original.model) and len({self.times[cell].clock for cell in cells}) > 1:
+        clocks = {self.times[cell].clock for cell in self._stopping(question)}  # no drift reorders two instants
+        if has_drifting_timers(self.original.model) and len(clocks) > 1:
             raise self._comparisons.refusal("compares {}, whose clocks drift apart", cells)
         return self._flag(f"exceeds by at most {question.limit}", question.cell, question.other)
 
@@ -350,6 +365,7 @@ class Phases:
                         raise self._comparisons.refusal("stores a difference, sum or multiple of {}", dict(one.times))
                 marks[mark.data] = terms.or_(marks.get(mark.data, terms.false), condition)
             yield from marks.items()
+            yield from self.rates.updates(cell, self._comparisons.sums(step.own_updates[cell]))
 
         for cell, hold in self._holds.items():
             if hold in step.own_updates:  # only the start of the node changes it

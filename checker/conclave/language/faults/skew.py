@@ -132,8 +132,6 @@ def _offset_type(model: Any) -> OffsetType:
 
 def skew_variables(model: Any) -> dict[str, HiddenVariable]:
     """Return the hidden variables. Raise ``UsageError`` for clock steps without a skew."""
-    if model.parameters.get("drift_rate"):
-        raise UsageError("drift_rate does not work with an Instant")
     steps = clock_steps_of(model)
     if not skew_of(model):
         if steps:

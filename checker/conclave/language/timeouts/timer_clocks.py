@@ -2,6 +2,7 @@
 
 Rules read a ``Timer``, so its unit cannot be divided. Zones stretch its phases, in whole ticks. The interpreter counts
 it down exactly in a widened copy, and at its clock's rate in a fixed one (``interpreter/drifting_timers.py``).
+Monotonic clocks advance in the same way. Wall clocks keep real time, apart from their offsets.
 """
 
 from collections.abc import Iterator
@@ -9,13 +10,14 @@ from fractions import Fraction
 from typing import Any
 
 from conclave.language.data.types import IntType, MapType
+from conclave.language.instants import NODE_CLOCKS, PARTY_CLOCKS
 from conclave.language.party import PartyType
 from conclave.language.timeouts.clock import Stretch
 from conclave.language.timeouts.rates import drift_rate_of
 from conclave.language.timeouts.stretching import SHARED_CLOCK, clock_name, fixed_rates
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import own_timers
-from conclave.language.timers import TimerLeaf
+from conclave.language.timers import TimerLeaf, has_instants
 
 MAX_LAG = 3
 """In ticks. A clock never lags so far behind its rate."""
@@ -32,10 +34,21 @@ def clock_of(model: Any, timer: TimerLeaf) -> str:
     return clock_name(typ.domain.show(key), is_node=timer.clock is not None)
 
 
+def monotonic_clocks(model: Any) -> dict[str, list[str]]:
+    """Return each variable with the readings of monotonic clocks, and the names of these."""
+    if not has_instants(model):
+        return {}
+    clocks = {NODE_CLOCKS: [clock_name(model.Node.show(i), is_node=True) for i in model.Node]}
+    if (parties := model.party_type) is not None:
+        clocks[PARTY_CLOCKS] = [clock_name(parties.show(party), is_node=False) for party in parties]
+    return clocks
+
+
 def clocks_of(model: Any) -> list[str]:
-    """Return the names of the clocks that drive a timeout or a ``Timer``."""
+    """Return the names of the clocks that drive a timeout or a ``Timer``, or that a model can read."""
     names = {timer.clock for timer in timing_of(model).timers.values()}
     names |= {clock_of(model, timer) for timer in own_timers(model)}
+    names.update(*monotonic_clocks(model).values())
     return sorted(names - {""})
 
 

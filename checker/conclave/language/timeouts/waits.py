@@ -34,12 +34,12 @@ def has_phases(model: Any) -> bool:
 
 
 def has_drifting_timers(model: Any) -> bool:
-    """Return whether a ``Timer`` runs on a clock with a ``drift_rate``; see ``timer_clocks.py``."""
+    """Return whether a ``drift_rate`` applies to a ``Timer`` or to instants; see ``timer_clocks.py``."""
     if not model.parameters.get("drift_rate") or not model.declared_parameters["drift_rate"].is_rate:
         return False
     clocks = variant_of(model).clocks
     are_exact = clocks is not None and clocks.rates is not None and all(rate == 1 for _, rate in clocks.rates)
-    return not are_exact and bool(own_timers(model))
+    return not are_exact and has_phases(model)
 
 
 def longest_waits(model: Any) -> list[int]:

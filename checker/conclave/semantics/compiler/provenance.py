@@ -58,6 +58,7 @@ class Provenance:
         self._instants = sorted(uses.zeros.keys() - uses.clocks)
         self._drifts = bool(drift_rate_of(model))
         self._compared_with = defaultdict[int, set[int]](set)
+        self._copied_to = defaultdict[int, set[int]](set)
         self._harmless: set[Expr] = set()
 
         self._tags = defaultdict[int, list[Expr]](list)
@@ -67,8 +68,14 @@ class Provenance:
             self._propagate()
 
     def clocks_of(self, cell: int) -> frozenset[int]:
-        """Return the clocks whose readings a cell may hold, or else those that it is compared with."""
-        return frozenset(self._held(cell) or self._compared_with[cell])
+        """Return the clocks whose readings a cell may hold, or else those that its value is compared with."""
+        clocks = set[int]()
+        copies = [cell]
+        for copy in copies:  # the list grows during the loop
+            clocks |= self._held(copy) or self._compared_with[copy]
+            if not self._held(copy):
+                copies += self._copied_to[copy].difference(copies)
+        return frozenset(clocks)
 
     def _held(self, cell: int) -> set[int]:
         return {holding.clock for holding in self._holdings[cell]} - {_ANY_CLOCK}
@@ -80,9 +87,10 @@ class Provenance:
         self._holdings |= {clock: {_Holding(clock)} for clock in self._uses.clocks}
         transfers = [transfer for cell in self._instants for transfer in self._transfers(cell)]
         readers = defaultdict(list)
-        for number, (_, _, form, _) in enumerate(transfers):
+        for number, (cell, _, form, _) in enumerate(transfers):
             for source, _ in form.times:
                 readers[source].append(number)
+                self._copied_to[source].add(cell)
 
         worklist = set(range(len(transfers)))
         while worklist:

@@ -1,4 +1,4 @@
-"""Lets time pass in a model with a ``Timer`` whose clocks have fixed rates.
+"""Lets time pass in a model with a ``Timer`` or an ``Instant``, whose clocks have fixed rates.
 
 A clock shows whole ticks. In a tick of real time it advances by its rate, and keeps the remainder. Its timers and
 timeouts count the whole ticks. A fast clock skips no reading at which a step may be due: it catches up afterwards.
@@ -9,7 +9,7 @@ from fractions import Fraction
 
 from conclave.language.model import Model, State
 from conclave.language.timeouts.stretching import fixed_rates
-from conclave.language.timeouts.timer_clocks import MAX_LAG, clock_of, remainder_variable
+from conclave.language.timeouts.timer_clocks import MAX_LAG, clock_of, monotonic_clocks, remainder_variable
 from conclave.language.timeouts.waits import own_timers
 from conclave.language.timers import pass_ticks
 
@@ -24,6 +24,7 @@ class DriftingTimers:
         self._count_timeouts = count_timeouts
         self._rates = fixed_rates(model)
         self._clocks = {timer: clock_of(model, timer) for timer in own_timers(model)}
+        self._monotonic = monotonic_clocks(model)
 
     def within(self, steady: int) -> int:
         """Return the ticks of real time in which no clock gets near an advance of ``steady``, but at least 1."""
@@ -45,6 +46,8 @@ class DriftingTimers:
             advances[clock] = min(whole, steady or whole)
             values[name] = min(parts - advances[clock] * rate.denominator, (MAX_LAG - 1) * rate.denominator)
 
+        for name, clocks in self._monotonic.items():
+            values[name] = tuple(reading + advances[clock] for reading, clock in zip(old[name], clocks, strict=True))
         model.load(tuple(values.values()))
         for timer, clock in self._clocks.items():
             pass_ticks(model, advances[clock], [timer])

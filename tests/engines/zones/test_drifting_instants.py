@@ -1,0 +1,119 @@
+"""Monotonic clocks with a ``drift_rate``. A lease L outlasts a wait W if L / (1 - r) > W / (1 + r)."""
+
+import pytest
+
+from conclave import START, Election, Instant, Map, Optional, Param, Party, Var, rule, timeout, when
+from conclave.command.main import main
+from conclave.errors import ModelMistake
+from tests.engines.zones.test_skew import Abstaining, Row, signs
+
+
+class Key(Election):
+    """At 1%, a lease of up to 9801 ends before the key does."""
+
+    n = Param(2)
+    lease = Param(9000)
+    claims = ("uniqueness",)
+
+    store = Party("store")
+    key = Var(Instant)
+    until = Map(Election.Node, Instant)
+
+    @timeout(i=Election.Node, after=(2000, 4400))
+    def poll(self, i):
+        if self.store_time() >= self.key:
+            self.key = self.store_time() + 10000
+            self.until[i] = self.monotonic(i) + self.lease
+
+    def store_time(self):
+        return self.monotonic(self.store)
+
+    def is_leader(self, i):
+        return self.monotonic(i) < self.until[i]
+
+
+class KeyByWallClock(Key):
+    """The store keeps real time, so the border is 9900."""
+
+    def store_time(self):
+        return self.now(self.store)
+
+
+class OneDeadline(Election):
+    """Like ``Key``, but one variable has the readings of both nodes."""
+
+    n = Param(2)
+    lease = Param(9000)
+
+    holder = Var(Optional(Election.Node))
+    until = Var(Instant)
+    is_revoked = Var(bool)
+
+    @rule(i=Election.Node)
+    def acquire(self, i):
+        when(self.holder is None)
+        self.holder = i
+        self.until = self.monotonic(i) + self.lease
+
+    @timeout(after=10000)
+    def revoke(self):
+        when(self.holder is not None and not self.is_revoked)
+        self.is_revoked = True
+
+    def is_leader(self, i):
+        return self.monotonic(i) < self.until if self.holder == i else self.is_revoked
+
+
+class Shifts(Election):
+    """Node 0 leads until ``lease`` after the start, and node 1 from 10000 on."""
+
+    n = Param(2)
+    lease = Param(9000)
+    started = Map(Election.Node, Instant, initial=START)
+
+    def uptime(self, i):
+        return self.monotonic(i) - self.started[i]
+
+    def is_leader(self, i):
+        return self.uptime(i) < self.lease if i == 0 else self.uptime(i) >= 10000
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize(("cls", "border"), [(Shifts, 9802), (Key, 9802), (KeyByWallClock, 9900), (OneDeadline, 9802)])
+def test_both_sides_of_the_border(cls, border) -> None:
+    assert signs(cls(drift_rate="1%", lease=border - 3), "uniqueness") == "✓"
+    assert signs(cls(drift_rate="1%", lease=border + 3), "uniqueness") == "✗"
+
+
+def test_wall_clocks_stay_within_their_skew() -> None:
+    assert signs(Row(drift_rate="5%", skew=500), "uniqueness") == "◐"
+    assert signs(Row(drift_rate="5%", skew=501), "uniqueness") == "✗"
+    assert signs(Abstaining(drift_rate="5%", skew=500, margin=300), "uniqueness", wider=4) == "✗"
+
+
+def test_a_rate_with_many_digits() -> None:
+    assert signs(Shifts(drift_rate="0.001ppm"), "uniqueness") == "✓"
+
+
+def test_one_start_for_two_clocks_is_refused() -> None:
+    class Constant(Shifts):
+        def uptime(self, i):
+            return self.monotonic(i) - START
+
+    class Copied(Shifts):
+        @rule(i=Election.Node)
+        def reset(self, i):
+            self.started[i] = START
+
+    for cls in Constant, Copied:
+        with pytest.raises(ModelMistake, match="START is used with several clocks"):
+            signs(cls(drift_rate="1%", lease=9900), "uniqueness")
+
+
+def test_a_run_replays_only_with_its_rates(tmp_path, capsys) -> None:
+    saved = str(tmp_path / "run.json")
+    main(["run", f"{__file__}:Key", "lease=9900", "drift_rate=1%", "--save", saved])
+    for rate, is_violated in ("1%", True), ("0", False):
+        capsys.readouterr()
+        main(["replay", saved, f"drift_rate={rate}"])
+        assert ("still violated" in capsys.readouterr().out) == is_violated
