@@ -78,8 +78,16 @@ def check_initial_instants(name: str, values: InitialValues, position: Position 
 
 
 def with_readable_instants(text: str) -> str:
-    """Show the readings in a text that Python has formatted. A model has no other use for numbers of their size."""
-    return re.sub(r"\b1[01]\d{11}\b", lambda number: INSTANT.show(int(number[0])), text)
+    """Write each reading in a text that Python has formatted as ``START + 1500``. No other number has their size.
+
+    The text does not tell an instant from a duration, so a bare 1500 would make ``now - 0`` look short.
+    """
+
+    def since_start(number: re.Match[str]) -> str:
+        time = int(number[0]) - ORIGIN
+        return f"START {'+' if time > 0 else '-'} {abs(time)}" if time else "START"
+
+    return re.sub(r"\b1[01]\d{11}\b", since_start, text)
 
 
 def clock_variables(model: Any) -> list[str]:

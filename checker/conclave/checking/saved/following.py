@@ -21,6 +21,7 @@ from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Argument, Step
 from conclave.language.tables import NumberedType
 from conclave.language.timeouts.waits import has_waits, tick_of, wait
+from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.interpreter.waiting import possible_ticks
@@ -51,7 +52,7 @@ def follow(model: Model, saved: SavedRun, ticks: int = 1) -> Followed:
     """``ticks``: how many ticks of the model make one of the saved run."""
     initial = _initial_state(model, saved)
     if initial is None:
-        return Followed(Trace(model, next(model.initial_states()), ()), "its first state is no longer an initial state")
+        return Followed(Trace(model, next(model.initial_states()), ()), _why_not_initial(model, saved))
 
     follower = _Follower(model, initial)
     loop_start = None
@@ -83,6 +84,16 @@ def _name_of(model: Model, saved: SavedStep) -> str:
 def _initial_state(model: Model, saved: SavedRun) -> State | None:
     choices = [_initial_values(values, saved.initial.get(name)) for name, values in model.initial_values.items()]
     return next(filter(model.is_initial, islice(product(*choices), _MAX_VALUES)), None)
+
+
+def _why_not_initial(model: Model, saved: SavedRun) -> str:
+    if has_instants(model):
+        from conclave.language.faults.skew import OFFSET_VARIABLES, skew_of
+
+        for name in model.variables.keys() & OFFSET_VARIABLES:
+            if not _initial_values(model.initial_values[name], saved.initial.get(name)):
+                return f"its wall clocks are further off than skew={skew_of(model)} allows"
+    return "its first state is no longer an initial state"
 
 
 def _initial_values(values: InitialValues, text: Any) -> list[Plain]:

@@ -51,7 +51,7 @@ def _races(trace: Trace, name: str, trials: Counterfactual | None) -> Iterator[R
     states = select_properties(trace.model, [name]).states
     invariants = [one for one in states if one.name == name and one.scope is Scope.ALWAYS and not one.is_about_steps]
     ending = _with_end_of_violation(trace, invariants[0]) if invariants else None
-    if ending is not None and ending.late[-1].timer is not None:  # a lease ends too late
+    if ending is not None and (ending.late[-1].timer is not None or has_instants(trace.model)):  # a lease ends too late
         yield ending
 
     if invariants:

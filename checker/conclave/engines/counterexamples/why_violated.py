@@ -228,7 +228,8 @@ class _Explainer:
             return ""
         for node in self.trace.nodes:
             if all(self._leads(state, node) for state in self.trace.states):
-                return f"{self.faults.name(node)} never stops leading"
+                may_expire = has_instants(self.trace.model)
+                return f"{self.faults.name(node)} {'has led from the start' if may_expire else 'never stops leading'}"
         actor_steps = [event.number for event in self.trace.steps[: step.number] if event.actor == step.actor]
         past = self.causes.causal_past(step.number) | self.causes.backward_slice(actor_steps)
         earlier = [event for event in events if event.number < step.number and event.number not in past]

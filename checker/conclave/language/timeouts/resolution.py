@@ -47,6 +47,8 @@ def choose_resolution(model: Any, durations: Collection[float]) -> Time:
         raise UsageError(f"a model with {kind} has ticks of 1: give all times as whole numbers, in a smaller unit")
     if given == AUTOMATIC:
         return common
+    if has_instants(model) and given != 1:
+        raise UsageError(f"{RESOLUTION}= does not work with an Instant, since a clock shows every unit: leave it out")
     if any(numbers) and common % given:
         raise UsageError(f"{RESOLUTION}={given} does not divide all durations: give a factor of {common}")
     return given

@@ -36,6 +36,7 @@ from conclave.language.data.sizes import describe_sizes, open_sizes, size_overri
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import LEADER_WITHIN
+from conclave.language.timers import has_instants
 from conclave.regression.comparing.beyond_horizon import violations_beyond, with_runs_of, with_wider_runs_of
 from conclave.regression.comparing.by_rules import (
     RuleComparison,
@@ -91,6 +92,7 @@ _FIRST_STEPS = 300
 _LATER_STEPS = 20_000
 _GLANCE_RUNS = 2000
 _MORE_SECONDS = "more --seconds may find a run that shows it"
+_MORE_FAULTS = "runs with instants are not compared, but a fault such as crashes=1 may change a result"
 
 # Without a time limit, each method has its own. With one, it has a share of the time that is left.
 _PROOF_SECONDS = 60.0
@@ -208,7 +210,8 @@ class _Comparison:
             self._new = replace(self._new, deadline=self._old.deadline)
             if not (by_ticks := self._by_states(before, after)).is_unknown:
                 return by_ticks
-        reason = f"the verdicts agree, but these may differ: {parts}; {_MORE_SECONDS}"
+        remedy = _MORE_FAULTS if has_instants(old.model) or has_instants(new.model) else _MORE_SECONDS
+        reason = f"the verdicts agree, but these may differ: {parts}; {remedy}"
         return replace(change, difference=BehaviorDifference(unknown=reason))
 
     # With numbers that grow forever.

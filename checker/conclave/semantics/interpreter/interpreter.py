@@ -152,8 +152,16 @@ class Interpreter:
         if isinstance(obstacle, Disabled):
             return None
         if obstacle is not None:
-            return StepOutcome(step, None, as_model_error(obstacle))
+            return StepOutcome(step, None, self._model_error(obstacle))
         return StepOutcome(step, normal_form(model), None, tuple(sent_messages(model)))
+
+    def _model_error(self, error: Exception) -> ModelFault:
+        fault = as_model_error(error)
+        if not isinstance(fault, FailedComputation) or not has_instants(self.model):
+            return fault
+        from conclave.language.instants import with_readable_instants
+
+        return FailedComputation(with_readable_instants(fault.problem), fault.position)
 
     def enabled_steps(self, state: State) -> list[Step]:
         """Return the enabled steps, including those that fail or are cut off by a bound."""
@@ -296,7 +304,7 @@ class Interpreter:
             with code.applied():
                 return predicate(self.model)
         except Exception as error:
-            raise as_model_error(error) from None
+            raise self._model_error(error) from None
 
     def _deliverable(self, rule: Rule, state: State) -> Iterator[tuple[tuple[Argument, Argument], list[Argument]]]:
         """Yield the endpoints of each non-empty link, and the messages that can arrive next."""

@@ -9,7 +9,7 @@ from contextlib import suppress
 from dataclasses import replace
 from math import inf
 
-from conclave.base.deadline import Deadline, GaveUp, interruptible
+from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import format_count, plural
 from conclave.base.text import Text
@@ -19,11 +19,12 @@ from conclave.checking.asking.unknown import all_unknown, stopped_by
 from conclave.checking.decision import decide
 from conclave.checking.evidence import Answer, Carries
 from conclave.checking.scopes.timed_runs import TimedRuns
+from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import DEFAULT_RUNS, RUNS
 from conclave.semantics.results.engine_names import SIMULATE
 from conclave.semantics.results.notes import DetailNote
-from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 
 _TIME_SHARE = 0.5
 
@@ -35,12 +36,15 @@ def simulate_with_durations(request: Request, with_ticks: Callable[[Request], Ru
     result = None
     try:
         # The runs of ticks report an invalid model, and may well get along with their own sizes and memory.
-        with suppress(ModelMistake, MemoryError):
+        with suppress(MemoryError) if has_instants(request.model) else suppress(ModelMistake, MemoryError):
             _take_runs(request, runs, found)
     except GaveUp as problem:
         if request.deadline.is_ctrl_c(problem):
             result = all_unknown(request, SIMULATE, stopped_by(problem, request.deadline))
 
+    if result is None and has_instants(request.model):
+        reason = "with an Instant, random runs can only refute invariants: use the default engine for more"
+        result = all_unknown(request, SIMULATE, Stop(Cause.INCONCLUSIVE, reason))
     if result is None:
         result = with_ticks(_rest(request, found))
     result = decide(result, (Answer(verdict, Carries.RUNS) for verdict in found.values()))
