@@ -26,6 +26,8 @@ from conclave import (
     when,
 )
 from conclave.base.errors import ModelMistake
+from conclave.base.work import ORDER_BIT, Allowance, spending
+from conclave.checking.dispatch import dispatch
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.symmetry import find_renamings
@@ -207,6 +209,13 @@ def test_timestamps_are_renamed_with_their_links() -> None:
     request = Request(control_copy(resized(Peers(), {"net": 2})), properties=["uniqueness"])
     automaton = Automaton(compile_for_search(request, request.selection.states))
     assert len(find_renamings(automaton, [])) == 2
+
+
+def test_a_budget_ends_the_analysis_of_long_links() -> None:
+    allowance = Allowance(1.5)
+    with spending(allowance) as deadline:
+        dispatch(Request(resized(Peers(), {"net": 16}), properties=["uniqueness"], deadline=deadline), "explorer")
+    assert 0 < ORDER_BIT.seconds(allowance.counts[ORDER_BIT]) < allowance.seconds
 
 
 class Peeking(Heartbeats):

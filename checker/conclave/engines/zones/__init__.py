@@ -38,4 +38,5 @@ The files:
 * Liveness: ``graph.py`` has a path for each run, but also cycles that no run follows. ``loops.py`` tells them apart.
 * Runs: ``schedule.py`` gives delays to a path, and ``following.py`` has the Python take it (``concrete.py``).
   ``audit.py`` goes the other way, and finds random runs of the Python in the zones.
+  For both, ``timestamps.py`` matches the instants in messages with their cells.
 """

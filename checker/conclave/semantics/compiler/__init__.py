@@ -11,6 +11,7 @@ of one execution) and ``evaluator.py`` (what all parts share).
 - Values: ``kinds.py`` tells them apart, ``typed_values.py`` builds them, and ``conversion.py`` converts and merges
   them. Many modules implement one part of Python, such as ``lists.py``, ``sets.py`` or ``iteration.py``.
 - The environment: ``networks.py``, ``consumption.py``, ``timed_steps.py``, and ``normal_form.py`` for counters.
+  ``timestamps.py`` moves the instants in messages.
 - Growing numbers: ``number_uses.py`` finds those that can be saturated, and ``chosen_bounds.py`` bounds the others.
 - Mistakes: ``checks.py`` finds them before execution, ``set_order.py`` and ``truth_tests.py`` during it.
 - Instants: ``instant_uses.py`` refuses what zones cannot check, and ``provenance.py`` finds the clock of each.

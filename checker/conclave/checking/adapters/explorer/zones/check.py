@@ -188,7 +188,8 @@ class _ZoneCheck:
         temporal = [*request.selection.temporal, *lasting_recovery(request)]
         if has_phases(control.model):
             compile_questions(control, temporal)
-        self._automaton = Automaton(control, self.is_folded)
+        with interruptible(request.deadline):
+            self._automaton = Automaton(control, self.is_folded)
         self._conditions = Conditions(self._automaton.control, temporal)
         self._left_out = inapplicable_properties(self._states, control)
         self._started = request.deadline.elapsed
