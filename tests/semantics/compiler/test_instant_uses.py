@@ -109,6 +109,7 @@ def assert_refused(folder: Path, members: str, words: str, **parameters: Any) ->
         ("old = self.shared; self.shared = self.monotonic(i); when(old + 5 < self.monotonic(i))", "another process"),
         ("when(abs(self.now(i) - self.began[i]) > 5)", "different origins"),
         ("self.shared = self.now(i) + (self.began[i] - self.monotonic(0))", "is combined with"),
+        ("when(self.now(i) + 0 > 5000)", "an instant with a duration"),
         ("when(self.now(i) > 0.5)", "an instant with a duration"),
         ("self.shared = self.now(i) + 10**9", "a larger unit"),
         ("self.shared = time.time()", r"self\.now\(i\)"),
@@ -157,6 +158,11 @@ def test_an_idiom_is_accepted(tmp_path: Path, statements: str) -> None:
 )
 def test_a_declaration_is_refused_at_its_line(tmp_path: Path, members: str, words: str) -> None:
     assert_refused(tmp_path, members, words)
+
+
+def test_a_helper_may_count_from_long_ago(tmp_path: Path) -> None:
+    helper = "def age(self, i, since): return self.monotonic(i) - since"
+    compiled(tmp_path, helper + in_step("when(self.age(i, 0) > 5)"))
 
 
 def test_an_echo_returns_to_its_own_clock(tmp_path: Path) -> None:

@@ -169,8 +169,11 @@ class InstantUses:
         numbers = [number for operand in operands for number in self._numbers(operand)]
         if symbol == "-":
             self._note_difference(numbers, node)
+        elif any(map(self.forms.has_times, numbers)):
+            return  # what is added to a time is a duration
         # A cell may be constant only by an assumption, which a later execution drops.
-        has_argument = evaluator.in_pure_call and any(isinstance(base_type(one), InstantType) for one in operands)
+        instants = (one for one in operands if isinstance(base_type(one), InstantType))
+        has_argument = evaluator.in_pure_call and any(one.leaf.is_const for one in instants)
         if has_argument or self._reads_constant_instant(evaluator):
             return
         if terms.int(0) in numbers or not self._from_zero.isdisjoint(numbers):
