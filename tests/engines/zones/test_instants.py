@@ -26,6 +26,7 @@ from conclave.base.errors import UsageError
 from conclave.checking.timing.lost_races import lost_race
 from conclave.engines.counterexamples.confirm import confirm_lasso
 from conclave.engines.zones.symmetry import find_renamings
+from conclave.engines.zones.undecided import UnsupportedTime
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.steps import Step
 from conclave.language.timeouts.waits import ticks_of, wait
@@ -137,7 +138,19 @@ def test_nodes_with_instants_are_symmetric():
 def test_a_lease_that_lapses_again_and_again_is_a_lasso(cls):
     trace = verdict(cls(n=2, renews=False), "recovery").trace
     assert duration(trace.steps[trace.loop_start :]) >= 9000
-    assert "_clock" not in str(trace)
+    assert ("token grows" in trace.remark) == (cls is Fenced)
+
+
+def test_a_timer_that_has_run_out_in_a_pause_does_not_stop_time():
+    class Hasty(Election):
+        @timeout(i=Election.Node, after=(0, 50))
+        def retry(self, i):
+            pass
+
+        def is_leader(self, i):
+            return i == 0 and self.now(i) >= START + 100
+
+    assert verdict(Hasty(n=2, pauses=1), "termination").outcome is Outcome.HOLDS
 
 
 class Senior(Election):
@@ -259,6 +272,14 @@ def test_a_run_does_not_end_before_a_later_comparison():
 def test_settings_without_whole_units_are_rejected(parameters):
     with pytest.raises(UsageError, match="Instant"):
         Lease(**parameters)
+
+
+def test_an_initial_instant_beyond_all_zones_gets_no_verdict():
+    class Distant(Renewal):
+        last = Map(Election.Node, Instant, initial=START + 10**10)
+
+    with pytest.raises(UnsupportedTime, match="a number beyond"):
+        automaton_of(Distant(n=1))
 
 
 class OwnVariables(Election):

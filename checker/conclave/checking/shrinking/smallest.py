@@ -7,7 +7,6 @@ faults a longer run does without.
 """
 
 from collections import Counter
-from collections.abc import Hashable
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -16,7 +15,7 @@ from conclave.base.numerals import plural
 from conclave.checking.beyond.bad_states import BadStateSearch
 from conclave.checking.budgets import SHRINKING_STEPS
 from conclave.checking.lifted.deletion import Candidate, Shrinker
-from conclave.checking.lifted.stepper import OutOfWork, Stepper, Vertex, Work
+from conclave.checking.lifted.stepper import OutOfWork, Stepper, Work
 from conclave.checking.saved.judging import NoViolation, judge
 from conclave.checking.saved.replaying import replay_saved
 from conclave.checking.saved.saved_run import save
@@ -24,7 +23,7 @@ from conclave.checking.shrinking.diagnosis import Diagnosis, is_faultless, keeps
 from conclave.checking.shrinking.fault_counts import count_faults, limited_to, lower_counts
 from conclave.checking.shrinking.timing_hints import describe_timing_faults
 from conclave.checking.shrinking.variant_search import VariantSearch
-from conclave.language.timers import has_instants
+from conclave.semantics.interpreter.growth import loop_key
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
@@ -119,21 +118,12 @@ def _after_deletions(verdict: Verdict) -> Verdict:
             shrinker = Shrinker(stepper, run, BadStateSearch(stepper, selection.states[0]).confirm)
         else:
             confirm = partial(_confirm_temporal, stepper, verdict.property)
-            shrinker = Shrinker(stepper, run, confirm, partial(_identity, stepper))
+            shrinker = Shrinker(stepper, run, confirm, lambda vertex: loop_key(trace.model, vertex.state))
         if trace.loop_start is not None or shrinker.delete_faults() is not run:
             shrinker.shrink()
         if shrinker.best is not run:
             return judge(shrinker.best.walk.trace(trace.model, shrinker.best.loop_start), verdict.property)
     return verdict
-
-
-def _identity(stepper: Stepper, vertex: Vertex) -> Hashable:
-    """Return what has to be equal at both ends of a loop."""
-    if not has_instants(stepper.model):
-        return id(vertex)
-    from conclave.semantics.interpreter.endless_time import loop_key
-
-    return loop_key(stepper.model, vertex.state)
 
 
 def _confirm_temporal(stepper: Stepper, name: str, run: Candidate) -> Candidate | None:

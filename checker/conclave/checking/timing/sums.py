@@ -21,6 +21,7 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_waits, wait
 from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.clocked_steps import Moment
+from conclave.semantics.interpreter.growth import loop_key
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.waiting import due_steps
 from conclave.semantics.traces.replay import trace_step
@@ -163,8 +164,12 @@ def continued(trace: Trace, is_goal: Callable[[State], bool], held: RuleTimer | 
     state = trace.states[-1]
     rules = {rule.name: rule for rule in trace.model.rules}
     steps = list(trace.steps)
+    seen: set[State] = set()
     while not is_goal(state):
         check_deadlines()
+        if (key := loop_key(trace.model, state)) in seen:
+            return None
+        seen.add(key)
         state = state if held is None else set_back(interpreter, state, held, ticks=1)
         outcomes = (interpreter.perform(state, step) for step in _latest_steps(interpreter, state, held))
         options = {one.state: one for one in outcomes if one is not None and one.state is not None}

@@ -24,7 +24,7 @@ from conclave.language.model import Model, Rule, State
 from conclave.language.properties import Property
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step
-from conclave.language.timers import has_instants
+from conclave.semantics.interpreter.growth import loop_key
 from conclave.semantics.interpreter.waiting import prolonged
 from conclave.semantics.traces.trace import Trace, TraceStep
 
@@ -108,14 +108,6 @@ def loop_schedule(trace: Trace) -> Schedule:
     return take_round
 
 
-def _loop_key(model: Model, state: State) -> State:
-    if not has_instants(model):
-        return state
-    from conclave.semantics.interpreter.endless_time import loop_key
-
-    return loop_key(model, state)
-
-
 def attains(
     goal: Goal,
     run: Rerun,
@@ -127,7 +119,7 @@ def attains(
     settled_steps = max(2 * len(goal.loop), _MIN_SETTLED_STEPS)
     met = [goal.met_in(run.state)]
     round_starts: dict[State, int] = {}
-    while (start := _loop_key(run.interpreter.model, normalize(run.state))) not in round_starts:
+    while (start := loop_key(run.interpreter.model, normalize(run.state))) not in round_starts:
         round_starts[start] = len(met) - 1
         for _ in schedule(run):
             met.append(goal.met_in(run.state))

@@ -127,9 +127,14 @@ class ZoneGraph:
         neglected = enabled & ~groups[self.graph.labels[transitions]] & np.bitwise_or.reduce(groups * labels)
 
         # After a renaming, the bit of a group with arguments may belong to another step.
-        renames = self._has_renaming_cover[transitions] | (space.column(Edge.renaming, self.edges[transitions]) != 0)
+        renames = self.renames(transitions)
         of_nodes = np.bitwise_or.reduce(groups * space.labels_of(lambda move: bool(move.block.arguments)))
         return np.asarray(neglected & ~(of_nodes * renames))
+
+    def renames(self, transitions: Int64Array) -> BoolArray:
+        """Return which transitions rename the nodes, by their edge or by their cover."""
+        by_edge = self.space.column(Edge.renaming, self.edges[transitions]) != 0
+        return np.asarray(self._has_renaming_cover[transitions] | by_edge)
 
 
 class Components:

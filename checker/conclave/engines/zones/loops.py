@@ -223,9 +223,24 @@ def may_stop_time(zones: ZoneGraph) -> bool:
     # An edge tells only whether it releases the oldest clock of a link.
     for found in (urgent, cycles if space.automaton.clocks.selective else releasing):
         found = found.without_lasting(zones.neglected_groups(found.inner, needs_no_time))
-        if found:
+        if found and found.without_lasting(_neglected_timers(zones, found.inner)):
             return True
     return False
+
+
+def _neglected_timers(zones: ZoneGraph, inner: Int64Array) -> Int64Array:
+    """Return for each transition the bits of the fair timers that are due in its location, and do not expire in it.
+
+    Such a timer has run out during a pause, and is enabled whatever the clocks show.
+    """
+    space = zones.space
+    slots = [slot for timer, slot in space.automaton.clocks.timers.items() if timer.timeout.rule.is_fair][:63]
+    keeps_names = ~zones.renames(inner)
+    bits = np.zeros(inner.size, np.int64)
+    for bit, is_due in enumerate(zones.values([slot.is_due for slot in slots])):
+        expires = np.array([bool(move.bounds) and move.bounds[0].slot is slots[bit] for move in space.automaton.moves])
+        bits[is_due[zones.sources[inner]] & ~expires[zones.graph.labels[inner]] & keeps_names] |= 1 << bit
+    return bits
 
 
 def _without_wait(zones: ZoneGraph, labels: BoolArray) -> BoolArray | None:

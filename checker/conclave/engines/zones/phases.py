@@ -17,6 +17,7 @@ With ``start_within``, a timer may be *held* until its node starts. It has no cl
 
 from collections.abc import Hashable, Iterator, Mapping
 from dataclasses import replace
+from itertools import product
 from typing import Any
 
 from conclave.engines.liveness.graph.labels import is_tick
@@ -257,6 +258,11 @@ class Phases:
         for cell, time in self.times.items():
             if time.stops and time.value.high - time.value.low > UNBOUNDED // 2:
                 raise comparisons.refusal(f"lets {{}} run for more than {UNBOUNDED // 2} ticks", [cell])
+        for name, initial in original.model.initial_values.items():
+            for (leaf, zero), value in product(instant_leaves(initial.type), initial.listed):
+                if number := initial.type.split(value)[leaf]:  # 0 may stand for None
+                    distance = number - zero - (ORIGIN if is_reading(number) else 0)
+                    comparisons.require_duration(distance, [original.places[name][1][leaf]])
         if original.normalizer is not None:
             normalizer = original.normalizer()
             if read := cells_in([*normalizer.minima, *normalizer.updates.values()]) & {*self.times, *self.presents}:
@@ -276,7 +282,7 @@ class Phases:
             cut_off.append(replace(one, condition=self._comparisons.steady(one.condition)))
         deadlines = original.deadlines and self._deadlines(original.deadlines)
         predicates = tuple(map(self._predicate, original.predicates))
-        owed_leader(original)  # it joins the later predicates
+        self._comparisons.steady(owed_leader(original))  # the clock of an outage asks it
         later = [*map(self._predicate, original.later_predicates)]
 
         further = [dict(self._origins(step)) for step in steps]

@@ -9,14 +9,11 @@ A run may also end, although time passes: if waiting changes nothing that can be
 from collections.abc import Iterator, Sequence
 
 from conclave.language.classes.bound_rules import Rule
-from conclave.language.data.types import ORIGIN
-from conclave.language.instants import clock_variables, instants_of, map_state, relative_state
+from conclave.language.instants import clock_variables, instants_of
 from conclave.language.model import Model, State
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step
-from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import ticks_of, wait
-from conclave.language.timers import START_OF_RUN
 from conclave.semantics.interpreter.growth import closes_loop
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.timer_waits import Predicate
@@ -75,13 +72,6 @@ def repeats_forever(
             return False
         later = successor
     return closes_loop(model, states[-1], later) and _shifts(model, states[-1], later) == shifts
-
-
-def loop_key(model: Model, state: State) -> State:
-    """Return what is likely to return in a loop: the state relative to the present, with all old instants alike."""
-    long_ago = ORIGIN - timing_of(model).waits[START_OF_RUN] - 1
-    blurred = map_state(model, relative_state(model, state), lambda instant: max(instant, long_ago))
-    return tuple(value for name, value in zip(model.variables, blurred, strict=True) if name != START_OF_RUN)
 
 
 def _regular_rules(model: Model) -> list[Rule]:

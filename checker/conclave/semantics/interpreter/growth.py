@@ -6,9 +6,10 @@ from typing import Any
 from conclave.language.data import types
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.lifted_bounds import Ceiling, is_lifted
-from conclave.language.data.types import Plain, Type
+from conclave.language.data.types import ORIGIN, Plain, Type
 from conclave.language.model import Model, State
-from conclave.language.timers import has_instants
+from conclave.language.timeouts.timing import timing_of
+from conclave.language.timers import START_OF_RUN, has_instants
 
 
 def shape_of(model: Model, state: State) -> State:
@@ -70,6 +71,17 @@ def closes_loop(model: Model, entry: State, last: State) -> bool:
         entry = without_instants(model, entry)
         last = without_instants(model, last)
     return entry == last or (is_lifted(model) and outline_of(model, entry) == outline_of(model, last))
+
+
+def loop_key(model: Model, state: State) -> State:
+    """Return what is likely to recur in a loop. Instants count from the present, and all old ones are alike."""
+    if not has_instants(model):
+        return state
+    from conclave.language.instants import map_state, relative_state
+
+    long_ago = ORIGIN - timing_of(model).waits[START_OF_RUN] - 1
+    blurred = map_state(model, relative_state(model, state), lambda instant: max(instant, long_ago))
+    return tuple(value for name, value in zip(model.variables, blurred, strict=True) if name != START_OF_RUN)
 
 
 def _map_state(model: Model, state: State, function: Callable[[Any], Any]) -> State:
