@@ -24,7 +24,6 @@ from conclave.engines.zones.kernels_search import FAIL, FOLLOW, LEVELS, NOTE, SK
 from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.rules import RuleKind
-from conclave.semantics.transitions.evaluate_expr import evaluate
 
 _SLICE = 1 << 19
 """The work between two looks at the deadline: some hundredths of a second. A comparison of zones counts as 1."""
@@ -173,16 +172,8 @@ class ZoneSearch:
 
 def initial_locations(space: ZoneSpace) -> Int64Array:
     """Return the location of each row of ``space.native.initial``."""
-    settled = space.automaton.clocks.settled
-    layout = space.native.layout
     addresses = []
-    phases = space.automaton.phases
-    for initial in map(layout.unpack, space.native.initial):
-        check_deadlines()
-        cells = initial if phases is None else phases.completed(initial)
-        marks = dict(zip(settled, evaluate([*settled.values()], cells), strict=True))
-        state = layout.pack(tuple(marks.get(number, value) for number, value in enumerate(cells)))
-        state = np.pad(state, (0, space.fields.words - state.size))
+    for state in space.initial_states:
         addresses.append(space.kernels.location_of(space.fields, state))
         if space.fields.obstacle == FULL:
             raise MemoryError

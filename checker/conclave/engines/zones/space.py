@@ -5,12 +5,14 @@ compiled functions and as tables by label. They allocate all records from one he
 """
 
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from functools import cached_property
 from itertools import accumulate
 from typing import Any, TypeVar
 
 import numpy as np
 from numpy.typing import DTypeLike, NDArray
 
+from conclave.base.deadline import check_deadlines
 from conclave.base.stopwatch import COMPILATION, activity
 from conclave.base.thresholds import threshold
 from conclave.engines.liveness.graph.csr import BoolArray, Int64Array
@@ -108,6 +110,22 @@ class ZoneSpace:
     def locations(self) -> Int64Array:
         """The addresses of the locations found so far, by their numbers."""
         return self._arrays["locations"][: self.fields.count]
+
+    @cached_property
+    def initial_states(self) -> NDArray[np.uint64]:
+        """The packed state of the location of each row of ``native.initial``."""
+        settled = self.automaton.clocks.settled
+        settle = evaluator(*settled.values())
+        layout = self.native.layout
+        phases = self.automaton.phases
+        states = np.zeros((len(self.native.initial), self._words), np.uint64)
+        for row, initial in enumerate(map(layout.unpack, self.native.initial)):
+            check_deadlines()
+            cells = initial if phases is None else phases.completed(initial)
+            marks = dict(zip(settled, settle(cells), strict=True))
+            state = layout.pack(tuple(marks.get(number, value) for number, value in enumerate(cells)))
+            states[row, : state.size] = state
+        return states
 
     def record(self, kind: type[S], address: Any) -> S:
         """Return a view of the struct at an address."""
