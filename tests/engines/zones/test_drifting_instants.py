@@ -3,8 +3,10 @@
 import pytest
 
 from conclave import START, Election, Instant, Map, Optional, Param, Party, Var, rule, timeout, when
+from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
 from conclave.errors import ModelMistake
+from conclave.semantics.requests.request import Request
 from tests.engines.zones.test_skew import Abstaining, Row, signs
 
 
@@ -89,6 +91,12 @@ def test_wall_clocks_stay_within_their_skew() -> None:
     assert signs(Row(drift_rate="5%", skew=500), "uniqueness") == "◐"
     assert signs(Row(drift_rate="5%", skew=501), "uniqueness") == "✗"
     assert signs(Abstaining(drift_rate="5%", skew=500, margin=300), "uniqueness", wider=4) == "✗"
+
+
+def test_a_skew_that_nothing_reads_adds_no_limit_and_no_zones() -> None:
+    exact, skewed = (run_engine(Request(Key(skew=skew))) for skew in (0, 500))
+    assert skewed.verdict("uniqueness").sign == "✓"
+    assert skewed.figures.states == exact.figures.states
 
 
 def test_a_rate_with_many_digits() -> None:

@@ -180,6 +180,10 @@ class Comparisons:
             self._rewritten[expr] = new
         return self._rewritten[root]
 
+    def has_seen(self, expr: Expr) -> bool:
+        """Return whether an expression is a part of any that has been rewritten."""
+        return expr in self._rewritten
+
     def sums(self, expr: Expr) -> Sums:
         """Return the cases of a number."""
         new = self.rewritten(expr)

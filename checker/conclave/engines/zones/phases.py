@@ -27,6 +27,7 @@ from conclave.engines.zones.comparisons import Comparisons, Question, TimeCell
 from conclave.engines.zones.instant_clocks import InstantRates, instant_clocks
 from conclave.engines.zones.kernels_matrix import UNBOUNDED
 from conclave.language.data.types import ORIGIN, ScalarLeaf
+from conclave.language.faults.skew import OFFSET_VARIABLES
 from conclave.language.instants import clock_variables, instant_leaves, is_reading
 from conclave.language.rules import Pace
 from conclave.language.timeouts.clock import NO_DURATION
@@ -160,6 +161,10 @@ class Phases:
             updates |= {mark.data: terms.false for mark in (self._resets[cell], *self._copies[cell].values())}
         for question, bit in self.bits.items():
             updates[bit.data] = terms.and_(bit, *map(self._has_clock, self._stopping(question)))
+        for name in self.original.places.keys() & OFFSET_VARIABLES:
+            _, offsets = self.original.places[name]
+            if not any(self._comparisons.has_seen(self._values[cell]) for cell in offsets):
+                updates |= dict.fromkeys(offsets, terms.int(0))  # nothing reads or sets these wall clocks
         return updates
 
     def crossing(self) -> dict[int, Expr]:
