@@ -37,7 +37,7 @@ def take_message(evaluator: Evaluator, rule: Rule, candidate: Candidate) -> tupl
     if links.timestamps is not None:
         from conclave.semantics.compiler.timestamps import LinkTimestamps
 
-        message = LinkTimestamps(context, links, cells[0]).take(message, candidate, rule.action)
+        message = LinkTimestamps(context, links, cells[0]).take(message, candidate.place, candidate.kind, rule.action)
 
     if rule.action is RuleAction.METHOD:
         target = constant(terms, links.node, candidate.arguments[0].value)

@@ -74,7 +74,7 @@ class ControlSteps(ClockedSteps):
         if self._model.networks[network].timestamps is not None:
             from conclave.semantics.compiler.timestamps import guards_read_message
 
-            guards = {step: guard for step, guard in self._due[network, link].items() if step.place == 0}
+            guards = [(step.kind, guard) for step, guard in self._due[network, link].items() if step.place == 0]
             return guards_read_message(self._cells, self._model.networks[network], self._cell(network, link), guards)
         return any(term.op is Op.ITEM for term in subterms([self._takes_head(network, link)]))
 

@@ -4,12 +4,11 @@ An unused place holds 0, which has no clock. A step that takes a message is comp
 expressions read only the columns of that kind.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 
 from conclave.language.model import RuleAction
 from conclave.language.network import Links
 from conclave.language.timestamps import Column, Timestamps
-from conclave.semantics.compiler.candidates import Candidate
 from conclave.semantics.compiler.context import Cells, Context
 from conclave.semantics.compiler.packing import unpack
 from conclave.semantics.compiler.symbolic_values import Place, Value
@@ -36,14 +35,14 @@ def append_timestamps(context: Context, links: Links, link: Place, message: Valu
             LinkTimestamps(context, links, queue).append(message, terms.and_(arrives, is_chosen))
 
 
-def guards_read_message(cells: Cells, links: Links, queue: int, guards: Mapping[Candidate, Expr]) -> bool:
-    """Return whether it may depend on the head of a link if one of the steps with these guards can take it."""
+def guards_read_message(cells: Cells, links: Links, queue: int, guards: Sequence[tuple[int, Expr]]) -> bool:
+    """Return whether it may depend on the head of a link if a step can take it. Each guard comes with its kind."""
     assert links.timestamps is not None
     terms = cells.terms
     head = unpack(terms, links.carries, terms.item(cells.read(queue, set()), terms.int(0)))
     conditions = set()
     for kind in range(links.timestamps.kinds):
-        is_taken = terms.or_(*(guard for step, guard in guards.items() if step.kind == kind))
+        is_taken = terms.or_(*(guard for own_kind, guard in guards if own_kind == kind))
         conditions.add(substitute(terms, is_taken, {}, {_has_kind(terms, links.timestamps, head, kind): terms.true}))
 
     read = {cells.cells[cell].variable for cell in cells_in(conditions)}
@@ -84,12 +83,12 @@ class LinkTimestamps:
                 is_next = terms.eq(terms.length(self._queue), terms.int(place))
                 self._context.put(cell, instant, terms.and_(is_stored, is_next))
 
-    def take(self, bare: Value, step: Candidate, action: RuleAction) -> Value:
+    def take(self, bare: Value, place: int, kind: int, action: RuleAction) -> Value:
         """Receive, lose or duplicate a message, if it is the oldest of the equal ones. Return what a handler gets."""
-        for ahead in range(step.place):
-            self._context.guard(self._terms.not_(self._are_equal(ahead, step.place)))
-        message = self._read(bare, step.place, step.kind) if action is RuleAction.METHOD else bare
-        self.edit(self._terms.int(step.place), action is RuleAction.DUPLICATE)
+        for ahead in range(place):
+            self._context.guard(self._terms.not_(self._are_equal(ahead, place)))
+        message = self._read(bare, place, kind) if action is RuleAction.METHOD else bare
+        self.edit(self._terms.int(place), action is RuleAction.DUPLICATE)
         return message
 
     def _read(self, bare: Value, place: int, kind: int) -> Value:
