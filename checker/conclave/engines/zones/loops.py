@@ -18,7 +18,7 @@ from conclave.engines.zones.automaton import Kind, Move
 from conclave.engines.zones.graph import Components, ZoneGraph
 from conclave.engines.zones.kernels_locations import Edge
 from conclave.engines.zones.kernels_matrix import Location
-from conclave.engines.zones.schedule import Schedule, periodic_cycle, schedule_loop
+from conclave.engines.zones.schedule import Schedule, Stay, exits, periodic_cycle, schedule_loop
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.rules import Fairness
 from conclave.language.timeouts.expansion import fairness_for_starvation
@@ -31,6 +31,8 @@ _ATTEMPTS = 8
 """The cycles of a graph that are tried."""
 _ATTEMPTS_WITH_PHASES = 128
 """Each phase has a fixed length, so that few cycles can repeat."""
+_ATTEMPTS_PER_RUN = 16
+"""Following a single run until it repeats costs far more than trying a cycle of the graph."""
 _TRANSITIONS_OF_ATTEMPTS = 3_000_000
 """Each attempt looks at the whole graph. So many take about two seconds."""
 
@@ -114,7 +116,7 @@ class LoopQuery:
     def _scheduled(self, suspects: Components, attempts: int = _ATTEMPTS) -> Schedule | None:
         """Return a lasso for the first of some cycles in the components that a run can repeat, or None."""
         lacks_ticks = has_instants(suspects.zones.space.system.model)  # else these decide what stays open
-        periodic = self._periodic_cycles(suspects) if lacks_ticks and suspects and attempts == _ATTEMPTS else ()
+        periodic = self._periodic_cycles(suspects, attempts) if lacks_ticks and suspects else ()
         for cycle in chain(periodic, self._cycles(suspects, attempts)):
             if schedule := schedule_loop(suspects.zones.search, cycle):
                 return schedule
@@ -144,7 +146,7 @@ class LoopQuery:
             transitions = inner[_tour(zones, inner, start, demands)]
             yield [zones.space.record(Edge, edge) for edge in zones.edges[transitions]]
 
-    def _periodic_cycles(self, suspects: Components) -> Iterator[list[Edge]]:
+    def _periodic_cycles(self, suspects: Components, attempts: int) -> Iterator[list[Edge]]:
         """Yield cycles of single runs that meet all demands. In a tour of the graph, timers tend to drift apart."""
         zones = suspects.zones
         edges = zones.edges[suspects.inner]
@@ -152,12 +154,13 @@ class LoopQuery:
         demands = self._demands(zones, suspects.inner)
 
         @cache
-        def edges_from(location: int) -> list[Edge]:
-            return [zones.space.record(Edge, edge) for edge in np.unique(edges[sources == location])]
+        def exits_of(location: int) -> dict[int, Stay]:
+            addresses = np.unique(edges[sources == location])
+            return exits(zones.space, [zones.space.record(Edge, address) for address in addresses])
 
-        starts = dict.fromkeys(sources[:: sources.size // _ATTEMPTS + 1].tolist())
+        starts = dict.fromkeys(sources[:: sources.size * _ATTEMPTS_PER_RUN // attempts + 1].tolist())
         for start, is_late in product(starts, (True, False)):
-            cycle = periodic_cycle(zones.search, start, edges_from, is_late)
+            cycle = periodic_cycle(zones.search, start, exits_of, is_late)
             is_taken = np.isin(edges, [*map(int, cycle)])
             if all(demand[is_taken].any() for demand in demands):
                 yield cycle

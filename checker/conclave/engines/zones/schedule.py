@@ -4,7 +4,7 @@ Going backward, each edge gets the valuations from which the rest can follow. Go
 until it has one of them. A loop goes back until these sets stay the same, and forward until a valuation returns.
 """
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from math import inf
 from typing import NamedTuple
 
@@ -100,12 +100,20 @@ def schedule_loop(search: ZoneSearch, cycle: Sequence[Edge]) -> Schedule | None:
     return None
 
 
+def exits(space: ZoneSpace, edges: Sequence[Edge]) -> dict[int, Stay]:
+    """Return the valuations that allow each of some edges of one location, by label."""
+    stays = {edge.label: _before(space, edge, stay_in(space, int(edge.target))) for edge in edges}
+    return {label: stay for label, stay in stays.items() if stay is not None}
+
+
 def periodic_cycle(
-    search: ZoneSearch, location: int, edges_from: Callable[[int], Sequence[Edge]], is_late: bool
+    search: ZoneSearch, location: int, exits_of: Callable[[int], Mapping[int, Stay]], is_late: bool
 ) -> list[Edge]:
     """Return the cycle into which a run settles if it takes each edge as late, or as early, as it can; or no edges.
 
     Each timer then has one period, so that a valuation soon returns. The edges of one instant take turns.
+
+    exits_of: returns the ``exits`` of a location.
     """
     space = search.space
     stays = _path_to(search, stay_in(space, location))
@@ -120,9 +128,9 @@ def periodic_cycle(
     while (key := (location, chooser.valuation_key(location))) not in starts:
         check_deadlines()
         starts[key] = len(path)
-        edges = sorted(edges_from(location), key=lambda edge: last_turns.get(edge.label, -1))
-        exits = (_before(space, edge, stay_in(space, int(edge.target))) for edge in edges)
-        possible = [stay for stay in exits if stay is not None and chooser.can_reach(stay)]
+        by_label = exits_of(location)
+        labels = sorted(by_label, key=lambda label: last_turns.get(label, -1))
+        possible = [by_label[label] for label in labels if chooser.can_reach(by_label[label])]
         if not possible or len(path) == _MAX_PERIODIC_EVENTS:
             return []
         chosen = (max if is_late else min)(possible, key=lambda stay: chooser.delay(stay, is_late))

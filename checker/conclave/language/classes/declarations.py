@@ -1,4 +1,8 @@
-"""Collects the declarations in a model class: parameters, types, variables, parties, rules and properties."""
+"""Collects the declarations in a model class: parameters, types, variables, parties, rules and properties.
+
+It reads the bases first, so that a subclass replaces their declarations. It then adds the parameters that the class
+gains by what it uses: timeouts, durations, a ``Timer`` or an ``Instant``.
+"""
 
 from collections.abc import Callable, Sequence
 from functools import cache, partial

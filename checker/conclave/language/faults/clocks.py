@@ -1,4 +1,8 @@
-"""``Clocks``: a mix-in on top of ``Crashes`` that adds process pauses, partial hangs and clock drift."""
+"""``Clocks``: a mix-in on top of ``Crashes`` that adds process pauses, partial hangs and clock drift.
+
+Each fault has a budget, and refuses a model on which it can have no effect. ``now`` and ``monotonic`` read the hidden
+clocks of ``language/instants.py``.
+"""
 
 from __future__ import annotations
 
