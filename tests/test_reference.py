@@ -21,7 +21,7 @@ PAGE = Path(__file__).parent.parent / "docs" / "reference.md"
 TOPICS = {
     "Base classes": "Model Election Actor Program Crashes FailureDetector Clocks UnreliableLinks Coordination override",
     "Servers for programs": "RedisServer PostgresServer ZooKeeperServer KubernetesServer Server HttpServer",
-    "Parameters and variables": "Param UNLIMITED Var Map Timer Party Among Anything Permutations",
+    "Parameters and variables": "Param UNLIMITED Var Map Instant START Timer Party Among Anything Permutations",
     "Types": "Bool Range Optional Record Set Bag Fifo Counter",
     "Networks": "Network Order FIFO ANY",
     "Steps": "rule timeout restart_timer receive fault when within initial Uniform Weighted",
@@ -40,6 +40,8 @@ WITHOUT_WORDS = {
     "ANY": "For a network: messages of a link may be reordered.",
     "Bool": "`True` or `False`.",
     "FIFO": "For a network: messages of a link arrive in the order in which they were sent.",
+    "Instant": "The type of a point in time, as `self.now(i)` or `self.monotonic(i)` returns it.",
+    "START": "The instant at which a run begins: `Var(Instant, initial=START)`.",
     "UNLIMITED": "As the bound of a fault: it may happen any number of times.",
 }
 """Values have no docstrings of their own."""
@@ -98,7 +100,7 @@ def test_the_keys_of_json_are_documented() -> None:
     text = PAGE.with_name("output.md").read_text()
     writers = {
         "Keys of a run": [as_json.run_as_dict, as_json._statistics_as_dict],
-        "Keys of a property": [as_json.verdict_as_dict],
+        "Keys of a property": [as_json.verdict_as_dict, as_json._clocks_as_dict],
     }
     for heading, functions in writers.items():
         keys = set()

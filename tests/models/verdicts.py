@@ -2,8 +2,14 @@
 
 from __future__ import annotations
 
+from contextlib import AbstractContextManager, nullcontext
+
+import pytest
+
+from conclave.base.errors import UsageError
 from conclave.checking.run_engine import run_engine
 from conclave.language.model import Model
+from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
 
@@ -27,3 +33,8 @@ def length_of_refutation(model: Model, name: str) -> int:
     assert verdict.outcome is Outcome.VIOLATED
     assert verdict.trace is not None
     return len(verdict.trace)
+
+
+def refusing_instants(model: type[Model]) -> AbstractContextManager[object]:
+    """Expect the refusal of an engine without zones, if the model has instants."""
+    return pytest.raises(UsageError, match="an Instant needs zones") if has_instants(model) else nullcontext()

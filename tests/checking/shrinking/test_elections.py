@@ -12,6 +12,7 @@ from conclave.checking.loading.find_model import find_model, shipped_mistakes
 from conclave.checking.run_engine import run_engine
 from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.language.parameter_text import parameters_from_keywords
+from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import large, middle
@@ -159,7 +160,13 @@ def test_a_model_error_after_a_fault_without_a_budget() -> None:
     assert verdict.why.startswith("The fault skip() happens in step 1. Another run needs no fault: without skip, a run")
 
 
-BUDGETS = {"crash": "crashes", "lose": "losses", "suspect_wrongly": "wrong_suspicions", "crash_store": "store_crashes"}
+BUDGETS = {
+    "crash": "crashes",
+    "lose": "losses",
+    "suspect_wrongly": "wrong_suspicions",
+    "crash_store": "store_crashes",
+    "cut_from_party": "party_cuts",
+}
 
 
 @pytest.mark.parametrize(
@@ -172,7 +179,9 @@ def test_a_mistake_needs_each_fault_that_is_shown(name: str) -> None:
     found = run_engine(Request(mistake(**parameters), properties=[mistake.shows]))
     original: Any = found.verdict(mistake.shows)
     shown: Any = simplify_traces(found).verdict(mistake.shows)
-    if original.trace.loop_start is None:
+    if has_instants(mistake):  # A run from zones need not be a shortest one.
+        assert len(shown.trace) <= len(original.trace)
+    elif original.trace.loop_start is None:
         assert len(shown.trace) == len(original.trace)
     assert shown.why
 

@@ -27,6 +27,7 @@ from tests.engines.bdd.protocols import explored, protocols
 from tests.engines.smt.breadth_first import explore, never_at, verdict
 from tests.generation.examples import batches, choices, map_examples
 from tests.models.caught import CAUGHT
+from tests.models.verdicts import refusing_instants
 from tests.random_cases import is_full, some
 from tests.random_models import RandomModel, random_models
 
@@ -122,4 +123,5 @@ def test_no_seeded_mistake_is_proved(catch) -> None:
 @pytest.mark.parametrize("name", shipped_mistakes())
 def test_no_shipped_mistake_is_proved(name: str) -> None:
     mistake = find_model(name)
-    assert not is_proved(mistake(**parameters_from_keywords(mistake, mistake.where)), mistake.shows)
+    with refusing_instants(mistake):
+        assert not is_proved(mistake(**parameters_from_keywords(mistake, mistake.where)), mistake.shows)

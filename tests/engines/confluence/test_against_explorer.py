@@ -22,6 +22,7 @@ from conclave.semantics.results.verdict import Outcome
 from tests.engines.confluence.protocols import pinned_protocol, protocols
 from tests.generation.examples import batches, map_examples
 from tests.models.caught import CAUGHT
+from tests.models.verdicts import refusing_instants
 from tests.random_cases import large, some
 from tests.random_models import RandomModel
 from tests.systems.actors.copying import generated
@@ -132,7 +133,8 @@ def test_seeded_mistakes_are_found(catch) -> None:
 def test_shipped_mistakes_are_found(name: str) -> None:
     mistake = find_model(name)
     model = mistake(**parameters_from_keywords(mistake, mistake.where))
-    assert mistake.shows in run_engine(Request(model, "model", [mistake.shows], MEMORY), "por").violated
+    with refusing_instants(mistake):
+        assert mistake.shows in run_engine(Request(model, "model", [mistake.shows], MEMORY), "por").violated
 
 
 @pytest.mark.middle

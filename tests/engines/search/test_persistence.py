@@ -16,11 +16,13 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import parameters_from_table
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timers import has_instants
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.regression.suites.suite import Configuration, read_suite, suite_files
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
 from tests.examples.coin import Counter
+from tests.models.verdicts import refusing_instants
 from tests.random_cases import is_full, some
 
 TINY = 100_000
@@ -69,8 +71,12 @@ def test_suites(one: Configuration, tmp_path: Path) -> None:
     assert not any(tmp_path.iterdir())
 
 
-def test_models_of_the_suites_are_among_these() -> None:
-    assert len({one.suite for one in small()}) == len(suite_files())
+def test_models_of_the_suites_are_among_these(tmp_path: Path) -> None:
+    for file in set(suite_files()) - {one.suite for one in small()}:
+        model = find_model(read_suite(file).configurations[0].model)
+        assert has_instants(model), file
+        with refusing_instants(model):
+            from_disk(model(), tmp_path)
     assert any(one.counterexamples for one in small())
 
 

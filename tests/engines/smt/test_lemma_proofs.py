@@ -28,6 +28,7 @@ from tests.engines.smt import ending_models, far_lamports
 from tests.engines.smt.ending_models import FLAWED, SOUND
 from tests.generation.drawing import strategy_of
 from tests.generation.examples import batches, map_examples
+from tests.models.verdicts import refusing_instants
 from tests.random_cases import some
 from tests.random_models import RandomModel
 
@@ -256,7 +257,8 @@ def test_random_protocols(seeds: range) -> None:
 @pytest.mark.parametrize("name", some(sorted(shipped_mistakes()), 1))
 def test_no_shipped_mistake_is_proved(name: str) -> None:
     mistake = shipped_mistakes()[name]
-    assert proved(mistake(**parameters_from_keywords(mistake, mistake.where)), (mistake.shows,)) == {}
+    with refusing_instants(mistake):
+        assert proved(mistake(**parameters_from_keywords(mistake, mistake.where)), (mistake.shows,)) == {}
 
 
 @pytest.mark.middle

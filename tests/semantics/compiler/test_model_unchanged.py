@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import nullcontext
 from copy import copy
 
 import pytest
@@ -9,7 +10,8 @@ import pytest
 from conclave import Counter, Election, Map, Range, Var, check, invariant, rule, when
 from conclave.checking.loading.find_model import find_model, shipped_models
 from conclave.language.data.counters import normal_form
-from conclave.language.timeouts.timing import TIMING
+from conclave.language.timeouts.timing import TIMING, TooManyTicks
+from conclave.language.timers import has_instants
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.interpreter import Interpreter
 
@@ -32,7 +34,8 @@ def test_compiling_changes_no_attribute(name):
     outcomes = Interpreter(model).outcomes(model.dump())
     model.load(next((outcome.state for outcome in outcomes if outcome.state), model.dump()))
     before = attributes(model)
-    compile_model(model)
+    with pytest.raises(TooManyTicks, match="only zones") if has_instants(model) else nullcontext():
+        compile_model(model)
     assert attributes(model) == before
 
 
