@@ -15,6 +15,7 @@ from conclave.language.model import Model
 from conclave.language.rules import FairnessGroup, Pace
 from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE
 from conclave.semantics.results.verdict import Run
@@ -40,9 +41,10 @@ def tick_features(request: Request, engine: str = EXPLORER) -> Iterator[TickFeat
         return
     if request.model.parameters.get(RESOLUTION, AUTOMATIC) != AUTOMATIC and not request.prefers_zones:
         yield TickFeature(f"{RESOLUTION}= asks for that", "leave it out")
+    without_option = "leave it out" if has_instants(request.model) else f"leave it out, or {ROUND_DURATIONS}"
     for name, value in request.options.items():
         if value and name not in _OPTIONS_OF_ZONES:
-            yield TickFeature(f"--{name.replace('_', '-')} needs single states", f"leave it out, or {ROUND_DURATIONS}")
+            yield TickFeature(f"--{name.replace('_', '-')} needs single states", without_option)
     yield from _of_model(request.model)
     for temporal, formula in request.selection.temporal:
         if any("=" in text and _names_message(request.model, text) for text in steps_of(formula)):
@@ -62,8 +64,7 @@ def require_zones(request: Request, engine: str) -> None:
         request = replace(request, options={})
         engine = EXPLORER
     for cause, way_round in tick_features(request, engine):
-        remedy = way_round.removesuffix(f", or {ROUND_DURATIONS}")
-        raise UsageError(f"a model with an Instant needs zones, but {cause}: {remedy}")
+        raise UsageError(f"a model with an Instant needs zones, but {cause}: {way_round}")
 
 
 def _names_message(model: Model, text: str) -> bool:

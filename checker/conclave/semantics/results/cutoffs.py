@@ -42,11 +42,7 @@ class Cutoff:
     @property
     def can_be_widened(self) -> bool:
         """Whether ``--wider`` applies to it."""
-        return self.kind in HORIZON_KINDS or self.kind in (
-            CutoffKind.STALL,
-            CutoffKind.EARLY_TIMEOUTS,
-            CutoffKind.OFFSETS,
-        )
+        return self.kind in {*HORIZON_KINDS, CutoffKind.STALL, CutoffKind.EARLY_TIMEOUTS, CutoffKind.OFFSETS}
 
 
 def cutoff_while(kind: CutoffKind, condition: str) -> Cutoff:
