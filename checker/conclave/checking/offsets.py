@@ -133,6 +133,8 @@ def _conditions(system: TransitionSystem) -> Iterator[Expr]:
     for step in system.instances:
         if not is_clock_step(system.rules[step.rule]):
             yield from (step.guard, step.error)
+    if system.start is not None:
+        yield from (system.start.value, system.start.error)
     yield from (step.condition for step in system.cut_off)
     if (deadlines := system.deadlines) is not None:
         yield from (part for timer in deadlines.timers.values() for part in timer[1:])

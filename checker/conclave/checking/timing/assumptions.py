@@ -61,12 +61,28 @@ def _assumptions_on_clock(model: Model, clock: Timing) -> Iterator[Assumption]:
             yield Assumption(AssumptionKind.NO_DRIFT, name, text=text)
     if has_instants(model):
         yield Assumption(AssumptionKind.WHOLE_UNITS, text="clocks show whole units")
+        yield from _assumptions_on_wall_clocks(model)
     if clock.outages:
         limit = outage_limit(model)
         text = f"a fault that ends with {' or '.join(clock.outages)} lasts at most {limit} (see {LONGEST_OUTAGE}=)"
         yield Assumption(AssumptionKind.LONGEST_OUTAGE, covered=limit, text=text)
     if clock.links:
         yield from assumptions_on_links(model)
+
+
+def _assumptions_on_wall_clocks(model: Model) -> Iterator[Assumption]:
+    from conclave.language.faults.skew import has_skew_parameter, may_read_wall_clock, may_use_start, skew_of
+    from conclave.language.timeouts.rates import drift_rate_of
+
+    if not may_read_wall_clock(type(model)):
+        return
+    if has_skew_parameter(model) and not skew_of(model):
+        yield Assumption(AssumptionKind.WALL_CLOCKS, "agree", text="wall clocks agree (see skew=)")
+    if skew_of(model) and may_use_start(model):
+        text = "no wall clock is ever behind START plus the real time"
+        yield Assumption(AssumptionKind.WALL_CLOCKS, "not behind", text=text)
+    if drift_rate_of(model):
+        yield Assumption(AssumptionKind.NO_DRIFT, "now", text="drift_rate does not affect now(), the wall clock")
 
 
 def assumptions_on_links(model: Model, has_any_stall: bool = False) -> Iterator[Assumption]:

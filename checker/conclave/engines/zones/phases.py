@@ -308,8 +308,16 @@ class Phases:
             deadlines=deadlines,
             predicates=predicates,
             later_predicates=later,
+            start=original.start and self._at_start(original.start),
             compile_predicate=compile_predicate,
         )
+
+    def _at_start(self, condition: Predicate) -> Predicate:
+        """Return an initial condition with the first readings of the clocks. It sees exact times, so it has no cuts."""
+        terms = self._terms
+        readings = {self._values[cell]: terms.int(ORIGIN) for cell in self.presents}
+        value, error = (substitute(terms, part, {}, readings) for part in (condition.value, condition.error))
+        return replace(condition, value=value, error=error)
 
     def _step(self, step: Instance) -> Instance:
         self._comparisons.place = self.original.rules[step.rule].method

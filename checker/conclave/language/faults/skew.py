@@ -10,9 +10,11 @@ from typing import Any, TypeVar
 
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.language.classes.bound_rules import Rule, RuleParameter
+from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.data.domains import Anything, Bool, Map
 from conclave.language.data.types import IntType, MapType, Plain
 from conclave.language.data.variant import copy_model, variant_of
+from conclave.language.instants import instant_leaves, is_reading
 from conclave.language.params import UNLIMITED, Parameter
 from conclave.language.rules import Fairness, RuleKind, when
 from conclave.language.timeouts.clock import HiddenVariable
@@ -56,8 +58,9 @@ class OffsetType(IntType):
 def declare_skew(cls: Any) -> None:
     """Add the parameters to a class with instants. A ``Param`` with a whole number sets the default of each."""
     has_own_clock = not getattr(cls, "__has_now__", False)
+    applies_own_skew = hasattr(cls, SKEW) and SKEW in reachable_names(cls, ["now"])
     skew = _parameter(cls, SKEW, "the most by which two wall clocks differ", _MAX_SKEW)
-    if skew is None or has_own_clock:
+    if skew is None or has_own_clock or applies_own_skew:
         return
     cls.declared_parameters[SKEW] = skew
     if not hasattr(cls, SKEW):
@@ -101,6 +104,21 @@ def clock_steps_of(model: Any) -> int:
     return int(model.parameters[CLOCK_STEPS]) if has_skew_parameter(model, CLOCK_STEPS) else 0
 
 
+def may_read_wall_clock(cls: Any) -> bool:
+    return bool(cls.__has_now__) and "now" in names_read(cls, SKEW)
+
+
+def may_use_start(model: Any) -> bool:
+    """Return whether the model's code names ``START``, or one of its variables begins with it."""
+    declared = (model.initial_values[name] for name in model.declared_variables)
+    return "START" in names_read(type(model), SKEW) or any(
+        is_reading(values.type.split(value)[leaf])
+        for values in declared
+        for leaf, _ in instant_leaves(values.type)
+        for value in values.listed
+    )
+
+
 def tried_offsets(model: Any) -> tuple[int, ...]:
     """Return the offsets that a wall clock may have, in ascending order."""
     skew = skew_of(model)
@@ -121,7 +139,8 @@ def offsets_for_reading(model: Any) -> tuple[int, ...]:
     """Return ``tried_offsets``. Raise ``ModelMistake`` if an initial value asks, since no offset is chosen by then."""
     is_initializing = "rules" in vars(model) and "initial_values" not in vars(model)
     if is_initializing and skew_of(model):
-        raise ModelMistake(f"with {SKEW}, an initial value cannot read a wall clock", "write START in place of now()")
+        remedy = "write START, which has no offset, or store now() in a first step with prompt=True"
+        raise ModelMistake(f"with {SKEW}, an initial value cannot read a wall clock", remedy)
     return tried_offsets(model)
 
 

@@ -5,7 +5,7 @@ over the updates of all steps, and includes every reachable state. It ignores on
 ``START`` and 0 go with any clock. All wall clocks count as one.
 
 A cell may hold the readings of several clocks, as ``expires_at`` does beside a ``holder``. Such a cell gets *tags*: the
-small cells that are written with it. The analysis then keeps the values of the tags together with each clock.
+small cells that are written or tested whenever it is set. The analysis keeps their values together with each clock.
 """
 
 from collections import Counter, defaultdict
@@ -15,15 +15,16 @@ from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelMistake, Position
-from conclave.language.data.types import ScalarLeaf
+from conclave.language.data.initial_values import declared_values
+from conclave.language.data.types import ORIGIN, Plain, ScalarLeaf
 from conclave.language.diagnostics.source_positions import class_position
-from conclave.language.instants import NODE_CLOCKS, WALL_CLOCK
+from conclave.language.instants import NODE_CLOCKS, WALL_CLOCK, clock_variables, instant_leaves
 from conclave.language.model import Model
 from conclave.language.timeouts.rates import drift_rate_of
 from conclave.semantics.compiler.context import Cells
 from conclave.semantics.compiler.instant_uses import InstantUses
 from conclave.semantics.compiler.time_forms import Form
-from conclave.semantics.transitions.expr import Expr, Op, Terms, postorder
+from conclave.semantics.transitions.expr import Expr, Op, Terms, cells_in, postorder
 from conclave.semantics.transitions.substitution import substitute
 from conclave.semantics.transitions.system import Instance, Predicate, TransitionSystem
 
@@ -60,6 +61,7 @@ class Provenance:
         self._compared_with = defaultdict[int, set[int]](set)
         self._copied_to = defaultdict[int, set[int]](set)
         self._harmless: set[Expr] = set()
+        self._initial_readings = [*_initial_readings(model, cells)]
 
         self._tags = defaultdict[int, list[Expr]](list)
         self._propagate()
@@ -85,6 +87,9 @@ class Provenance:
     def _propagate(self) -> None:
         self._holdings = {cell: {_Holding(_ANY_CLOCK, (None,) * len(self._tags[cell]))} for cell in self._instants}
         self._holdings |= {clock: {_Holding(clock)} for clock in self._uses.clocks}
+        for cell, clock in self._initial_readings:
+            tags = product(*(_initial_leaves(self._model, self._cells, tag.data) for tag in self._tags[cell]))
+            self._holdings[cell] |= {_Holding(clock, values) for values in tags}
         transfers = [transfer for cell in self._instants for transfer in self._transfers(cell)]
         readers = defaultdict(list)
         for number, (cell, _, form, _) in enumerate(transfers):
@@ -132,12 +137,14 @@ class Provenance:
             yield {cell: holding.clock for cell, holding in chosen.items()}, terms.and_(*tests)
 
     def _tags_of(self, cell: int) -> list[Expr]:
-        written = [
-            set(step.own_updates)
-            for _, step, form, _ in self._transfers(cell)
-            if any(source != cell for source, _ in form.times)
-        ]
-        candidates = (self._cells.cells[number] for number in sorted(set.intersection(*written)))
+        writes = Counter[int]()
+        involved = set(range(len(self._cells.cells)))
+        for _, step, form, condition in self._transfers(cell):
+            if any(source != cell for source, _ in form.times):
+                writes.update(step.own_updates.keys())
+                involved &= step.own_updates.keys() | cells_in([step.guard, condition])
+        most_written_first = sorted(involved, key=lambda number: (-writes[number], number))
+        candidates = (self._cells.cells[number] for number in most_written_first)
         tags = [
             self._cells.read(one.number, set())
             for one in candidates
@@ -253,6 +260,39 @@ class Provenance:
             return name
         network, is_message, _ = cells[cell].name.partition("#")
         return f"a reading of {name} (in {f'a message, {network}' if is_message else cells[cell].name})"
+
+
+def _initial_readings(model: Model, cells: Cells) -> Iterator[tuple[int, int]]:
+    """Yield each cell whose ``initial=`` reads a clock, with that clock: the cell moves when the clock does."""
+    first = {name: typ.first for name, typ in model.variables.items()}
+    first |= {name: model.initial_values[name].listed[0] for name in clock_variables(model)}
+    unmoved = _initial_instants(model, cells, first)
+    for name in clock_variables(model):
+        clocks = cells.places[name].rows[0]
+        for clock in clocks:
+            readings = model.variables[name].join([ORIGIN + (other == clock) for other in clocks])
+            moved = _initial_instants(model, cells, first | {name: readings})
+            yield from ((cell, clock) for cell in moved if moved[cell] != unmoved[cell])
+
+
+def _initial_instants(model: Model, cells: Cells, state: Mapping[str, Plain]) -> dict[int, list[int]]:
+    """Return the initial values of each declared instant, if ``initial=`` is evaluated in a state."""
+    instants = {}
+    with model.in_no_state():  # this restores the current state
+        model.load(tuple(state.values()))
+        for name, declaration in model.declared_variables.items():
+            typ = model.variables[name]
+            if leaves := dict(instant_leaves(typ)):
+                values = [*map(typ.split, declared_values(typ, declaration, model))]
+                instants |= {cells.places[name].rows[0][leaf]: [value[leaf] for value in values] for leaf in leaves}
+    return instants
+
+
+def _initial_leaves(model: Model, cells: Cells, cell: int) -> set[int | None]:
+    """Return the initial values of a cell; None stands for any."""
+    name = cells.cells[cell].variable
+    leaf = cells.places[name].rows[0].index(cell)
+    return {model.variables[name].split(value)[leaf] for value in model.initial_values[name].listed} or {None}
 
 
 def _net_factors(form: Form, clocks: Mapping[int, int]) -> Counter[int]:

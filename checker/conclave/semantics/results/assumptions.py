@@ -27,6 +27,8 @@ class AssumptionKind(Enum):
     NO_DRIFT = "no drift"
     OFFSETS = "clock offsets"
     """Only some offsets of wall clocks are tried. A verdict has this as a cutoff, and suites store it as such."""
+    WALL_CLOCKS = "wall clocks"
+    """They agree, or none is behind ``START``."""
     WHOLE_UNITS = "whole units"
     """A clock shows whole numbers, so no reading lies strictly between two neighboring ones."""
     LATENCY = "latency"

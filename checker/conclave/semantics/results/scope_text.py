@@ -153,7 +153,8 @@ def _fault_phrases(model: Model) -> list[str]:
         from conclave.language.timeouts.rates import drift_rate_of, show_rate
 
         if rate := drift_rate_of(model):
-            phrases.append(f"clocks up to {show_rate(rate)} fast or slow")
+            clocks = "monotonic clocks" if has_instants(model) else "clocks"
+            phrases.append(f"{clocks} up to {show_rate(rate)} fast or slow")
     if model.parameters.get("order") is Order.ANY:
         phrases.append("reordering links")
     if model.parameters.get("links") is Topology.ANY:
