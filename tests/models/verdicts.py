@@ -7,6 +7,7 @@ from contextlib import AbstractContextManager, nullcontext
 import pytest
 
 from conclave.base.errors import UsageError
+from conclave.checking.loading.find_model import shipped_mistakes
 from conclave.checking.run_engine import run_engine
 from conclave.language.model import Model
 from conclave.language.timers import has_instants
@@ -33,6 +34,12 @@ def length_of_refutation(model: Model, name: str) -> int:
     assert verdict.outcome is Outcome.VIOLATED
     assert verdict.trace is not None
     return len(verdict.trace)
+
+
+def mistake_names() -> list[str]:
+    """Return the shipped mistakes, with those that most engines refuse last, so that a sample begins with a search."""
+    mistakes = shipped_mistakes()
+    return sorted(mistakes, key=lambda name: has_instants(mistakes[name]))
 
 
 def refusing_instants(model: type[Model]) -> AbstractContextManager[object]:

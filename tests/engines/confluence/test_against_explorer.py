@@ -11,7 +11,7 @@ import pytest
 from conclave import Actor, check, invariant
 from conclave.base.deadline import Cause
 from conclave.checking.adapters.por import proof
-from conclave.checking.loading.find_model import find_model, shipped_mistakes
+from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.engines.bdd import forking
 from conclave.engines.search.symmetry import symmetry_reduction
@@ -22,7 +22,7 @@ from conclave.semantics.results.verdict import Outcome
 from tests.engines.confluence.protocols import pinned_protocol, protocols
 from tests.generation.examples import batches, map_examples
 from tests.models.caught import CAUGHT
-from tests.models.verdicts import refusing_instants
+from tests.models.verdicts import mistake_names, refusing_instants
 from tests.random_cases import large, some
 from tests.random_models import RandomModel
 from tests.systems.actors.copying import generated
@@ -129,7 +129,7 @@ def test_seeded_mistakes_are_found(catch) -> None:
     assert run.verdict(catch.violates).outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR)
 
 
-@pytest.mark.parametrize("name", some(list(shipped_mistakes()), 1))
+@pytest.mark.parametrize("name", some(mistake_names(), 1))
 def test_shipped_mistakes_are_found(name: str) -> None:
     mistake = find_model(name)
     model = mistake(**parameters_from_keywords(mistake, mistake.where))

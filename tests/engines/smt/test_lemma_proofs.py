@@ -28,7 +28,7 @@ from tests.engines.smt import ending_models, far_lamports
 from tests.engines.smt.ending_models import FLAWED, SOUND
 from tests.generation.drawing import strategy_of
 from tests.generation.examples import batches, map_examples
-from tests.models.verdicts import refusing_instants
+from tests.models.verdicts import mistake_names, refusing_instants
 from tests.random_cases import some
 from tests.random_models import RandomModel
 
@@ -254,7 +254,7 @@ def test_random_protocols(seeds: range) -> None:
 # Mistakes and mutants of the shipped models.
 
 
-@pytest.mark.parametrize("name", some(sorted(shipped_mistakes()), 1))
+@pytest.mark.parametrize("name", some(mistake_names(), 1))
 def test_no_shipped_mistake_is_proved(name: str) -> None:
     mistake = shipped_mistakes()[name]
     with refusing_instants(mistake):

@@ -19,6 +19,7 @@ from conclave.command.main import main
 from conclave.language.faults.clocks import Clocks
 from conclave.language.faults.links import UnreliableLinks
 from conclave.language.model import Model
+from conclave.language.timers import has_instants
 from conclave.regression.faults.faults import faults_of, switched_off
 from conclave.regression.faults.job import _provisional
 from conclave.semantics.interpreter.interpreter import Interpreter
@@ -27,7 +28,7 @@ from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import cases, middle, some
 
 BUDGETS = {"pauses": "pauses_left", "hangs": "hangs_left", "drift": "drift_left"}
-BOOKKEEPING = {"paused", "hung", "_stop_hanging_waited", "_timeout_is_due", *BUDGETS.values()}
+BOOKKEEPING = {"paused", "hung", "_stop_hanging_waited", "_timeout_is_due", "_slow_links_left", *BUDGETS.values()}
 """The variables that only record that a fault has happened: also for how long, and that its step has ended a tie."""
 
 HELPERS = """
@@ -157,6 +158,14 @@ def assert_same_states(cls: type[Model], not_tried: Any, **given: Any) -> None:
             assert states_of(fit_sizes(cls(**{**values, **faults[name].values}))) == expected, name
 
 
+def times_in_seconds(cls: type[Model]) -> dict[str, int]:
+    """Shorten the times of a model with instants, whose first levels would otherwise have only ticks of 1 ms."""
+    if not has_instants(cls):
+        return {}
+    defaults = {name: parameter.default for name, parameter in cls.declared_parameters.items()}
+    return {name: math.ceil(value / 1000) for name, value in defaults.items() if type(value) is int and value >= 100}
+
+
 def _budget_of(parameter: str) -> Callable[[Model], Any]:
     return lambda model: model.parameters[parameter]
 
@@ -166,7 +175,7 @@ def test_shipped_models_have_the_same_states_with_a_fault_that_is_not_tried(name
     """The faults that a model of rules refuses are known before any row gets time."""
     cls = find_model(name)
     n = 3 if name in ("franklin", "hirschberg-sinclair") else 2  # a node needs two different neighbors
-    assert_same_states(cls, check_faults(name, n=n, seconds=0).not_tried, n=n)
+    assert_same_states(cls, check_faults(name, n=n, seconds=0).not_tried, n=n, **times_in_seconds(cls))
 
 
 @pytest.mark.parametrize("name", some(["lamport", "raft"], 1))
