@@ -125,3 +125,25 @@ def test_a_run_replays_only_with_its_rates(tmp_path, capsys) -> None:
         capsys.readouterr()
         main(["replay", saved, f"drift_rate={rate}"])
         assert ("still violated" in capsys.readouterr().out) == is_violated
+
+
+def test_a_run_in_which_an_idle_timeout_is_nearly_due() -> None:
+    class Answered(Key):
+        """The successor leads 10100 after the request at the earliest, so the border is 9900."""
+
+        asked = Map(Election.Node, Optional(Instant))
+
+        @timeout(i=Election.Node, after=(2000, 4400))
+        def poll(self, i):
+            when(self.asked[i] is None)
+            if self.store_time() >= self.key:
+                self.key = self.store_time() + 10000
+                self.asked[i] = self.monotonic(i)
+
+        @timeout(i=Election.Node, after=(100, 3000))
+        def answer(self, i):
+            when(self.asked[i] is not None)
+            self.until[i] = self.asked[i] + self.lease
+            self.asked[i] = None
+
+    assert signs(Answered(drift_rate="1%", lease=9904), "uniqueness") == "✗"

@@ -7,6 +7,7 @@ its timers are in the phases of the path. The interpreter takes every step and w
 from collections import Counter
 from collections.abc import Iterable
 from contextlib import suppress
+from typing import NamedTuple
 
 from conclave.engines.zones.automaton import Kind, Move
 from conclave.engines.zones.concrete import ConcreteRun
@@ -22,8 +23,21 @@ from conclave.language.timeouts.waits import has_drifting_timers, wait
 from conclave.semantics.transitions.evaluate_expr import evaluate
 from conclave.semantics.transitions.system import CellState
 
-_LATENESSES = (0, 2, 8)
-"""A schedule takes each step as early as it can, so rounding may put a later one just ahead of its crossing."""
+
+class _Lateness(NamedTuple):
+    """How a run departs from the delays of its schedule.
+
+    ticks: what is added to each delay, as far as the deadlines and the phases allow.
+    ends_at_crossing: whether the time after a crossing counts from it, however late the steps before it were.
+    """
+
+    ticks: int
+    ends_at_crossing: bool = False
+
+
+_ON_TIME = _Lateness(0)
+_LATENESSES = (_ON_TIME, _Lateness(2), _Lateness(8), *(_Lateness(ticks, True) for ticks in (2, 8, 64)))
+"""A schedule takes each step as early as it can, so rounding may put a deadline just ahead of a crossing or a step."""
 
 
 def run_of(space: ZoneSpace, model: Model, schedule: Schedule) -> ConcreteRun:
@@ -35,7 +49,7 @@ def run_of(space: ZoneSpace, model: Model, schedule: Schedule) -> ConcreteRun:
         raise Undecided("a path over folded links need not be a run")
     if not has_drifting_timers(model):
         return _following(ConcreteRun(space, model, schedule.start), schedule)
-    for lateness in _LATENESSES if fixed_rates(model) else (0,):
+    for lateness in _LATENESSES if fixed_rates(model) else (_ON_TIME,):
         with suppress(UnrealPath):
             return _following(_DriftingRun(space, model, schedule.start, lateness), schedule)
     raise UnrealPath
@@ -51,7 +65,7 @@ def _following(run: ConcreteRun, schedule: Schedule) -> ConcreteRun:
 class _DriftingRun(ConcreteRun):
     """Raises ``UnrealPath`` if the clocks of the model put the events into another order."""
 
-    def __init__(self, space: ZoneSpace, model: Model, start: int, lateness: int) -> None:
+    def __init__(self, space: ZoneSpace, model: Model, start: int, lateness: _Lateness) -> None:
         super().__init__(space, model, start)
         assert self._phases is not None
         self._times = self._phases.times
@@ -60,7 +74,6 @@ class _DriftingRun(ConcreteRun):
         self._cuts = self._phases.cuts
         self._phase_of = self._phases.phase_of
         self._lateness = lateness
-        """The ticks that are added to each delay, as far as the deadlines and the phases allow."""
         self._delay = 0
         self._crossed: Counter[int | None] = Counter()
         """The cuts that the path has crossed since the last step, for each time."""
@@ -71,11 +84,13 @@ class _DriftingRun(ConcreteRun):
 
     def _wait(self, ticks: int) -> None:
         if ticks:
-            self._delay += ticks + self._lateness
+            self._delay += ticks + self._lateness.ticks
 
     def _take_move(self, location: int, move: Move) -> None:
         if move.kind is Kind.CROSSING:
             self._crossed.update(bound.slot.cell for bound in move.bounds if not bound.is_upper)
+            if self._lateness.ends_at_crossing:
+                self._delay = 0
         elif move.kind is Kind.STEP:
             self._catch_up()
             for _ in range(MAX_LAG):
@@ -114,9 +129,12 @@ class _DriftingRun(ConcreteRun):
     def _catch_up(self) -> None:
         """Wait until the crossings have happened, and then for as much of the delay as these phases allow."""
         goal = {cell: phase - self._crossed[cell] for cell, phase in self._present_phases().items()}
+        delay = self._delay
         while self._present_phases() != goal:
             if not self._pass(None, goal):
                 raise UnrealPath
+        if self._lateness.ends_at_crossing:
+            self._delay = delay
         while self._delay > 0 and self._is_waiting and self._pass(self._delay, goal):
             pass
         self._delay = 0
