@@ -153,7 +153,7 @@ def _module_of(frame: FrameType) -> str:
 def _is_sorting(frame: FrameType | None) -> bool:
     """Return whether a type computes the key that orders a bag. A proof compares the numbers in bags itself."""
     while frame is not None and _module_of(frame) in _TYPES:
-        if frame.f_code is types.Type.pack.__code__:
+        if frame.f_code is types.Type.scalars.__code__:
             return True
         frame = frame.f_back
     return False

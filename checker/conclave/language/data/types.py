@@ -174,6 +174,10 @@ class Type:
             shift += leaf.bits
         return packed
 
+    def sort_key(self) -> Callable[[Plain], Any]:
+        """Return a key for the order of ``pack``. It only compares instants, which a reading can follow."""
+        return (lambda value: self.scalars(value)[::-1]) if holds_instants(self) else self.pack
+
     def unpack(self, packed: int) -> Plain:
         leaves = []
         for leaf in self.scalar_leaves:
@@ -672,9 +676,7 @@ class BagType(Type):
 
     def canonical(self, elements: Sequence[Plain]) -> Plain:
         """Return the bag of ``elements`` in canonical order."""
-        if holds_instants(self):  # the same order, but by comparisons, which a reading can follow
-            return tuple(sorted(elements, key=lambda one: self.element_type.scalars(one)[::-1], reverse=True))
-        return tuple(sorted(elements, key=self.element_type.pack, reverse=True))
+        return tuple(sorted(elements, key=self.element_type.sort_key(), reverse=True))
 
     def contains(self, value: Plain) -> bool:
         fits = isinstance(value, tuple) and len(value) <= self.most

@@ -326,7 +326,7 @@ class Interpreter:
                 if links.order is Order.FIFO:
                     deliverable = queue[:1]
                 else:
-                    deliverable = sorted(set(queue), key=links.carries.pack)
+                    deliverable = sorted(set(queue), key=links.carries.sort_key())
                 ends = (Argument(target_name, links.node, target), Argument(source_name, links.node, source))
                 yield ends, [Argument(message_name, links.carries, message) for message in deliverable]
 

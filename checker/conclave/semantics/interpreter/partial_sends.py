@@ -27,7 +27,7 @@ def _take_back(model: Model, network: str, step: Step) -> None:
     link = getattr(model, network).queue(source, target)
     last_sent = getattr(model, links.last_sent)[source][target]
 
-    messages = sorted(last_sent.plain, key=links.carries.pack) if slot else last_sent.plain
+    messages = sorted(last_sent.plain, key=links.carries.sort_key()) if slot else last_sent.plain
     from_end = slot[0] if slot else 0
     if from_end >= len(messages):
         raise Disabled
