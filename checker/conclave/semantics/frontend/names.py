@@ -109,6 +109,12 @@ def missing_member(model: Model, name: str, node: core.Node) -> ModelMistake:
         remedy = f"write {name} = Map(...), not {name}: Map(...), in the body of the class"
         return node.refuse(f"{name} is annotated, but not declared", remedy)
 
+    from conclave.language.instants import NODE_CLOCKS, PARTY_CLOCKS, WALL_CLOCK
+
+    if name in (WALL_CLOCK, NODE_CLOCKS, PARTY_CLOCKS):
+        problem = f"{cls.__name__} reads a clock, but has no Instant"
+        return node.refuse(problem, "declare one, such as started = Var(Instant, initial=START)")
+
     if name == "send" and model.networks:
         remedy = " or ".join(f"self.{network}.send" for network in model.networks)
         return node.refuse(f"{cls.__name__} has no send", f"write {remedy}")
