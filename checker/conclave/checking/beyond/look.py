@@ -45,6 +45,7 @@ from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property
 from conclave.language.timeouts.waits import has_fine_ticks
+from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.number_slots import reaches_bound
 from conclave.semantics.interpreter.random_states import random_initial_state
 from conclave.semantics.requests.property_selection import select_properties
@@ -58,6 +59,9 @@ from conclave.semantics.traces.widened_model import embed_state, has_bound
 
 _RESERVE = 0.5
 """The share of the remaining steps that one attempt at a loop leaves. With 0, one hard proof starves the others."""
+
+_COST_OF_INSTANTS = 5
+"""With instants, no state recurs, so each wait asks all guards anew."""
 
 _MAX_WALKS = 400
 """Since the last walk that came closer to a bound. This ends a tiny model, whose known steps cost almost no work. If it
@@ -181,7 +185,7 @@ def _walked(model: Model, sample: Sample, unbounded: Unbounded) -> "_Search":
 
 def _walked_with_room(model: Model, sample: Sample, unbounded: Unbounded) -> "_Search":
     """Return a search that has taken the walks in the interpreter. It begins again whenever a type is extended."""
-    work = Work(budgets.BRIEF_WALK_STEPS if sample.is_brief else budgets.WALK_STEPS)
+    work = Work(_affordable(model, budgets.BRIEF_WALK_STEPS if sample.is_brief else budgets.WALK_STEPS))
     lifted = _lifted(model, sample)
     extensible = extensible_ranges(lifted) | extensible_capacities(lifted)
     extensible = {name: size for name, size in extensible.items() if name not in sample.ranges}
@@ -202,6 +206,11 @@ def _walked_with_room(model: Model, sample: Sample, unbounded: Unbounded) -> "_S
         else:
             extensible.clear()
             return search
+
+
+def _affordable(model: Model, steps: int) -> int:
+    """Return the steps of this model that take about as long as so many ordinary ones."""
+    return steps // _COST_OF_INSTANTS if has_instants(model) else steps
 
 
 def _lifted(model: Model, sample: Sample) -> Model:
@@ -300,13 +309,13 @@ class _Search:
         """
         work = self._stepper.work
         try:
-            with work.separately(budgets.SETTLING_WALK_STEPS), suppress(OutOfWork):
+            with work.separately(_affordable(self._model, budgets.SETTLING_WALK_STEPS)), suppress(OutOfWork):
                 for number in range(_SETTLING_WALKS):
                     if searches := [search for search in self._liveness.values() if not search.is_done]:
                         with suppress(ModelFault):
                             self._settle(searches, _DISTURBANCES[number % len(_DISTURBANCES)])
         except TypeTooSmall:
-            work.steps = budgets.WALK_STEPS  # The whole search begins again.
+            work.steps = _affordable(self._model, budgets.WALK_STEPS)  # The whole search begins again.
             raise
 
     def _settle(self, searches: Collection[LoopSearch], disturbances: int) -> None:

@@ -21,7 +21,7 @@ from conclave.engines.liveness.graph.step_names import parse_step_names
 from conclave.engines.liveness.horizon.obligations import ProgressObligation, progress_obligations
 from conclave.engines.liveness.ltl.lasso_check import ObservedRun, Position, evaluate
 from conclave.language.formulas.formula import Formula, atoms_of, steps_of
-from conclave.semantics.interpreter.growth import growth_between, shape_of
+from conclave.semantics.interpreter.growth import growth_between, loop_key, shape_of
 from conclave.semantics.traces.absolute_counters import loop_growth
 from conclave.semantics.traces.random_loops import chooses_at_random
 
@@ -187,7 +187,8 @@ class LoopSearch:
     def _prove(self, walk: Walk, start: int, growing: dict[str, int]) -> Repetition:
         model = self._stepper.model
         entry = walk.vertices[start].state
-        if shape_of(model, entry) != shape_of(model, walk.last.state):  # A history grows.
+        first_shape, last_shape = (loop_key(model, shape_of(model, state)) for state in (entry, walk.last.state))
+        if first_shape != last_shape:  # A history grows.
             return Repetition.UNDECIDED
         growth = growth_between(model, entry, walk.last.state)
         moves = walk.moves(start)

@@ -3,6 +3,8 @@
 The interpreter executes the loop on linear numbers. One execution covers all k up to the first at which a comparison
 changes its answer, and the next execution starts there. It also evaluates the formula's atoms and every guard, so the
 run violates the formula and is fair if its first round says so.
+
+Instants keep their values of the first round in each execution, and ``endless_time.py`` proves that they may advance.
 """
 
 from collections.abc import Collection, Hashable, Sequence
@@ -13,12 +15,13 @@ from conclave.base.errors import ModelFault
 from conclave.checking.lifted.choices import chooses_among_growing, runs_out_of_choices
 from conclave.checking.lifted.linear_numbers import NotLinear, Validity, coefficients, linear
 from conclave.checking.lifted.stepper import Move, Stepper, Vertex
-from conclave.engines.counterexamples.confirm import Observer
+from conclave.engines.counterexamples.confirm import Observer, predicates_of
 from conclave.engines.liveness.ltl.lasso_check import ObservedRun, starved_groups
 from conclave.language.data.types import BagType, Plain, Type
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
+from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.growth import numbers_in, numbers_of, shape_of, with_numbers
 from conclave.semantics.traces.pumping import parts_of
 
@@ -73,13 +76,21 @@ def prove_repetition(
     observer = Observer(model)
     numbers = list(zip(numbers_of(model, entry), growth, strict=True))
 
-    def state_in_round(k: int, validity: Validity) -> State:
-        return with_numbers(model, entry, [linear(start + slope * k, slope, validity) for start, slope in numbers])
+    def state_in_round(k: int, validity: Validity, rest: State = entry) -> State:
+        return with_numbers(model, rest, [linear(start + slope * k, slope, validity) for start, slope in numbers])
 
     first = 0
     patterns = set()
+    end = entry
     try:
         for _ in range(_MAX_EXECUTIONS):
+            if has_instants(model):
+                plain = with_numbers(model, entry, [start + slope * first for start, slope in numbers])
+                shifted = _shifted_end(stepper, plain, moves, formula)
+                if shifted is None:
+                    return Repetition.ENDS
+                end = end if first else shifted
+
             validity = Validity()
             executed = _execute(stepper, state_in_round(first, validity), moves)
             if executed is None:
@@ -87,9 +98,9 @@ def prove_repetition(
             loop, last = executed
             positions = [observer.observe_atoms(state, step, formula) for state, step in loop]
             patterns.add(tuple((position.atoms, position.steps) for position in positions))
-            if len(patterns) > 1 or shape_of(model, last) != shape_of(model, entry):
+            if len(patterns) > 1 or shape_of(model, last) != shape_of(model, end):
                 return Repetition.ENDS
-            if last != state_in_round(first + 1, validity):
+            if last != state_in_round(first + 1, validity, end):
                 return Repetition.UNDECIDED
 
             _compare_messages(model, [state for state, _ in loop], validity)
@@ -103,6 +114,17 @@ def prove_repetition(
     except (NotLinear, ModelFault):
         return Repetition.UNDECIDED
     return Repetition.UNDECIDED
+
+
+def _shifted_end(stepper: Stepper, entry: State, moves: Sequence[Move], formula: Formula) -> State | None:
+    """Return the state after one round; None unless the round stays the same however far the clocks advance."""
+    from conclave.semantics.interpreter.endless_time import repeats_forever
+
+    if (executed := _execute(stepper, entry, moves)) is None:
+        return None
+    loop, last = executed
+    states, steps = zip(*loop, strict=True)
+    return last if repeats_forever(stepper.interpreter, [*states, last], steps, predicates_of(formula)) else None
 
 
 def _may_lack_choices(model: Model, loop: Sequence[tuple[State, Step]]) -> bool:

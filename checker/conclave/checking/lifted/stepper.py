@@ -24,8 +24,8 @@ from conclave.language.formulas.formula import Atom, Formula
 from conclave.language.model import Model, Rule, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Argument, Step
-from conclave.language.timeouts.waits import has_fine_ticks, has_waits, tick_of, ticks_of, wait
-from conclave.semantics.interpreter.growth import outline_of, shape_of
+from conclave.language.timeouts.waits import has_fine_ticks, has_phases, has_waits, tick_of, ticks_of, wait
+from conclave.semantics.interpreter.growth import loop_key, outline_of, shape_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.remembering import RememberingInterpreter
 from conclave.semantics.interpreter.waiting import possible_ticks, ticks_to_wait
@@ -194,6 +194,8 @@ class Stepper:
         self.work = work
         self.extensible = extensible
         self.interpreter = MeteredInterpreter(model, work)
+        if has_phases(model):  # a proof must see every comparison
+            self.interpreter.stretches.remembers = False
         self._walking = _WalkingInterpreter(model, work)
         rules = [rule for rule in model.rules if not _is_switched_off(model, rule)]
         self.actions = [action for rule in rules for action in self._actions_of(rule)]
@@ -218,7 +220,7 @@ class Stepper:
     def outline(self, vertex: Vertex) -> State:
         if vertex.outline is None:
             self.work.spend(2)
-            vertex.outline = outline_of(self.model, vertex.state)
+            vertex.outline = loop_key(self.model, outline_of(self.model, vertex.state))
         return vertex.outline
 
     def moves(self, vertex: Vertex, action: Action, random: Random | None = None) -> list[Move]:

@@ -175,7 +175,7 @@ def _require_ticks(trace: Trace, formula: Formula) -> None:
         raise ReplayError(f"{formula} counts steps, so a run with a wait of several ticks does not refute it")
 
 
-def _predicates(formula: Formula) -> list[Callable[[Any], Any]]:
+def predicates_of(formula: Formula) -> list[Callable[[Any], Any]]:
     return [*map(atom_function, atoms_of(formula).values())]
 
 
@@ -186,7 +186,7 @@ def _with_inner_states(trace: Trace, formula: Formula) -> Trace:
     from conclave.semantics.traces.inner_states import with_inner_states
 
     fair = [] if trace.loop_start is None else [rule for rule in trace.model.rules if rule.is_fair]
-    return with_inner_states(trace, _predicates(formula), fair)
+    return with_inner_states(trace, predicates_of(formula), fair)
 
 
 def confirm_lasso(trace: Trace, formula: Formula) -> ObservedRun:
@@ -206,9 +206,9 @@ def _require_endless_time(trace: Trace, formula: Formula) -> None:
     interpreter = Interpreter(trace.model)
     states = trace.states[trace.loop_start :]
     loop = [taken.step for taken in trace.steps[trace.loop_start :]]
-    if not loop and not is_idle(interpreter, states[0], _predicates(formula)):
+    if not loop and not is_idle(interpreter, states[0], predicates_of(formula)):
         raise ReplayError("the run is said to end where time still changes something")
-    if loop and not repeats_forever(interpreter, states, loop, _predicates(formula)):
+    if loop and not repeats_forever(interpreter, states, loop, predicates_of(formula)):
         raise ReplayError("the loop of the run does not repeat as the clocks advance")
 
 
@@ -243,7 +243,7 @@ def shortest_bad_prefix(trace: Trace, formula: Formula) -> Trace:
     if length is None:
         raise ReplayError(f"the run that is to refute {formula} does not")
     prefix = replace(trace, steps=trace.steps[:length], loop_start=None)
-    return prefix if counts_steps(formula) else with_waits(prefix, _predicates(formula))
+    return prefix if counts_steps(formula) else with_waits(prefix, predicates_of(formula))
 
 
 def bad_prefix_length(positions: list[Position], formula: Formula) -> int | None:
@@ -261,7 +261,7 @@ def bad_prefix_length(positions: list[Position], formula: Formula) -> int | None
 
 def shrink_to_bad_prefix(trace: Trace, formula: Formula) -> Trace:
     """Cut a lasso to a bad prefix and greedily delete unneeded steps. If it has none, only join its ticks."""
-    trace = trace if counts_steps(formula) else with_waits(trace, _predicates(formula))
+    trace = trace if counts_steps(formula) else with_waits(trace, predicates_of(formula))
     try:
         prefix = shortest_bad_prefix(trace, formula)
     except ReplayError:

@@ -54,16 +54,22 @@ class Stretches:
         self._model = interpreter.model
         self._timing = timing_of(self._model)
         self._lengths = _LENGTHS.setdefault(self._model, {})
+        self.remembers = True
 
     def length(self, state: State) -> int | None:
         """Ask all that a tick depends on: the urgent steps, which timeouts run and how long, and who leads."""
+        if not self.remembers:
+            return self._length(state)
         if state not in self._lengths:
             if len(self._lengths) == _MAX_REMEMBERED:
                 self._lengths.clear()
-            timing = self._timing
-            rules = (rule for rule in self._model.rules if timing.waits_for_halts or timing.is_urgent(rule))
-            self._lengths[state] = self._steady_ticks(state, [*self._of_rules(state, rules), *self._of_clock])
+            self._lengths[state] = self._length(state)
         return self._lengths[state]
+
+    def _length(self, state: State) -> int | None:
+        timing = self._timing
+        rules = (rule for rule in self._model.rules if timing.waits_for_halts or timing.is_urgent(rule))
+        return self._steady_ticks(state, [*self._of_rules(state, rules), *self._of_clock])
 
     def until_change(self, state: State, rules: Iterable[Rule], predicates: Iterable[Predicate] = ()) -> int | None:
         """Ask the guards of some rules, and some predicates."""

@@ -36,6 +36,8 @@ from conclave.language.data.sizes import (
 from conclave.language.data.types import Plain, Type
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
+from conclave.language.timers import START_OF_RUN
+from conclave.semantics.interpreter.growth import loop_key
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.traces.trace import Trace
 
@@ -347,9 +349,9 @@ class _PumpSearch:
             needed[part.size.name] = max(number, needed.get(part.size.name, 0))
 
     def _bounded_part(self, state: State) -> list[Plain]:
-        return [
-            _without_open_parts(typ, value) for typ, value in zip(self._model.variables.values(), state, strict=True)
-        ]
+        recurring = (typ for name, typ in self._model.variables.items() if name != START_OF_RUN)
+        parts = zip(recurring, loop_key(self._model, state), strict=True)
+        return [_without_open_parts(typ, value) for typ, value in parts]
 
 
 def _grown(before: _Usage, after: _Usage) -> dict[Size, _Part]:
