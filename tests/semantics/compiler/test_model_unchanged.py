@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import nullcontext
 from copy import copy
 
 import pytest
@@ -10,7 +9,8 @@ import pytest
 from conclave import Counter, Election, Map, Range, Var, check, invariant, rule, when
 from conclave.checking.loading.find_model import find_model, shipped_models
 from conclave.language.data.counters import normal_form
-from conclave.language.timeouts.timing import TIMING, TooManyTicks
+from conclave.language.timeouts.timing import TIMING
+from conclave.language.timeouts.waits import control_copy
 from conclave.language.timers import has_instants
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.interpreter import Interpreter
@@ -31,11 +31,12 @@ def attributes(model):
 def test_compiling_changes_no_attribute(name):
     cls = find_model(name)
     model = cls(**({"n": 2, "crashes": 1} if name in QUICK and issubclass(cls, Election) else {}))
+    if has_instants(model):  # only this copy compiles
+        model = control_copy(model)
     outcomes = Interpreter(model).outcomes(model.dump())
     model.load(next((outcome.state for outcome in outcomes if outcome.state), model.dump()))
     before = attributes(model)
-    with pytest.raises(TooManyTicks, match="only zones") if has_instants(model) else nullcontext():
-        compile_model(model)
+    compile_model(model)
     assert attributes(model) == before
 
 

@@ -277,7 +277,7 @@ def _initial_readings(model: Model, cells: Cells) -> Iterator[tuple[int, int]]:
 
 def _initial_instants(model: Model, cells: Cells, state: Mapping[str, Plain]) -> dict[int, list[int]]:
     """Return the initial values of each declared instant, if ``initial=`` is evaluated in a state."""
-    instants = {}
+    instants: dict[int, list[int]] = {}
     with model.in_no_state():  # this restores the current state
         model.load(tuple(state.values()))
         for name, declaration in model.declared_variables.items():

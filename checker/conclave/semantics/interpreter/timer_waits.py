@@ -83,7 +83,8 @@ class Stretches:
         check_deadlines()
         readings = ShiftedReadings(self._model, state, shifts)
         values = (partial(self._value, predicate) for predicate in predicates)
-        for question in (*self._of_rules(readings.state, rules), *values, *self._of_clock):
+        questions: list[_Question] = [*self._of_rules(readings.state, rules), *values, *self._of_clock]
+        for question in questions:
             question(readings.state)
         self._model.load(state)
         return readings.steady_ticks is None
