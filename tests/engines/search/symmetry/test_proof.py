@@ -102,6 +102,8 @@ def test_all_observables_of_an_instance_are_compared() -> None:
         "horizon",
         "cut_off",
         "deadlines",  # engines/zones/symmetry.py compares them
+        "attached",  # Renaming.state renames these cells, so their updates are compared like all others
+        "provenance",  # it only chooses the lengths of phases, which engines/zones/symmetry.py compares
         "later_predicates",
         "executions",
         "terms",
