@@ -14,6 +14,7 @@ from conclave.language.data.types import ORIGIN, InstantType, IntType
 from conclave.language.diagnostics.source_positions import is_conclave_file
 from conclave.language.instants import clock_variables, instant_leaves
 from conclave.language.model import Model
+from conclave.language.timeouts.clock_binding import MAX_TICKS
 from conclave.language.timeouts.waits import own_timers
 from conclave.semantics.compiler.context import Cells
 from conclave.semantics.compiler.evaluator import Evaluator
@@ -24,8 +25,6 @@ from conclave.semantics.frontend.core import Node
 from conclave.semantics.transitions.expr import Expr, cells_in, subterms
 from conclave.semantics.transitions.system import Instance, TransitionSystem
 
-_MAX_DURATION = 1 << 29
-"""No longer one fits into a zone."""
 _OPERATIONS = {"*": "a product", "/": "a quotient", "//": "a quotient", "%": "a remainder"}
 _SCALE_DURATION = "compute with the fixed duration instead, as in self.now(i) - began > self.ttl * 9 // 10"
 _USE_TIMEOUT = "to act once in each period, write @timeout(after=period)"
@@ -78,9 +77,9 @@ class InstantUses:
 
         if any(map(self._timer_forms.has_times, numbers)):
             raise _timer_mistake(node)
-        if any(number.is_const and abs(number.data) > _MAX_DURATION for number in self._durations(a, b)):
+        if any(number.is_const and abs(number.data) > MAX_TICKS for number in self._durations(a, b)):
             remedy = "count in a larger unit; for an instant that never comes, use None in an Optional(Instant)"
-            raise node.refuse(f"{node.text} has a duration of more than {_MAX_DURATION}", remedy)
+            raise node.refuse(f"{node.text} has a duration of more than {MAX_TICKS}", remedy)
         if self._has_float(a, b):
             problem = f"{node.text} combines a time with a float, but a clock shows whole units"
             raise node.refuse(problem, "write whole numbers, such as self.ttl * 9 // 10, if need be in a finer unit")
