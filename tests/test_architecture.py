@@ -21,7 +21,7 @@ LAYERS = {
     "base": "",
     "language": "",
     "semantics": "frontend interpreter traces results requests transitions compiler native",
-    "engines": "smt search audit liveness bdd confluence zones settings every_n probability counterexamples",
+    "engines": "smt search audit liveness bdd confluence zones timed_smt settings every_n probability counterexamples",
     "checking": "",
     "systems": "actors programs logs conformance",
     "regression": "suites faults comparing",

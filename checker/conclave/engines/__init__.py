@@ -6,6 +6,7 @@ Start with ``search/``, which decides most checks.
   ``liveness/`` decides temporal formulas under fairness, and ``probability/`` computes probabilities and expected
   values. ``confluence/`` proves which steps a search may take at once or put off (``--engine por``).
 * ``zones/`` searches a model whose durations have many ticks, and stores bounds on its clocks in place of their values.
+  ``timed_smt/`` puts such a model to Z3, with a step that lets any admissible time pass.
   ``settings/`` finds all durations for which a property holds, as a formula.
 * Symbolic states, for one configuration. ``smt/`` asks Z3 and SAT solvers (``bmc``, ``induction``, ``pdr``), and writes
   the certificates of all engines. ``bdd/`` finds invariants and ranking functions with decision diagrams (``bdd``).
@@ -14,6 +15,6 @@ Start with ``search/``, which decides most checks.
 * For all of them, ``audit/`` compares compiled steps with the interpreter before *holds*, and ``counterexamples/``
   chooses, orders and explains the run that is shown after *violated*.
 
-Imports point one way: smt, search, audit, liveness, bdd, confluence, zones, settings, every_n, probability,
+Imports point one way: smt, search, audit, liveness, bdd, confluence, zones, timed_smt, settings, every_n, probability,
 counterexamples.
 """
