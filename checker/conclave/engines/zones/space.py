@@ -5,6 +5,7 @@ compiled functions and as tables by label. They allocate all records from one he
 """
 
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from functools import cached_property
 from itertools import accumulate
 from typing import Any, TypeVar
@@ -55,10 +56,18 @@ class ZoneSpace:
     """
 
     @activity(COMPILATION)
-    def __init__(self, automaton: Automaton, native: NativeSystem, memory: int, renamings: Sequence[Renamed]) -> None:
+    def __init__(
+        self,
+        automaton: Automaton,
+        native: NativeSystem,
+        memory: int,
+        renamings: Sequence[Renamed],
+        covers_by_inclusion: bool = False,
+    ) -> None:
         """Compile the automaton, and reserve a heap of ``memory`` bytes.
 
         ``native`` has the steps of the automaton, perhaps without obsolete messages.
+        With ``covers_by_inclusion``, each deadline is also the L bound of its clock, so LU simulation is inclusion.
         """
         self.automaton = automaton
         self.renamings = renamings
@@ -75,7 +84,7 @@ class ZoneSpace:
         self._base = self._heap.ctypes.data
         self.max_locations = self._heap.nbytes // Location.bytes
 
-        description = _description(automaton)
+        description = _description(automaton, covers_by_inclusion)
         self._code, generators = self._compile(description)
 
         # The struct holds only addresses, so this attribute keeps the arrays alive.
@@ -304,9 +313,13 @@ def _overtaken_lengths(automaton: Automaton) -> dict[int, Expr]:
     }
 
 
-def _description(automaton: Automaton) -> list[Expr]:
+def _description(automaton: Automaton, covers_by_inclusion: bool = False) -> list[Expr]:
     """Return what the kernels ask of a location: each ``Slot.description``, its urgency, and the guards' constants."""
-    description = [value for slot in automaton.clocks.slots for value in slot.description]
+    slots = automaton.clocks.slots
+    if covers_by_inclusion:
+        with_deadlines = set(automaton.clocks.with_deadlines)
+        slots = [replace(slot, l_bound=slot.invariant) if slot in with_deadlines else slot for slot in slots]
+    description = [value for slot in slots for value in slot.description]
     description.append(automaton.is_urgent)
 
     constants = dict.fromkeys(bound.ticks for move in automaton.moves for bound in automaton.guard_of(move))

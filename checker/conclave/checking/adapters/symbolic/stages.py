@@ -36,7 +36,7 @@ from conclave.semantics.results.verdict import NO_VIOLATION, Outcome, Run, Stop,
 
 def check_in_stages(request: Request, engine: Engine, stages: Sequence[Stage], certificate: Path | None) -> Run:
     if certificate is not None:
-        _require_one_property(request)
+        require_one_property(request)
 
     with session():
         try:
@@ -47,7 +47,7 @@ def check_in_stages(request: Request, engine: Engine, stages: Sequence[Stage], c
             return _StagedCheck(request, engine, query, certificate).run(stages)
 
 
-def _require_one_property(request: Request) -> None:
+def require_one_property(request: Request) -> None:
     states = state_properties(request)
     if not states:
         raise UsageError("this engine has no --certificate for that property; try --engine bdd")

@@ -52,7 +52,7 @@ class Outages:
 
     def lasting(self, ticks: int) -> Trace | None:
         """Return a run whose last outage lasts for ``ticks`` without a tie, or None if there is none."""
-        search = self._search(self.untied, ticks)
+        search = self.search(self.untied, ticks)
         return self._longest_run(search) if search.fields.longest_outage == ticks else None
 
     def failover(self, is_exact: bool) -> Failover:
@@ -99,7 +99,7 @@ class Outages:
             return self._longest_run(search)
         longest = search.fields.longest_outage
         for zones in self.real_graphs():
-            real = Outages(zones, self._model)._search(self.untied if excludes_ties else self._goes_on, longest)
+            real = Outages(zones, self._model).search(self.untied if excludes_ties else self._goes_on, longest)
             if real.fields.longest_outage == longest:
                 return self._longest_run(real)
         return None
@@ -111,7 +111,7 @@ class Outages:
         """
         timing = self._space.automaton.timing
         limit = min(_FOLDED_OUTAGE * sum(timing.waits.values()), _MAX_OUTAGE)
-        longest = self._search(self.untied, limit).fields.longest_outage
+        longest = self.search(self.untied, limit).fields.longest_outage
         return Failover(longest * timing.resolution if longest < limit else None)
 
     def have_forced_ties(self, longest: int) -> bool:
@@ -130,7 +130,7 @@ class Outages:
         edges = edges[::-1].copy()  # the newest first, so that one round goes back many steps
         slots = np.array([*map(self._slowest_slot, space.automaton.moves)])
         stack = reserve(space.max_locations * Location.bytes, np.uint8)  # a matrix for each zone that there can be
-        untied = ZoneGraph(self._search(self.untied, 0))  # with this limit, the time counts from each moment
+        untied = ZoneGraph(self.search(self.untied, 0))  # with this limit, the time counts from each moment
         asked = np.isin(untied.locations, zones.locations[is_open])
         late = np.column_stack((untied.locations, untied.zones + Zone.bytes))[asked].tolist()
 
@@ -162,21 +162,21 @@ class Outages:
         zones = self._zones
         graph = zones.graph
         if variant_of(self._model).asks_only_untied:
-            return self._search(self.untied), True
+            return self.search(self.untied), True
         if self._ties.any() and LoopQuery(self._goes_on, is_fair=False).find(zones, self.is_leaderless):
-            return self._search(self.untied), True
+            return self.search(self.untied), True
 
-        tied = self._search(self._goes_on)
+        tied = self.search(self._goes_on)
         is_cut = self.is_leaderless & self._is_cut_off
         if (zones.enabling(self._ties) & exists_until(graph, is_cut, self.is_leaderless, self._goes_on)).any():
-            untied = self._search(self.untied)
+            untied = self.search(self.untied)
             timing = self._space.automaton.timing
             one_round = min(timing.waits[name] for name in timing.random_timeouts(self._model.rules))
             if tied.fields.longest_outage >= untied.fields.longest_outage + one_round:
                 return untied, True
         return tied, False
 
-    def _search(self, labels: BoolArray, limit: int = _MAX_OUTAGE) -> ZoneSearch:
+    def search(self, labels: BoolArray, limit: int = _MAX_OUTAGE) -> ZoneSearch:
         """Search the leaderless locations from the start of each outage, until one reaches a positive ``limit``."""
         zones = self._zones
         graph = zones.graph
