@@ -1,0 +1,173 @@
+"""The longest time without a leader, as a formula of the settings.
+
+A limit on that time is one more parameter, the last. The longest time is the border between the limits that some run
+reaches and those that none does. If that border has too many faces, a single form above it may still be proved.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from fractions import Fraction
+from typing import NamedTuple
+
+from conclave.base.deadline import Cause, Deadline
+from conclave.engines.settings.confirmation import Region, in_any, in_none
+from conclave.engines.settings.cover import Cover, extended
+from conclave.engines.settings.formula import Condition, Cube, complexity, separate
+from conclave.engines.settings.notation import cube_text, form_text
+from conclave.engines.settings.oracle import Kind, Oracle
+from conclave.engines.settings.polytope import Face, Polytope, Setting, point_of, satisfies, setting_of
+
+_MAX_RUNS = 16
+_MAX_PARTS = 150
+_MAX_FACES = 6
+_MAX_CONJECTURES = 4
+
+Duration = tuple[Fraction, ...]
+"""A form with rational factors."""
+
+
+def _solved(face: Face) -> Duration:
+    """Return the limit at which the form of a face is 0."""
+    return tuple(Fraction(factor, -face.form[-1]) for factor in face.form[:-1])
+
+
+def _value(duration: Duration, setting: Setting) -> Fraction:
+    return sum((factor * value for factor, value in zip(duration[1:], setting, strict=True)), duration[0])
+
+
+def _call_text(function: str, arguments: Sequence[str]) -> str:
+    return arguments[0] if len(arguments) == 1 else f"{function}({', '.join(arguments)})"
+
+
+class Case(NamedTuple):
+    """The minimum of some durations, which counts for the settings that satisfy the guard."""
+
+    durations: tuple[Duration, ...]
+    guard: Cube
+
+    @classmethod
+    def of(cls, cube: Cube) -> Case:
+        guard = (Face(form[:-1], is_strict) for form, is_strict in cube if not form[-1])
+        return cls(tuple(_solved(face) for face in cube if face.form[-1]), tuple(guard))
+
+    def text(self, names: Sequence[str]) -> str:
+        minimum = _call_text("min", [form_text(duration, names) for duration in self.durations])
+        return f"{minimum} if {cube_text(self.guard, names)}" if self.guard else minimum
+
+
+@dataclass(frozen=True)
+class Failover:
+    """The maximum of the cases that apply, or 0 if none does."""
+
+    cases: tuple[Case, ...]
+    is_exact: bool
+    """Whether this is the supremum. Otherwise it is an upper bound."""
+    is_bounded: bool
+
+    def at(self, setting: Setting) -> Fraction:
+        cases = (case for case in self.cases if satisfies(point_of(setting), case.guard))
+        return max([Fraction(0), *(min(_value(duration, setting) for duration in case.durations) for case in cases)])
+
+    def text(self, names: Sequence[str]) -> str:
+        return _call_text("max", [case.text(names) for case in self.cases] or ["0"])
+
+
+def longest_failover(
+    oracle: Oracle, domain: Polytope, safe: Condition, highest_limit: Fraction | int, deadline: Deadline
+) -> Failover | None:
+    """Return a formula for the ``safe`` settings, or None if no short one below the highest limit is proved."""
+    search = _LimitSearch(oracle, domain, safe, Fraction(highest_limit))
+    if not search.pieces:
+        return None
+    remaining = deadline.remaining
+    with search.cover.until(deadline):
+        with search.cover.until(Deadline(None if remaining is None else remaining * 2 / 3)):
+            if exact := search.exact():
+                return exact
+        if search.cover.ending is not Cause.INTERRUPT:
+            return search.upper_bound()
+    return None
+
+
+class _LimitSearch:
+    def __init__(self, oracle: Oracle, domain: Polytope, safe: Condition, highest: Fraction) -> None:
+        self.prism = domain.with_range(0, highest)
+        self.at_highest = Face.of([-highest, *(0 for _ in domain.axes), 1])
+        self.excluded = [tuple(Face((*form, 0), is_strict) for form, is_strict in cube) for cube in safe.excluded]
+        self.pieces = Condition.outside(self.excluded).pieces(self.prism)
+        # From above, a proof leads straight to the border. From below, each run is only a little longer than the last.
+        self.cover = Cover(oracle, self.prism, leanings=[*oracle.directions[:-1], 1])
+
+    def _within_pieces(self, cubes: Sequence[Cube]) -> list[Polytope]:
+        return [region for cube in cubes for piece in self.pieces if (region := piece.meet(cube))]
+
+    def _runs(self) -> list[Cube]:
+        """Return the settings of each run, with all lower limits."""
+        parts = self.cover.of_kind(Kind.UNSAFE)
+        return [extended(part.region, self.prism, self.prism.axes[-1], -1).needed_faces(self.prism) for part in parts]
+
+    def _reaches_highest(self, cube: Cube) -> bool:
+        return any(piece.intersects((*cube, self.at_highest)) for piece in self.pieces)
+
+    def _is_hopeless(self) -> bool:
+        undecidable = self.cover.of_kind(Kind.UNKNOWN) + self.cover.of_kind(Kind.MODEL_ERROR)
+        return bool(undecidable) or any(map(self._reaches_highest, self.cover.cubes_of(Kind.UNSAFE)))
+
+    def _fill(self, pieces: list[Polytope], max_runs: int) -> bool:
+        """Decide the pieces within a budget, and return whether that has succeeded."""
+        cover = self.cover
+        max_parts = len(cover.parts) + _MAX_PARTS
+        for _ in range(max_runs):
+            runs = len(cover.of_kind(Kind.UNSAFE))
+            pieces = cover.fill(pieces, max_runs=1, max_parts=max_parts - len(cover.parts))
+            if self._is_hopeless():
+                return False
+            if len(cover.of_kind(Kind.UNSAFE)) == runs:
+                break
+        return not pieces
+
+    def _result(self, cubes: Sequence[Cube], is_exact: bool) -> Failover:
+        """Have Z3 confirm that no run reaches a limit outside the cubes, and if exact, that runs reach all others."""
+        region = Region(self.prism, in_none(self.excluded))
+        reached = cubes if is_exact else ()
+        region.confirm(Condition.outside(cubes), reached, self.cover.cubes_of(Kind.SAFE), self._runs())
+        assert region.excludes(in_any(cubes), in_any([(self.at_highest,)]))
+        is_bounded = any(part.is_bounded for part in self.cover.of_kind(Kind.SAFE))
+        return Failover(tuple(map(Case.of, cubes)), is_exact, is_bounded)
+
+    def exact(self) -> Failover | None:
+        if not self._fill(self.pieces, _MAX_RUNS):
+            return None
+        runs = self._runs()
+        faces = self.cover.ranked(face for cube in runs for face in cube)
+        cubes = separate(self._within_pieces(runs), self._within_pieces(self.cover.cubes_of(Kind.SAFE)), faces)
+        return self._result(cubes, is_exact=True) if sum(map(len, cubes)) <= _MAX_FACES else None
+
+    def upper_bound(self) -> Failover | None:
+        for _ in range(_MAX_CONJECTURES):
+            ceiling = self._lowest_ceiling()
+            if ceiling is None or self._is_hopeless():
+                return None
+            runs = len(self.cover.of_kind(Kind.UNSAFE))
+            is_filled = self._fill(self._within_pieces([(ceiling.opposite,)]), max_runs=1)
+            if len(self.cover.of_kind(Kind.UNSAFE)) == runs:
+                return self._result([(ceiling,)], is_exact=False) if is_filled else None
+        return None
+
+    def _lowest_ceiling(self) -> Face | None:
+        """Return the known bound on the limit that no run exceeds, and that is lowest on average."""
+        faces = [face.opposite for cube in self.cover.cubes_of(Kind.SAFE) for face in cube]
+        faces += [face for cube in self.cover.cubes_of(Kind.UNSAFE) for face in cube]
+        runs = self._within_pieces(self.cover.cubes_of(Kind.UNSAFE))
+        settings = {setting_of(corner)[:-1] for piece in self.pieces for corner in piece.corners}
+
+        def is_plausible(ceiling: Face) -> bool:
+            return all(run.implies(ceiling) for run in runs) and not self._reaches_highest((ceiling,))
+
+        def height(ceiling: Face) -> tuple[Fraction | int, int, Face]:
+            return sum(_value(_solved(ceiling), setting) for setting in settings), complexity(ceiling), ceiling
+
+        ceilings = {Face(face.form) for face in faces if face.form[-1] < 0}
+        return min(filter(is_plausible, ceilings), key=height, default=None)

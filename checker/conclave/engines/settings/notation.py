@@ -1,0 +1,76 @@
+"""Forms and conditions as an operator would write them. No number is rounded."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from fractions import Fraction
+from math import gcd
+
+from conclave.engines.settings.formula import Clause, Cube
+from conclave.engines.settings.polytope import Face
+
+_MAX_DECIMALS = 6
+_MIRRORED = {">": "<", "≥": "≤", "=": "=", "≠": "≠"}
+
+
+def number_text(number: Fraction | int) -> str:
+    """Write a number as a short decimal if it is one, and otherwise as a fraction."""
+    scaled = abs(number) * 10**_MAX_DECIMALS
+    if number.denominator == 1 or scaled.denominator != 1:
+        return str(number)
+    whole, decimals = divmod(int(scaled), 10**_MAX_DECIMALS)
+    return f"{'-' * (number < 0)}{whole}.{decimals:0{_MAX_DECIMALS}}".rstrip("0")
+
+
+def form_text(form: Sequence[Fraction | int], names: Sequence[str]) -> str:
+    """Write a form as a sum, with its negative terms last."""
+    terms = [*zip(form[1:], names, strict=True), (form[0], "")]
+    added = [_term_text(factor, name) for factor, name in terms if factor > 0]
+    subtracted = [_term_text(-factor, name) for factor, name in terms if factor < 0]
+    return " - ".join([" + ".join(added) or "0", *subtracted])
+
+
+def _term_text(factor: Fraction | int, name: str) -> str:
+    if not name:
+        return number_text(factor)
+    return name if factor == 1 else f"{number_text(factor)} × {name}"
+
+
+def face_text(face: Face, names: Sequence[str]) -> str:
+    return _comparison_text(face.form, ">" if face.is_strict else "≥", names)
+
+
+def _comparison_text(form: Sequence[int], relation: str, names: Sequence[str]) -> str:
+    """Compare a form with 0. Solve for a parameter that is alone on its side, if the factors remain plain."""
+    factors = form[1:]
+    positive = [factor for factor in factors if factor > 0]
+    negative = [factor for factor in factors if factor < 0]
+    lone = [side[0] for side in (positive, negative) if len(side) == 1]
+    plain = [divisor for divisor in lone if all(1000 * factor % divisor == 0 for factor in factors)]
+    common = gcd(*factors) or 1
+    divisor = min(plain, key=abs, default=common if positive else -common)
+
+    constant, *scaled = (Fraction(number, divisor) for number in form)
+    left = [Fraction(0), *(max(factor, Fraction(0)) for factor in scaled)]
+    right = [-constant, *(max(-factor, Fraction(0)) for factor in scaled)]
+    return f"{form_text(left, names)} {relation if divisor > 0 else _MIRRORED[relation]} {form_text(right, names)}"
+
+
+def _comparisons(faces: Sequence[Face], names: Sequence[str], is_clause: bool) -> list[str]:
+    """Write the faces. Two of them may amount to an equation in a cube, or to its negation in a clause."""
+    texts = []
+    for face in faces:
+        mirror = Face(face.opposite.form, face.is_strict)
+        if face.is_strict != is_clause or mirror not in faces:
+            texts.append(face_text(face, names))
+        elif face.form[1:] > mirror.form[1:]:
+            texts.append(_comparison_text(face.form, "≠" if is_clause else "=", names))
+    return texts
+
+
+def clause_text(clause: Clause, names: Sequence[str]) -> str:
+    return " or ".join(_comparisons(clause, names, is_clause=True)) or "false"
+
+
+def cube_text(cube: Cube, names: Sequence[str]) -> str:
+    return " and ".join(_comparisons(cube, names, is_clause=False)) or "true"

@@ -1,0 +1,117 @@
+"""What a cover has established, in a few inequalities that Z3 has confirmed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+
+from conclave.base.deadline import Deadline, OutOfTime, deadline_scope
+from conclave.engines.settings.confirmation import Region, in_any, in_none
+from conclave.engines.settings.cover import Cover
+from conclave.engines.settings.formula import Condition, Cube, complexity, fewest_faces, is_covered
+from conclave.engines.settings.oracle import Kind, Part
+
+_MAX_CUBES = 3
+_MAX_FACES = 10
+_SECONDS_TO_SIMPLIFY = 2
+
+
+@dataclass(frozen=True)
+class Summary:
+    safe: Condition
+    """The property is proved for these settings."""
+    unsafe: tuple[Cube, ...]
+    """Each setting in one of these has a counterexample."""
+    is_exact: bool
+    """Whether no setting is left. Each unsafe cube is then the negation of the clause with its index."""
+    is_bounded: bool
+
+
+def summarize(cover: Cover) -> Summary:
+    """Return the exact formula if runs and tiles cover the domain, and otherwise a short subset of each."""
+    tiles = cover.cubes_of(Kind.SAFE)
+    runs = cover.cubes_of(Kind.UNSAFE)
+    domain = Region(cover.domain)
+    is_exact = not cover.shares()[Kind.UNKNOWN] and domain.excludes(in_none(tiles + runs))
+    if is_exact:
+        safe = cover.separating_condition()
+        unsafe = safe.excluded
+    else:
+        safe = _sufficient_condition(cover)
+        unsafe = tuple(_large_cubes(cover, Kind.UNSAFE))
+    domain.confirm(safe, unsafe, tiles, runs)
+    return Summary(safe, unsafe, is_exact, any(part.is_bounded for part in cover.of_kind(Kind.SAFE)))
+
+
+@contextmanager
+def _optional(deadline: Deadline) -> Iterator[None]:
+    with suppress(OutOfTime), deadline_scope(deadline):
+        yield
+
+
+def _sufficient_condition(cover: Cover) -> Condition:
+    """Return a short condition within the tiles. Prefer one that the first setting meets, and then a weak one."""
+    proved = [Condition.inside(cube) for cube in _large_cubes(cover, Kind.SAFE)]
+    if not proved:
+        return Condition.outside([()])
+
+    unproved = Region(cover.domain, in_none(cover.cubes_of(Kind.SAFE)))
+
+    def try_to_prove(condition: Condition) -> None:
+        if sum(map(len, condition.clauses)) <= _MAX_FACES and unproved.excludes(in_none(condition.excluded)):
+            proved.append(condition)
+
+    with _optional(Deadline(_SECONDS_TO_SIMPLIFY)):
+        if cover.conjecture:
+            try_to_prove(cover.conjecture)
+        try_to_prove(cover.separating_condition())
+
+    def merit(condition: Condition) -> tuple[bool, bool, int]:
+        is_short = sum(map(len, condition.clauses)) <= _MAX_FACES
+        has_start = cover.start is not None and condition.holds_at(cover.start)
+        return is_short, has_start, -cover.sample.inside_any(condition.excluded).bit_count()
+
+    return max(proved, key=merit)
+
+
+def _large_cubes(cover: Cover, kind: Kind) -> list[Cube]:
+    """Return a few cubes within the parts of one kind: around the first setting, and around the largest parts."""
+    parts = cover.of_kind(kind)
+    if not parts:
+        return []
+
+    sample = cover.sample
+    outside = Region(cover.domain, in_none(cover.cubes_of(kind)))
+    decided = sample.inside_any(cover.cubes_of(kind))
+    faces = sorted({face for cube in cover.cubes_of(kind) for face in cube}, key=lambda face: (complexity(face), face))
+    weakest_first = sorted(faces, key=lambda face: (decided & ~sample.inside((face,))).bit_count())
+    cubes: list[Cube] = []
+
+    def is_decided(cube: Cube) -> bool:
+        return not sample.inside(cube) & ~decided and outside.excludes(in_any([cube]))
+
+    def gain(cube: Cube) -> int:
+        return (sample.inside(cube) & ~sample.inside_any(cubes)).bit_count()
+
+    def urgency(part: Part) -> tuple[bool, int]:
+        has_start = cover.start is not None and cover.start in part.region
+        return has_start and not cubes, gain(cover.cubes[part])
+
+    deadline = Deadline(_SECONDS_TO_SIMPLIFY)
+    for _ in range(_MAX_CUBES):
+        seed = max(parts, key=urgency)
+        if is_covered(seed.region, cubes):
+            break
+        choices = [cover.cubes[seed]]
+        with _optional(deadline):
+            for order in (cover.cubes[seed], faces, weakest_first):
+                choices.append(fewest_faces(list(filter(seed.region.implies, order)), is_decided))
+        best = max(choices, key=lambda cube: (gain(cube) + 1) / (len(cube) + 3))
+        cubes = [cube for cube in cubes if not _is_within(cover, cube, best)]
+        cubes.append(best)
+    return cubes
+
+
+def _is_within(cover: Cover, inner: Cube, outer: Cube) -> bool:
+    return not any(cover.domain.intersects((*inner, face.opposite)) for face in outer)
