@@ -10,6 +10,15 @@ Time: TypeAlias = Any
 """What ``exact`` returns. No static type says that ``//`` of two such numbers is an ``int``."""
 
 
+class OpenNumber:
+    """Stands for all values in a range. It lets code recognize the numbers of ``open_time.py`` without loading it."""
+
+    box: Any
+
+    def check_read(self, position: Any) -> None:
+        """Raise an exception if the code that is being compiled may not read this number."""
+
+
 class _Exact(float):
     """Computes as a fraction. As a ``float``, it equals the literal that it prints, and JSON takes it."""
 

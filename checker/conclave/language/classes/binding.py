@@ -13,6 +13,7 @@ from functools import partial
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position, UsageError
+from conclave.base.exact import OpenNumber
 from conclave.language.classes.bound_rules import Rule, bound_rules, tick_rule
 from conclave.language.classes.declarations import Declarations
 from conclave.language.classes.overriding import declaration_position
@@ -44,7 +45,7 @@ from conclave.language.timeouts.expansion import (
     with_timing,
 )
 from conclave.language.timeouts.parameters import leader_limit, start_window
-from conclave.language.timeouts.timing import TIMING, blank_timing, timing_of
+from conclave.language.timeouts.timing import TIMING, Clock, blank_timing, timing_of
 from conclave.language.timeouts.waits import has_drifting_timers
 from conclave.language.timers import TimerLeaf, has_instants, tick, timers_of
 
@@ -102,7 +103,8 @@ def bind(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int], 
         initializers = _bind_variables(model)
         _bind_rules(model, initializers)
         try:
-            model.check_parameters()
+            if not timing_of(model).is_open:  # there it yields conditions, which the caller collects
+                model.check_parameters()
         except Exception as error:
             check_takes_model(type(model).check_parameters)
             raise as_mistake(error, "check_parameters", None) from None
@@ -135,7 +137,9 @@ def parameter_values(cls: type[Declarations], given: Mapping[str, Any]) -> dict[
 
 
 def _bind_parameters(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int], variant: Variant) -> None:
-    values = parameter_values(type(model), given)
+    open_values = {name: value for name, value in given.items() if isinstance(value, OpenNumber)}
+    fixed = {name: value for name, value in given.items() if name not in open_values}
+    values = parameter_values(type(model), fixed) | open_values
     if sizes:
         values[SIZES] = sizes
     if variant != AS_WRITTEN:
@@ -195,12 +199,22 @@ def _set_variables(model: BoundModel, variables: dict[str, Type], declarations: 
     attributes["_timers"] = timers_of(type(model), declarations, variables)
 
 
+def _build_clock(model: BoundModel, rules: list[Rule]) -> Clock:
+    for value in model.parameters.values():
+        if isinstance(value, OpenNumber):
+            from conclave.language.timeouts.open_clock import build_open_clock
+
+            return build_open_clock(model, rules, value.box)
+
+    from conclave.language.timeouts.clock_binding import build_clock
+
+    return build_clock(model, rules)
+
+
 def _bind_clock(
     model: BoundModel, rules: list[Rule], initializers: _Initializers, of_instants: Mapping[str, HiddenVariable]
 ) -> None:
-    from conclave.language.timeouts.clock_binding import build_clock
-
-    clock = vars(model)[TIMING] = build_clock(model, rules)
+    clock = vars(model)[TIMING] = _build_clock(model, rules)
     clock.variables |= of_instants
     variables = dict(model.variables)
     declarations = dict(model.declared_variables)

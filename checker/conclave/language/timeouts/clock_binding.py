@@ -4,7 +4,7 @@ The durations come first, since they decide the length of a tick and of a stall.
 its timers and each network the ages of its messages, in variables that are just wide enough.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from enum import EnumMeta
 from itertools import chain, product
@@ -45,6 +45,7 @@ from conclave.language.timeouts.durations import (
     UnsteadyDuration,
     large_numbers,
     longest_named_time,
+    parse_duration,
     possible_durations,
 )
 from conclave.language.timeouts.expansion import RESUMPTIONS, active_repairs
@@ -92,27 +93,43 @@ _REPEATS = 4
 _REPEATS_WITH_DRAW = 2000
 """How often a function must return the same duration. One that seems to draw may do so with a small probability."""
 
-_Durations = dict[tuple[Argument, ...], PossibleDurations]
+Durations = dict[tuple[Argument, ...], PossibleDurations]
 """For the keys of each timer of a rule."""
 
 
 def build_clock(model: Any, rules: Sequence[Rule]) -> Clock:
     """Raise ``ModelMistake`` for a duration that is invalid."""
-    cls = type(model)
-    declared = [rule for rule in rules if rule.name in cls.rule_names]
-    timeouts = [rule for rule in declared if mark_value(cls, rule.name).is_timeout]
-    timed = [rule for rule in timeouts if mark_value(cls, rule.name).after is not None]
+    timed = timed_rules(model, rules)
     durations = {rule.name: _first_durations(model, rule) for rule in timed}
     further = {rule.name: _further_ends(model, rule) for rule in timed if not _is_complete(durations[rule.name])}
 
     clock = _empty_clock(model, timed, durations, further)
+
+    def add_timed(rule: Rule) -> None:
+        _add_timeout(clock, model, rule, durations[rule.name], further.get(rule.name, set()))
+
+    complete_clock(clock, model, rules, add_timed)
+    return clock
+
+
+def timed_rules(model: Any, rules: Sequence[Rule]) -> list[Rule]:
+    """Return the timeouts that have ``after=``."""
+    cls = type(model)
+    return [rule for rule in rules if rule.name in cls.rule_names and mark_value(cls, rule.name).after is not None]
+
+
+def complete_clock(clock: Clock, model: Any, rules: Sequence[Rule], add_timed: Callable[[Rule], None]) -> None:
+    """Add the links, the timers and their variables. ``add_timed`` adds a timeout that has ``after=``."""
+    cls = type(model)
+    declared = [rule for rule in rules if rule.name in cls.rule_names]
+    timeouts = [rule for rule in declared if mark_value(cls, rule.name).is_timeout]
     _fitting(clock, LATENCY, clock.latency)
     _add_links(clock, model, {rule.name for rule in rules})
     for rule in timeouts:
-        if rule.name in durations:
-            _add_timeout(clock, model, rule, durations[rule.name], further.get(rule.name, set()))
+        if mark_value(cls, rule.name).after is not None:
+            add_timed(rule)
         else:
-            is_random = mark_value(cls, rule.name).is_random
+            is_random = mark_value(cls, rule.name).is_random and not clock.is_open
             # Its length is unknown, and must not depend on the tick that other timeouts have chosen.
             timeout = Timeout(rule, 1, can_tie=is_random, can_be_instant=True, has_deadline=False)
             _add_alike(clock, model, timeout, Duration(0, 1))
@@ -127,11 +144,11 @@ def build_clock(model: Any, rules: Sequence[Rule]) -> Clock:
 
     for rule in rules:
         if rule.is_start:
-            ticks = _fitting(clock, START_WITHIN, start_window(model) // clock.resolution + clock.slack)
+            ticks = _fitting(clock, START_WITHIN, clock.limit_in_ticks(start_window(model)))
             _add_alike(clock, model, Timeout(rule, ticks), Duration(0, ticks))
 
     if (limit := outage_limit(model)) is not None:
-        _limit_outages(clock, model, rules, _fitting(clock, LONGEST_OUTAGE, limit // clock.resolution + clock.slack))
+        _limit_outages(clock, model, rules, _fitting(clock, LONGEST_OUTAGE, clock.limit_in_ticks(limit)))
     if (limit := leader_limit(model)) is not None:
         clock.leader_within = _fitting(clock, LEADER_WITHIN, limit // clock.resolution)
         least = AFTER_TIE if any(timeout.can_tie for timeout in clock.timeouts.values()) else 0
@@ -141,7 +158,6 @@ def build_clock(model: Any, rules: Sequence[Rule]) -> Clock:
     clock.variables[REAL_TIME_RUNS] = HiddenVariable(one_tick, Bool)
     if any(timer.node is not None for timer in clock.timers.values()):
         clock.variables[NODE_CLOCK_RUNS] = HiddenVariable(MapType(_nodes(model), one_tick), Map(cls.Node, Bool))
-    return clock
 
 
 def _fitting(clock: Clock, name: str, ticks: int, limit: int = MAX_TICKS) -> int:
@@ -172,13 +188,13 @@ def _key_choices(rule: Rule) -> Iterator[tuple[Argument, ...]]:
     return product(*([Argument(key.name, key.type, value) for value in key.values()] for key in keys))
 
 
-def _first_durations(model: Any, rule: Rule) -> _Durations:
+def _first_durations(model: Any, rule: Rule) -> Durations:
     """Return the durations for small numbers, and warn if Python has drawn them."""
     draw = find_draw(model, mark_value(type(model), rule.name).after_position)
     if draw is not None:
         problem = f"Python draws the duration of {rule.name} once, so the verdicts are about that one draw"
         warn(model, ModelWarning("drawn duration", problem, RANGE_REMEDY, draw))
-    return _durations(model, rule, _SAMPLED_NUMBERS, _REPEATS if draw is None else _REPEATS_WITH_DRAW)
+    return durations_of(model, rule, _SAMPLED_NUMBERS, _REPEATS if draw is None else _REPEATS_WITH_DRAW)
 
 
 def _unsteady_duration(model: Any, rule: Rule) -> ModelMistake:
@@ -188,11 +204,16 @@ def _unsteady_duration(model: Any, rule: Rule) -> ModelMistake:
     return ModelMistake(problem, RANGE_REMEDY, draw or rule.position)
 
 
-def _durations(model: Any, rule: Rule, numbers: Sequence[int], repeats: int = 0) -> _Durations:
+def durations_of(
+    model: Any, rule: Rule, numbers: Sequence[int], repeats: int = 0, parse: Callable[[Any], Duration] = parse_duration
+) -> Durations:
+    """Return the durations of each timer of a rule; see ``possible_durations``."""
     after = mark_value(type(model), rule.name).after
     try:
         return {
-            keys: possible_durations(model, after, [key.value for key in keys], _process(rule, keys), numbers, repeats)
+            keys: possible_durations(
+                model, after, [key.value for key in keys], _process(rule, keys), numbers, repeats, parse
+            )
             for keys in _key_choices(rule)
         }
     except UnsteadyDuration:
@@ -205,21 +226,21 @@ def _process(rule: Rule, keys: tuple[Argument, ...]) -> Argument | None:
     return None if rule.actor is None else keys[timer_keys(rule).index(rule.actor)]
 
 
-def _all(durations: _Durations) -> set[Duration]:
+def _all(durations: Durations) -> set[Duration]:
     return {duration for possible in durations.values() for duration in possible.durations}
 
 
-def _is_complete(durations: _Durations) -> bool:
+def _is_complete(durations: Durations) -> bool:
     return all(possible.is_complete for possible in durations.values())
 
 
 def _further_ends(model: Any, rule: Rule) -> set[int]:
     numbers = large_numbers(model, mark_value(type(model), rule.name).after)
-    return set(chain(*_all(_durations(model, rule, numbers))))
+    return set(chain(*_all(durations_of(model, rule, numbers))))
 
 
 def _empty_clock(
-    model: Any, rules: Sequence[Rule], durations: dict[str, _Durations], further: dict[str, set[int]]
+    model: Any, rules: Sequence[Rule], durations: dict[str, Durations], further: dict[str, set[int]]
 ) -> Clock:
     reads_state = any(possible.reads_state for by_keys in durations.values() for possible in by_keys.values())
     extra_stall = variant_of(model).extra_stall
@@ -239,15 +260,15 @@ def _empty_clock(
         )
 
     # A back-off over an ``int`` has no longest duration, so its first few stand for it.
-    longest = {rule.name: max(most for _, most in _all(_durations(model, rule, range(INITIAL_SIZE)))) for rule in rules}
+    longest = {
+        rule.name: max(most for _, most in _all(durations_of(model, rule, range(INITIAL_SIZE)))) for rule in rules
+    }
     ends = {end for name in durations.keys() - further for end in chain(*_all(durations[name]))}
     guesses = {end for name in further for end in chain(*_all(durations[name]))}
     guesses |= {end for end in chain(*further.values()) if end < MAX_TICKS and end * _FINEST_GUESS % 1 == 0}
     exact_tick = choose_resolution(model, ends if model.parameters[RESOLUTION] else ends | guesses)
 
-    longest |= {timer.variable: model.variables[timer.variable].leaves[timer.leaf].high for timer in model._timers}
-    if has_instants(model):
-        longest[START_OF_RUN] = longest_named_time(model, MAX_TICKS // 4)
+    longest |= longest_own_times(model)
     all_waits = on_slowest_clock(model, sum(longest.values()), exact_tick)
     stall = exact(model.parameters[LONGEST_STALL]) or all_waits + exact(extra_stall) + exact_tick
 
@@ -267,7 +288,15 @@ def _empty_clock(
     )
 
 
-def _add_timeout(clock: Clock, model: Any, rule: Rule, durations: _Durations, further: set[int]) -> None:
+def longest_own_times(model: Any) -> dict[str, int]:
+    """Return the longest duration of each ``Timer``, and one guess for all instants."""
+    longest = {timer.variable: model.variables[timer.variable].leaves[timer.leaf].high for timer in model._timers}
+    if has_instants(model):
+        longest[START_OF_RUN] = longest_named_time(model, MAX_TICKS // 4)
+    return longest
+
+
+def _add_timeout(clock: Clock, model: Any, rule: Rule, durations: Durations, further: set[int]) -> None:
     def in_ticks(duration: Duration) -> Duration:
         return Duration(duration.shortest // clock.resolution, duration.longest // clock.resolution)
 
@@ -293,11 +322,11 @@ def _add_timeout(clock: Clock, model: Any, rule: Rule, durations: _Durations, fu
         can_tie=mark.is_random and (reads_state or any(by.is_wider(one, clock.latency) for by, one in stretched)),
         can_be_instant=reads_state or any(0 == least < most for _, (least, most) in stretched),
     )
-    _add_variables(clock, model, timeout)
+    add_variables(clock, model, timeout)
     for keys, possible in durations.items():
         name, stretch = clocks[keys]
         duration = None if reads_state else stretch.of(in_ticks(*possible.durations))
-        _add_timer(clock, model, timeout, keys, duration, name, stretch)
+        add_timer(clock, model, timeout, keys, duration, name, stretch)
 
 
 def _clock_of(model: Any, process: Argument | None, resolution: Time) -> tuple[str, Stretch]:
@@ -309,12 +338,12 @@ def _clock_of(model: Any, process: Argument | None, resolution: Time) -> tuple[s
 
 def _add_alike(clock: Clock, model: Any, timeout: Timeout, duration: Duration) -> None:
     """Add a timeout whose timers all have one duration."""
-    _add_variables(clock, model, timeout)
+    add_variables(clock, model, timeout)
     for keys in _key_choices(timeout.rule):
-        _add_timer(clock, model, timeout, keys, duration)
+        add_timer(clock, model, timeout, keys, duration)
 
 
-def _add_timer(
+def add_timer(
     clock: Clock,
     model: Any,
     timeout: Timeout,
@@ -341,7 +370,7 @@ def _nodes(model: Any) -> Any:
     return model._resolve(as_domain(declared)) if isinstance(declared, Domain | EnumMeta) else None
 
 
-def _add_variables(clock: Clock, model: Any, timeout: Timeout) -> None:
+def add_variables(clock: Clock, model: Any, timeout: Timeout) -> None:
     rule = timeout.rule
     cls = type(model)
     of_parties: dict[str, Any] = {"i": getattr(cls, "Node", None), "party": Bool}

@@ -123,7 +123,13 @@ def _parameters_of(model: Any, process: Argument | None) -> dict[str, Any]:
 
 
 def possible_durations(
-    model: Any, after: Any, arguments: Sequence[Plain], process: Argument | None, numbers: Sequence[int], repeats: int
+    model: Any,
+    after: Any,
+    arguments: Sequence[Plain],
+    process: Argument | None,
+    numbers: Sequence[int],
+    repeats: int,
+    parse: Callable[[Any], Duration] = parse_duration,
 ) -> PossibleDurations:
     """Evaluate ``after=`` for one timer. An ``int`` that it reads takes the values ``numbers``.
 
@@ -132,15 +138,15 @@ def possible_durations(
     """
     parameters = _parameters_of(model, process)
     if isinstance(after, tuple | list):
-        return PossibleDurations({parse_duration([evaluate(end, parameters) for end in after])})
+        return PossibleDurations({parse([evaluate(end, parameters) for end in after])})
     if not isinstance(after, FunctionType):
-        return PossibleDurations({parse_duration(evaluate(after, parameters))})
+        return PossibleDurations({parse(evaluate(after, parameters))})
 
     state_numbers = count(1)
 
     def compute() -> Duration:
         value = after(model, *arguments)
-        duration = parse_duration(value)
+        duration = parse(value)
         if any(after(model, *arguments) != value for _ in range(repeats // next(state_numbers))):
             raise UnsteadyDuration
         return duration

@@ -6,7 +6,7 @@ from types import FunctionType
 from typing import Any
 
 from conclave.base.errors import ModelMistake
-from conclave.base.exact import exact
+from conclave.base.exact import OpenNumber, Time, exact
 from conclave.language.classes.bytecode import computed_parts, declaration_dependencies, is_environment_class
 from conclave.language.classes.marks import mark_value
 from conclave.language.classes.overriding import declaration_position
@@ -162,4 +162,5 @@ def outage_limit(model: Any) -> float | None:
 def _limit(model: Any, name: str) -> float | None:
     is_declared = isinstance(model.declared_parameters.get(name), TimeParameter)
     limit = model.parameters[name] if is_declared else UNLIMITED
-    return None if limit == UNLIMITED else exact(limit)
+    time: Time = limit if isinstance(limit, OpenNumber) else exact(limit)
+    return None if limit == UNLIMITED else time

@@ -37,6 +37,8 @@ class Timing:
     has_timeouts: ClassVar[bool] = False
     waits_for_halts: ClassVar[bool] = False
     has_durations: ClassVar[bool] = False
+    is_open: ClassVar[bool] = False
+    """Whether it has codes of linear forms in place of ticks; see ``open_clock.py``."""
 
     resolution: Time = 1
     latency: int = 0
@@ -149,6 +151,10 @@ class Clock(Timing):
 
     has_timeouts = True
     has_durations = True
+
+    def limit_in_ticks(self, time: Time) -> int:
+        """Return the ticks of a limit on real time."""
+        return int(time // self.resolution + self.slack)
 
     def ends_wait(self, rule: Rule) -> bool:
         return rule.timing is Pace.TICK

@@ -13,6 +13,7 @@ from dataclasses import replace
 from typing import Any, Self
 
 from conclave.base.errors import ModelMistake, Position
+from conclave.base.exact import OpenNumber
 from conclave.language.data import types
 from conclave.language.data.data_types import ClassType, LiteralType, UnionType, WideSetType
 from conclave.language.data.domains import Domain
@@ -197,6 +198,8 @@ class Evaluator(ABC):
         if isinstance(value, (Parameter, Domain)):
             problem = f"{node.text} is a declaration, not its value in this model"
             raise node.refuse(problem, _self_remedy(type(self.model), value))
+        if isinstance(value, OpenNumber):
+            value.check_read(node.position)
         if type(value) is SinceStart and (start := self.context.cells.places.get(START_OF_RUN)):
             return integer(self.terms.add(self.number(start, node), self.terms.int(value - START)))
         if type(value) not in (list, tuple, dict, set, frozenset) or len(value) < _MIN_CACHED_ITEMS:

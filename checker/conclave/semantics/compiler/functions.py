@@ -13,6 +13,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
+from conclave.base.exact import OpenNumber
 from conclave.language.data import types
 from conclave.language.data.data_types import WideSetType
 from conclave.language.data.lifted_bounds import ceilings_by_slot, ceilings_of, ignores_bounds, lifted_lines
@@ -63,7 +64,8 @@ def _when(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:
 def _within(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:
     _require_rule(evaluator, node)
     model = evaluator.model
-    shown = {name: parameter.show(model.parameters[name]) for name, parameter in model.declared_parameters.items()}
+    fixed = (name for name in model.declared_parameters if not isinstance(model.parameters[name], OpenNumber))
+    shown = {name: model.declared_parameters[name].show(model.parameters[name]) for name in fixed}
     evaluator.context.reach(node, condition.leaf)
     if not ignores_bounds(model) and node.position.line not in lifted_lines(model):
         ceilings = " and ".join(f"{slot} <= {limit}" for slot, limit in ceilings_by_slot(model).items())

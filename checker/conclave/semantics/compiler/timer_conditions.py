@@ -111,8 +111,9 @@ class TimerConditions:
     def _fresh_code(self, timer: RuleTimer, state: Context) -> Expr:
         terms = state.terms
         timeout = timer.timeout
-        assert timeout.function is not None
-        node = lower(timeout.function)
+        function = timeout.function
+        assert function is not None
+        node = lower(function)
         evaluator = self._beside(state, writable=False)
         length, unit = as_fraction(self._clock.resolution).as_integer_ratio()
 
@@ -147,9 +148,17 @@ class TimerConditions:
             code = terms.concat([(terms.int(1), 1), *((end, timeout.bits) for end in ticks)])
             return integer(terms.ite(is_valid, code, terms.int(NO_DURATION)))
 
-        keys = [as_rule_value(terms, constant(terms, key.type, key.value)) for key in timer.arguments]
-        result = execute_function(evaluator, timeout.function, [SelfReference(), *keys], {}, timeout.rule.position)
-        code = evaluator.number(evaluator.map_cases(evaluator.snapshot(result, node), encode, node), node)
+        def compute() -> Any:
+            keys = [as_rule_value(terms, constant(terms, key.type, key.value)) for key in timer.arguments]
+            result = execute_function(evaluator, function, [SelfReference(), *keys], {}, timeout.rule.position)
+            return evaluator.snapshot(result, node)
+
+        if self._clock.is_open:
+            from conclave.semantics.compiler.open_durations import open_code
+
+            code = open_code(evaluator, timeout, compute, node)
+        else:
+            code = evaluator.number(evaluator.map_cases(compute(), encode, node), node)
         if not state.changes:
             self.duration_logs[timer] = StepLog(timeout.rule, timer.process, evaluator.context.accesses, [code], {})
         return terms.ite(evaluator.context.error(), terms.int(NO_DURATION), code)
