@@ -87,7 +87,7 @@ class ZoneSearch:
         self._arrays = {
             "is_in_order": space.labels_of(lambda move: has_one_order and move.rule.kind is RuleKind.RECEIVE),
             "action": np.where(labels, actions, SKIP).astype(np.uint8),
-            "cost": 1 + fault_levels * space.labels_of(lambda move: move.is_fault and move.rule.is_bounded),
+            "cost": level_costs(space, fault_levels),
             "is_excluded": is_excluded,
             "newest": reserve(space.max_locations, np.int64),
             "passed": reserve(space.max_locations, np.int64),
@@ -168,6 +168,12 @@ class ZoneSearch:
         if any(work > max_work for work in self.slices()):
             raise Undecided("the zones have a loop that could be neither confirmed nor ruled out")
         return self
+
+
+def level_costs(space: ZoneSpace, fault_levels: int = _FAULT_LEVELS) -> Int64Array:
+    """Return for each label how many levels of the waiting list its move adds."""
+    is_counted = space.labels_of(lambda move: move.is_fault and move.rule.is_bounded)
+    return np.where(is_counted, 1 + fault_levels, 1)
 
 
 def initial_locations(space: ZoneSpace) -> Int64Array:

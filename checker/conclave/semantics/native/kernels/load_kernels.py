@@ -9,10 +9,12 @@ from __future__ import annotations
 import ctypes
 import hashlib
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from dataclasses import replace
 from glob import glob
 from importlib import import_module
 from pathlib import Path
+from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
 from conclave.base.cache import cache_directory, cache_locations, read_cached, write_cached
@@ -131,9 +133,36 @@ def compile_kernels(processor: Processor | None = None, optimized: bool = True) 
     from conclave.semantics.native.kernels.kernel_language import kernels as all_kernels
 
     # Importing a module registers its kernels.
-    for path in _kernel_files():
-        import_module(".".join(["conclave", *path.relative_to(_PACKAGE).with_suffix("").parts]))
-    return compile_object(compile_kernels(all_kernels), processor, optimized)
+    modules = [".".join(["conclave", *path.relative_to(_PACKAGE).with_suffix("").parts]) for path in _kernel_files()]
+    for module in modules:
+        import_module(module)
+    common = [kernel for kernel in all_kernels if kernel.function.__module__ in modules]
+    return compile_object(compile_kernels(common), processor, optimized)
+
+
+def load_further_kernels(modules: Sequence[ModuleType]) -> Kernels:
+    """Load the optimized kernels of modules that ``load_kernels`` leaves out, compiling them on a cache miss."""
+    path = kernel_cache_path(*(Path(str(module.__file__)) for module in modules))
+    code = read_cached(path)
+    if code is None:
+        code = _compile_further_kernels({module.__name__ for module in modules})
+        write_cached(path, code)
+    return Kernels(code)
+
+
+def _compile_further_kernels(modules: set[str]) -> bytes:
+    """Compile the kernels of some modules, with private copies of those that they call."""
+    from conclave.semantics.native.kernels.kernel_compiler import compile_kernels
+    from conclave.semantics.native.kernels.kernel_language import kernels as all_kernels
+
+    needed = [kernel for kernel in all_kernels if kernel.function.__module__ in modules]
+    others = {kernel.function: kernel for kernel in all_kernels if kernel not in needed}
+    for caller in needed:
+        for name in caller.function.__code__.co_names:
+            callee = caller.function.__globals__.get(name)
+            if callable(callee) and callee in others:
+                needed.append(replace(others.pop(callee), is_exported=False))
+    return compile_object(compile_kernels(needed))
 
 
 def _kernel_files() -> list[Path]:
