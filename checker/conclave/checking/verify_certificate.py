@@ -17,8 +17,10 @@ from conclave.base.is_file import is_file
 from conclave.checking.adapters.bdd.engine import require_bdd_library
 from conclave.checking.adapters.every_n.model_errors import find_failed_assertion
 from conclave.checking.adapters.symbolic.lemma_verdicts import check_lemma_certificate
+from conclave.checking.adapters.symbolic.zone_proofs import check_zone_certificate
 from conclave.checking.asking.unknown import starved
 from conclave.checking.dispatch import dispatch
+from conclave.checking.drift.searches import with_clocks
 from conclave.checking.further.starvation import (
     NONE_STARVES,
     is_unfinished,
@@ -43,13 +45,16 @@ from conclave.engines.smt.lemmas.certificate import TITLE as SIGNALS
 from conclave.engines.smt.limits import Limits
 from conclave.engines.smt.script import CertificateCheck
 from conclave.engines.smt.solvers import session
+from conclave.engines.timed_smt.certificate import TITLE as ZONES
 from conclave.language.data.sizes import open_sizes, resized
+from conclave.language.data.variant import ClockSetting
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parse_parameters
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
 from conclave.language.timeouts.budget import budget_of
+from conclave.language.timeouts.rates import drift_rate_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.property_selection import select_properties
@@ -88,15 +93,17 @@ def check_certificate(
         raise UsageError(f"cannot read {path}: {problem}") from None
 
     # The first line says which engine wrote the certificate.
-    titles = (TITLE, FORM_2_TITLE, TERMINATION_TITLE, DIAGRAMS, SIGNALS)
+    titles = (TITLE, FORM_2_TITLE, TERMINATION_TITLE, DIAGRAMS, SIGNALS, ZONES)
     title = next((title for title in titles if text.startswith(title)), INVARIANT)
     origin = parse_subject(text, title)
     origin = replace(origin, model=name or _locate_model(origin.model, path))
     model = _rebuild_model(origin)
+    if title == ZONES and drift_rate_of(model):  # the proof is about durations that are widened by the drift
+        model = with_clocks(model, ClockSetting())
 
     budget = Limits(seconds, needs_cvc5=needs_cvc5)
     check = _check_proof(text, title, origin, model, budget)
-    if check.accepted and title in (INVARIANT, DIAGRAMS):  # the others are about runs, or about any timing
+    if check.accepted and title in (INVARIANT, DIAGRAMS, ZONES):  # the others are about runs, or about any timing
         check = _unless_starved(
             check, Request(model, properties=[origin.property], deadline=Deadline(budget.remaining))
         )
@@ -136,6 +143,9 @@ def _check_as_superseded(
 def _check_proof(text: str, title: str, origin: CertificateSubject, model: Model, budget: Limits) -> CertificateCheck:
     if title == INVARIANT:
         return verify(text, _goal(origin, model), budget)
+    if title == ZONES:
+        request = Request(model, properties=[_state_property(origin, model).name])
+        return check_zone_certificate(text, request, budget)
     if title == SIGNALS:
         selection = select_properties(model, [origin.property])
         return check_lemma_certificate(text, model, selection, origin, budget)
@@ -163,7 +173,8 @@ def _require_coverage(check: CertificateCheck, model: Model, name: str, budget: 
     request = Request(model, properties=[name], deadline=Deadline(budget.remaining), is_bounded=True)
     gap = find_gap(check.limits)
     if gap is not None and not gap.is_of_engine:  # the file does not show that the open sizes suffice
-        errors = dispatch(replace(request, properties=[NO_MODEL_ERROR.name], finds_sizes=False), INDUCTION)
+        question = replace(request, properties=[NO_MODEL_ERROR.name], finds_sizes=False, prefers_zones=False)
+        errors = dispatch(question, INDUCTION)
         gap = find_gap(check.limits, errors.verdicts)
     elif gap is not None and gap.kind is LimitKind.SPREAD:
         verdict = dispatch(replace(request, max_states=_MAX_STATES), EXPLORER).verdict(name)

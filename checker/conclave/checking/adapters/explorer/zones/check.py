@@ -155,7 +155,7 @@ def _at_horizon_for_good(request: Request, result: Run) -> list[str]:
     return names if unbounded_copy(request) is None else []
 
 
-def _require_exact_stalls(automaton: Automaton) -> None:
+def require_exact_stalls(automaton: Automaton) -> None:
     """Raise ``Undecided`` if a link may have to stall for a message behind a refused one, while another link is due.
 
     The refused message has to ripen first, and does so only if no other link is due.
@@ -195,7 +195,7 @@ class _ZoneCheck:
         self._started = request.deadline.elapsed
         if self.is_folded and not can_fold(self._automaton):
             raise Undecided("the links do not fold")
-        _require_exact_stalls(self._automaton)
+        require_exact_stalls(self._automaton)
 
         self._hulls: HullFindings | None = None
         self._renamings: list[Renamed] | None = None
