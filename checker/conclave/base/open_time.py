@@ -20,6 +20,8 @@ LinearForm = tuple[Fraction, ...]
 """A constant, followed by a factor for each open parameter."""
 Ranges = Mapping[str, tuple[Fraction, Fraction]]
 
+_TOO_WIDE = "a comparison has both outcomes within the ranges; narrow them"
+
 
 class CannotOpen(UsageError):
     """Some parameters must keep their values. Without ``names``, the problem concerns all of them."""
@@ -29,6 +31,11 @@ class CannotOpen(UsageError):
         self.names = tuple(names)
         self.problem = problem
         self.position = position
+
+    @property
+    def is_too_wide(self) -> bool:
+        """Whether narrower ranges may do."""
+        return self.problem.endswith(_TOO_WIDE)
 
     def __reduce__(self) -> tuple[Any, ...]:
         return CannotOpen, (self.names, self.problem, self.position)
@@ -55,7 +62,9 @@ class OpenBox:
         self.assumptions: list[tuple[LinearForm, bool]] = []
         """The forms that the model requires to be at least 0, each with whether it must be above 0."""
         self.is_in_duration = False
-        self._valid = valid
+        self.last_shown: list[str] = []
+        """The parameters of the last time that was formatted, as by a declaration that rejects it."""
+        self.valid = valid
         self._is_validating = False
 
     def parameters(self) -> dict[str, OpenTime]:
@@ -81,8 +90,8 @@ class OpenBox:
         if least > 0 or greatest <= 0:
             return least > 0
         if not self._is_validating:
-            raise NeedsValue(self.names_in(excess), "a comparison has both outcomes within the ranges; narrow them")
-        is_above = value_at(excess, self._valid) > 0
+            raise NeedsValue(self.names_in(excess), _TOO_WIDE)
+        is_above = value_at(excess, self.valid) > 0
         self.assumptions.append((excess if is_above else difference(second, first), is_above))
         return is_above
 
@@ -129,7 +138,10 @@ class OpenTime(OpenNumber):
         self.form = form
 
     def __repr__(self) -> str:
-        return f"<a time that depends on {', '.join(self.box.names_in(self.form))}>"
+        if self.box.is_in_duration:
+            self.refuse("it needs that value itself")
+        self.box.last_shown = self.box.names_in(self.form)
+        return f"<a time that depends on {', '.join(self.box.last_shown)}>"
 
     def __getattr__(self, name: str) -> NoReturn:
         if name.startswith("_") or not (hasattr(int, name) or hasattr(Fraction, name)):

@@ -59,7 +59,7 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import BDD, EXPLORER, POR, SIMULATE
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
-from conclave.semantics.traces.pumping import MAX_VALUE, Climb, PumpingResult, find_pump
+from conclave.semantics.traces.pumping import MAX_VALUE, Climb, PumpingResult, find_pump, fullest_slot
 from conclave.semantics.traces.trace import Trace
 
 MAX_CAPACITY = 128
@@ -127,6 +127,48 @@ def with_room_for_widening(copy: Model, original: Model, factor: int) -> Model:
     with suppress(ModelMistake):  # a message has only so many bits
         return resized(copy, larger)
     return copy
+
+
+def with_guessed_sizes(request: Request, model: Model) -> Model:
+    """Return the model with the sizes for a first search."""
+    backlog = {}
+    with suppress(GaveUp), interruptible(request.deadline):
+        model = with_room_for_nodes(model)
+        if _unsized_links(model):
+            backlog = backlog_of_stalls(model)
+
+    # Spare room costs zones next to nothing, since their matrices are far larger than their states.
+    has_zones = uses_zones(request)
+    capacities = _guess_capacities(model)
+    for size, value in open_sizes(model).items():
+        needed = backlog.get(size.name, 0)
+        if has_zones and not _has_timestamps(model, size.name):
+            needed += min(2 * needed, max(needed, _ROOM_FOR_ELECTIONS))
+        if size.name in _unsized_links(model) and needed > capacities.get(size.name, value):
+            capacities[size.name] = needed if has_zones else _round_up(model, size, needed)
+    return resized(model, capacities) if capacities else model
+
+
+def with_room_after(request: Request, trace: Trace) -> Model:
+    """Return the model with a larger size than a run has overflowed, or with a bound on a number that keeps growing.
+
+    The run may have other durations. Raise ``GaveUp`` if no size will do.
+    """
+    model = request.model
+    overflow = trace.fault
+    assert isinstance(overflow, Overflow)
+    size = overflow.size
+    if overflow.needed > (MAX_CAPACITY if size.keyword else MAX_VALUE):
+        raise GaveUp(f"{size.name.lstrip('-')} needs more room than Conclave gives by itself")
+    if not size.keyword:
+        growth = find_pump(trace, overflow)
+        rising = growth.pump or (growth.climb if overflow.needed > _LARGE_INT else None)
+        slot = None if rising is None else rising.slot
+        if slot is None and size.name == INT_SIZE and _seems_to_grow(request, trace, overflow):
+            slot = fullest_slot(trace, size)
+        if slot is not None and slot not in chosen_bounds(model):
+            return _with_bound(model, slot, size, overflow.needed)
+    return resized(model, {size.name: _round_up(model, size, overflow.needed)})
 
 
 def suggest_sizes(request: Request, result: Run) -> Run:
@@ -233,7 +275,7 @@ class _SizeSearch:
 
         if self._engine in (EXPLORER, POR) and _may_guess(self._request):
             with suppress(ModelMistake):  # the larger types may not compile
-                if (guessed := self._with_guessed_sizes(model)) is not model:
+                if (guessed := with_guessed_sizes(self._request, model)) is not model:
                     return self._search(guessed)
 
         # A search that resumes needs the sizes with which its states were written.
@@ -249,24 +291,6 @@ class _SizeSearch:
                 model = copy_model(model, variant=replace(variant_of(model), extra_stall=stored.extra_stall))
         return self._search_or_equalize(model)
 
-    def _with_guessed_sizes(self, model: Model) -> Model:
-        backlog = {}
-        with suppress(GaveUp), interruptible(self._request.deadline):
-            model = with_room_for_nodes(model)
-            if _unsized_links(model):
-                backlog = backlog_of_stalls(model)
-
-        # Spare room costs zones next to nothing, since their matrices are far larger than their states.
-        has_zones = uses_zones(self._request)
-        capacities = _guess_capacities(model)
-        for size, value in open_sizes(model).items():
-            needed = backlog.get(size.name, 0)
-            if has_zones and not _has_timestamps(model, size.name):
-                needed += min(2 * needed, max(needed, _ROOM_FOR_ELECTIONS))
-            if size.name in _unsized_links(model) and needed > capacities.get(size.name, value):
-                capacities[size.name] = needed if has_zones else _round_up(model, size, needed)
-        return resized(model, capacities) if capacities else model
-
     def _enlarge_until_enough(self, result: Run) -> Run:
         while (failed := self._overflowed(result)) is not None and not result.interrupted:
             overflow = failed.overflow
@@ -279,7 +303,7 @@ class _SizeSearch:
             may_saturate = self._ends_growth and variant_of(result.model).gap_limit is None
             with interruptible(self._request.deadline):
                 is_int = may_saturate and overflow.size.name == INT_SIZE
-                is_growing = is_int and self._seems_to_grow(trace, overflow)
+                is_growing = is_int and _seems_to_grow(self._request, trace, overflow)
                 # No size is left to find, and nobody reads why a search that nobody has asked for stays unknown.
                 is_moot = is_metered() and bool(overflow.size.keyword) and overflow.needed > MAX_CAPACITY
                 may_pump = not is_growing and not is_moot and not self._is_first_backlog(trace, overflow)
@@ -375,17 +399,6 @@ class _SizeSearch:
         timing = timing_of(trace.model)
         is_first = overflow.size.name in timing.links and overflow.size not in self._minimum
         return is_first and any(timing.stalled_by(entry.rule) for entry in trace)
-
-    def _seems_to_grow(self, trace: Trace, overflow: Overflow) -> bool:
-        """A term may grow only by ties, which random runs lack. A wrong guess changes only the number of states."""
-        is_round = trace.steps[-1].rule.expiry is not None and overflow.needed == _values(trace.model)[INT_SIZE] + 1
-        if not ((is_round and self._request.is_single) or overflow.needed > _LARGE_INT or keeps_growing(trace)):
-            return False
-        from conclave.checking.sizes.growing_numbers import growing_numbers
-
-        # A number that has not passed its constants yet may end at one.
-        numbers = growing_numbers(replace(self._request, model=with_gap_limit(trace.model, 1)))
-        return numbers is not None and any(one.anchor + one.increase < overflow.needed - 1 for one in numbers.classes)
 
     def _saturated(self, model: Model) -> Run | None:
         """The violations that are known have the shorter runs."""
@@ -503,6 +516,18 @@ class _SizeSearch:
         if is_enough and not self._growth_reason and self._call is None:
             sizes = tuple(describe_sizes(result.model))
         return replace(result, verdicts=tuple(map(restore, result.verdicts)), sizes=sizes)
+
+
+def _seems_to_grow(request: Request, trace: Trace, overflow: Overflow) -> bool:
+    """A term may grow only by ties, which random runs lack. A wrong guess changes only the number of states."""
+    is_round = trace.steps[-1].rule.expiry is not None and overflow.needed == _values(trace.model)[INT_SIZE] + 1
+    if not ((is_round and request.is_single) or overflow.needed > _LARGE_INT or keeps_growing(trace)):
+        return False
+    from conclave.checking.sizes.growing_numbers import growing_numbers
+
+    # A number that has not passed its constants yet may end at one.
+    numbers = growing_numbers(replace(request, model=with_gap_limit(trace.model, 1)))
+    return numbers is not None and any(one.anchor + one.increase < overflow.needed - 1 for one in numbers.classes)
 
 
 def _may_guess(request: Request) -> bool:

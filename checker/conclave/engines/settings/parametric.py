@@ -64,6 +64,7 @@ class ParametricAutomaton:
         self._clock = clock
         self.forms = clock.forms
         self.default_stall = clock.default_stall if self.automaton.clocks.stalls or clock.pauses else None
+        self._compare_with_own_durations()
 
     @cached_property
     def conditions(self) -> list[Face]:
@@ -86,11 +87,10 @@ class ParametricAutomaton:
         """For each parameter, 1 if a higher value keeps all runs, -1 if a lower one does, and else 0.
 
         A run stays one if the range of a timer widens. The latency and the length of a stall are only upper limits,
-        too: with a longer latency, the same run needs its stall later, or not at all. Such a run has other faults,
-        as has one whose early timeout is on time, so no property may see these.
+        too: with a longer latency, the same run needs its stall later, or not at all. So the model must not see
+        its stalls.
         """
-        sees_stalls = self.automaton.clocks.stalls and self.control.inspected_networks
-        if sees_stalls or any(prop.is_about_steps for prop in self.properties):
+        if self.automaton.clocks.stalls and self.control.inspected_networks:
             return (0,) * len(self.names)
         return tuple(map(self._direction, range(1, len(self.names) + 1)))
 
@@ -129,6 +129,23 @@ class ParametricAutomaton:
             durations.add(Duration(0, clock.longest_stall))
         return sorted(durations)
 
+    def _compare_with_own_durations(self) -> None:
+        """Refuse a duration that tells an open time from a number, as by its type. No operation shows that."""
+        own = self._box.valid
+        if not all(low <= value <= high for value, (low, high) in zip(own, self.ranges.values(), strict=True)):
+            return
+        timing = timing_of(self.model)
+        for key, timer in self._clock.timers.items():
+            rule = timer.timeout.rule
+            if rule.name not in timing.waits or timer.duration is None:
+                continue
+            forms = [self.forms[code] for code in timer.duration]
+            expected = [ticks * as_fraction(timing.resolution) for ticks in timing.timers[key].duration or ()]
+            if [value_at(form, own) for form in forms] != expected:
+                names = self._box.names_in(*forms) or self.names
+                problem = _not_linear(rule.name, names, "it depends on the type of a value, or on an earlier call")
+                raise CannotOpen(names, problem, rule.position)
+
     def _direction(self, k: int) -> int:
         forms = self.forms
         gains = (gain for shortest, longest in self._durations for gain in (-forms[shortest][k], forms[longest][k]))
@@ -141,14 +158,20 @@ class ParametricAutomaton:
         try:
             yield
         except NeedsValue as need:
-            names = " and ".join(need.names)
-            problem = f"{reader} reads {names}, but only after= may read a parameter that has a range"
-            if need.timeout:
-                problem = f"the duration of {need.timeout} is not linear in {names}: {need.use}"
+            problem = _not_linear(need.timeout, need.names, need.use) if need.timeout else _is_read(reader, need.names)
             raise CannotOpen(need.names, problem, exception_position(need) or need.position) from None
         except Undecided as obstacle:
             raise CannotOpen((), str(obstacle)) from None
         except ModelMistake as mistake:
             compile_model(control_copy(self.model), self.properties, for_search=True)  # it may be the model's own
-            names = [name for name in self.names if name in mistake.problem]
-            raise CannotOpen(names, f"{reader} needs a value: {mistake.problem}", mistake.position) from None
+            names = self._box.last_shown
+            problem = _is_read(reader, names) if names else f"with open durations, {mistake.problem}"
+            raise CannotOpen(names, problem, mistake.position) from None
+
+
+def _is_read(reader: str, names: Sequence[str]) -> str:
+    return f"{reader} reads {' and '.join(names)}, but only after= may read a parameter that has a range"
+
+
+def _not_linear(timeout: str, names: Sequence[str], use: str) -> str:
+    return f"the duration of {timeout} is not linear in {' and '.join(names)}: {use}"

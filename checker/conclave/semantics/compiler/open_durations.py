@@ -10,15 +10,14 @@ from math import prod
 from typing import Any
 
 from conclave.base.errors import ModelMistake
-from conclave.language.data.types import IntType
 from conclave.language.timeouts.clock import NO_DURATION, Timeout
 from conclave.language.timeouts.open_clock import OpenClock
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.iteration import to_list
-from conclave.semantics.compiler.kinds import has_type, is_sequence
-from conclave.semantics.compiler.symbolic_values import Aggregate, Cases, Value
-from conclave.semantics.compiler.tabulation import MAX_ROWS, Rows, expand_cases, possible_values
+from conclave.semantics.compiler.kinds import is_sequence
+from conclave.semantics.compiler.symbolic_values import Aggregate, Value
+from conclave.semantics.compiler.tabulation import MAX_ROWS, Rows, possible_values
 from conclave.semantics.compiler.typed_values import integer
 from conclave.semantics.frontend.core import Node
 from conclave.semantics.transitions.evaluate_expr import evaluator as evaluator_of
@@ -56,23 +55,9 @@ def _rows(evaluator: Evaluator, value: Any, node: Node) -> Rows:
 
     The two ends of a range often depend on the same variable, and most pairs of them would be reversed.
     """
-    terms = evaluator.terms
-    if not isinstance(value, Aggregate):
-        return _numbers(evaluator, value, node)
-    pairs = product(*(_numbers(evaluator, end, node) for end in value.items))
-    rows = [(tuple(end for end, _ in pair), terms.and_(*(condition for _, condition in pair))) for pair in pairs]
+    rows = possible_values(evaluator, value, node)
     outcomes = _outcomes([condition for _, condition in rows])
     return rows if outcomes is None else [row for k, row in enumerate(rows) if any(found[k] for found in outcomes)]
-
-
-def _numbers(evaluator: Evaluator, value: Any, node: Node) -> Rows:
-    """Like ``possible_values``, but without the integers between those that an expression can have."""
-    terms = evaluator.terms
-    if isinstance(value, Cases):
-        return expand_cases(terms, value, lambda case: _numbers(evaluator, case, node))
-    if not has_type(value, IntType) or (outcomes := _outcomes([value.leaf])) is None:
-        return possible_values(evaluator, value, node)
-    return [(number, terms.eq(value.leaf, terms.int(number))) for (number,) in sorted(outcomes)]
 
 
 def _outcomes(roots: list[Expr]) -> set[tuple[Any, ...]] | None:

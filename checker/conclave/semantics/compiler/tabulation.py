@@ -5,18 +5,20 @@ Floats and strings exist only as such tables, so their semantics are exactly Pyt
 
 import math
 from collections.abc import Callable, Iterable, Sequence
+from functools import cache
 from itertools import product
 from typing import Any
 
 from conclave.language.data import types
 from conclave.language.data.counters import counters_in
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.conversion import merge_cases
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.kinds import describe
 from conclave.semantics.compiler.symbolic_values import NOTHING, Aggregate, Cases, Opaque, Static, Value, from_cases
 from conclave.semantics.compiler.typed_values import from_plain, scalar_index
 from conclave.semantics.frontend.core import Node
-from conclave.semantics.transitions.expr import Expr, Terms
+from conclave.semantics.transitions.expr import Expr, Op, Terms
 
 WITHOUT_DIVISION = "avoid a division, and compute with + - * // and %: 2 * votes > n for votes > n / 2"
 MAX_ROWS = 4096
@@ -49,12 +51,35 @@ def possible_values(evaluator: Evaluator, value: Any, node: Node) -> list[tuple[
         return _rows(evaluator, value.items, node)
 
     if isinstance(value.type, types.IntType):  # it may be temporarily out of range
-        _check_row_count(value.leaf.high - value.leaf.low + 1, node)
-        return [(k, terms.eq(value.leaf, terms.int(k))) for k in range(value.leaf.low, value.leaf.high + 1)]
+        numbers: Sequence[int] | None = _sparse_values(value.leaf) if timing_of(evaluator.model).is_open else None
+        if numbers is None:
+            _check_row_count(value.leaf.high - value.leaf.low + 1, node)
+            numbers = range(value.leaf.low, value.leaf.high + 1)
+        return [(k, terms.eq(value.leaf, terms.int(k))) for k in numbers]
     index = scalar_index(terms, value.type, value.leaf)
     indices = range(max(index.low, 0), min(index.high + 1, value.type.size))
     _check_row_count(len(indices), node)
     return [(value.type.at(k), terms.eq(index, terms.int(k))) for k in indices]
+
+
+def _sparse_values(number: Expr) -> list[int] | None:
+    """List the values of an expression such as ``500 * k`` without those between; None if there are too many.
+
+    In a duration with open parameters, each of them becomes a form.
+    """
+    from conclave.semantics.transitions.evaluate_expr import value_of
+
+    @cache
+    def values_of(term: Expr) -> set[int] | None:
+        if term.op in (Op.ADD, Op.SUB, Op.MUL, Op.BIT, Op.ITE, Op.NARROW):
+            columns = [values_of(operand) or set() for operand in term.args]
+            if 0 < math.prod(map(len, columns)) <= MAX_ROWS:
+                found = (value_of(term, list(row), ()) for row in product(*columns))
+                return {value for value in found if term.low <= value <= term.high}
+        return set(range(term.low, term.high + 1)) if term.high - term.low < MAX_ROWS else None
+
+    values = values_of(number)
+    return sorted(values) if values else None
 
 
 def expand_cases(terms: Terms, value: Cases, expand: Callable[[Any], Rows]) -> Rows:

@@ -137,6 +137,14 @@ def find_pump(trace: Trace, overflow: Overflow) -> PumpingResult:
     return _PumpSearch(large).search(trace, overflow.size.name)
 
 
+def fullest_slot(trace: Trace, size: Size) -> str | None:
+    """Return the variable or field that uses most of a size at the end of a run. Variables precede messages."""
+    variables = zip(trace.model.variables.items(), trace.states[-1], strict=True)
+    used = (usage for (name, typ), value in variables for usage in _size_usage(typ, value, name))
+    ranked = [(number, not part.is_element, part.slot) for part, number in used if part.size.name == size.name]
+    return max(ranked)[-1] if ranked else None
+
+
 class _PumpSearch:
     def __init__(self, model: Model) -> None:
         self._model = model
