@@ -9,6 +9,7 @@ from conclave.base.errors import UsageError
 from conclave.base.text import join_sentences
 from conclave.checking.decision import decide
 from conclave.checking.evidence import Weaker
+from conclave.engines.smt.effort import BOUNDED
 from conclave.language.faults.clocks import has_drift_steps
 from conclave.language.formulas.formula import steps_of
 from conclave.language.model import Model
@@ -19,9 +20,15 @@ from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE
 from conclave.semantics.results.verdict import Run
+from conclave.semantics.transitions.system import count_initial
 
 ROUND_DURATIONS = "round all times to multiples of a longer tick"
 
+ENGINES_WITH_DELAYS = (BOUNDED,)
+"""The solver engines that take the automaton of zones, for state properties."""
+
+_MAX_LISTED_STARTS = 10_000
+"""The formula with a delay step lists the initial states."""
 _OPTIONS_OF_ZONES = ("exhaustive", "no_symmetry")
 _MAX_PREDICATES = 62
 """A location keeps their values in one word."""
@@ -35,12 +42,19 @@ class TickFeature(NamedTuple):
 
 
 def tick_features(request: Request, engine: str = EXPLORER) -> Iterator[TickFeature]:
-    """Yield all that rules out zones for a model with durations."""
-    if engine not in (AUTO, EXPLORER):
+    """Yield all that rules out zones, or the delay step of a solver, for a model with durations."""
+    if engine not in (AUTO, EXPLORER, *ENGINES_WITH_DELAYS):
         yield TickFeature(f"--engine {engine} has no zones", "use the default engine")
         return
     if request.model.parameters.get(RESOLUTION, AUTOMATIC) != AUTOMATIC and not request.prefers_zones:
         yield TickFeature(f"{RESOLUTION}= asks for that", "leave it out")
+    if engine in ENGINES_WITH_DELAYS:
+        yield from _of_model(request.model)
+        if count_initial(request.model) > _MAX_LISTED_STARTS:
+            yield TickFeature("the model has too many initial states", "use the default engine")
+        if engine == BOUNDED and request.options.get("certificate"):
+            yield TickFeature(f"--engine {BOUNDED} has no --certificate with delays", "use --engine induction")
+        return
     without_option = "leave it out" if has_instants(request.model) else f"leave it out, or {ROUND_DURATIONS}"
     for name, value in request.options.items():
         if value and name not in _OPTIONS_OF_ZONES:

@@ -11,7 +11,8 @@ from conclave.base.exact import as_fraction
 from conclave.checking.asking.follow_up import Ask, follow_up
 from conclave.checking.drift.candidates import EXACT, RateChoice, Rates, slow_sets
 from conclave.checking.drift.searches import DriftSearches, with_clocks
-from conclave.checking.tick_features import tick_features
+from conclave.checking.tick_features import ENGINES_WITH_DELAYS, tick_features
+from conclave.engines.smt.effort import BOUNDED
 from conclave.language.data.variant import ClockSetting, copy_model
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import RESOLUTION
@@ -44,6 +45,8 @@ def check_with_rate(request: Request, engine: str, check: Ask) -> Run:
     if has_drifting_timers(model):
         return _check_with_timers(request, engine, check)
     needs_ticks = engine not in (SIMULATE, EVERY_N) and any(tick_features(request, engine))
+    if engine in ENGINES_WITH_DELAYS:  # ticks check its temporal properties, and come first in a suite
+        needs_ticks |= not request.is_single or (engine == BOUNDED and bool(request.selection.temporal))
     widened = with_clocks(_in_coarse_ticks(model) if needs_ticks else model, ClockSetting())
     searches = DriftSearches(request, engine, check, widened, _border(widened))
     for suspect in searches.suspects:

@@ -32,7 +32,7 @@ from conclave.language.timers import START_OF_RUN, has_instants
 from conclave.semantics.interpreter.clocked_steps import Moment
 from conclave.semantics.interpreter.endless_time import repeats_forever
 from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
-from conclave.semantics.traces.replay import replay
+from conclave.semantics.traces.replay import ReplayError, replay
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.transitions.system import CellState
 
@@ -133,6 +133,13 @@ class ConcreteRun:
     def trace(self, *last: Step) -> Trace:
         """Replay the run, followed by the steps ``last``, and return its trace."""
         return replay(self._model, self._initial, [*self._steps, *last], self._loop_start)
+
+    def failing_trace(self) -> Trace:
+        """Return the trace of the run, followed by a step that is a model error."""
+        for outcome in self.interpreter.outcomes(self.state):
+            if outcome.fault is not None:
+                return self.trace(outcome.step)
+        raise ReplayError("the automaton has a model error in a state where the interpreter finds none")
 
     def follow(self, events: Iterable[Event]) -> None:
         """Extend the run by the delay and the step of each event."""

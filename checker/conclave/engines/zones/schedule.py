@@ -80,6 +80,17 @@ def schedule_to(search: ZoneSearch, end: Stay) -> Schedule:
     return Schedule(start, [*_DelayChooser(search.space, start).follow(stays)])
 
 
+def schedule_along(space: ZoneSpace, edges: Sequence[Edge], end: Stay) -> Schedule | None:
+    """Return a timed run that takes the edges from an initial location to ``end``, or None if no delays fit."""
+    stays = [end]
+    for edge in reversed(edges):
+        if (earlier := _before(space, edge, stays[0])) is None:
+            return None
+        stays.insert(0, earlier)
+    chooser = _DelayChooser(space, stays[0].location)
+    return Schedule(stays[0].location, [*chooser.follow(stays)]) if chooser.can_reach(stays[0]) else None
+
+
 def schedule_loop(search: ZoneSearch, cycle: Sequence[Edge]) -> Schedule | None:
     """Return a run that repeats the edges forever while time passes, if one is found."""
     space = search.space

@@ -13,6 +13,7 @@ from typing import Any, ClassVar
 
 from conclave.base.cores import usable_cores
 from conclave.checking.engine import Engine, PortfolioRole, timed_run
+from conclave.checking.questions import uses_delays
 from conclave.engines.smt.effort import BOUNDED, INDUCTION, REACHABILITY, Effort, Stage
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.formulas.formula import Formula, is_ctl
@@ -99,6 +100,13 @@ class BoundedSearchEngine(SymbolicEngine):
 
     def supports(self, formula: Formula | None) -> bool:
         return formula is None or not is_ctl(formula)
+
+    def check(self, request: Request) -> Run:
+        if request.is_beside_explorer or not uses_delays(request, self.name):
+            return super().check(request)
+        from conclave.checking.adapters.symbolic.delays import check_with_delays
+
+        return check_with_delays(request, request.option(DEPTH), super().check)
 
     def stages(self, request: Request, full: Effort) -> list[Stage]:
         # A shallow stage could end the check with a proof that has no invariant for the certificate.

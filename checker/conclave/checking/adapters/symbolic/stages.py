@@ -28,7 +28,10 @@ from conclave.engines.smt.certificate import certificate as certificate_text
 from conclave.engines.smt.effort import BOUNDED, Stage
 from conclave.engines.smt.goal import SymbolicResult
 from conclave.engines.smt.solvers import session
+from conclave.language.model import Model
 from conclave.language.properties import Property, TemporalProperty
+from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import has_waits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.notes import certificate_note
 from conclave.semantics.results.verdict import NO_VIOLATION, Outcome, Run, Stop, Verdict, VerdictBuilder
@@ -124,6 +127,8 @@ class _StagedCheck:
             self._audit.confirm([prop.name], request.deadline.elapsed)
         if verdict.cause is Cause.TIME or (result.interrupted and not request.deadline.is_ctrl_c()):
             verdict = verdict.as_unknown(_out_of_time(request, prop, result.depth))
+        if verdict.outcome is Outcome.UNKNOWN and result.depth and has_waits(request.model):
+            verdict = replace(verdict, reason=Text(verdict.reason, _time_covered(request.model, result.depth)))
         if self._certificate is not None and isinstance(prop, Property):
             verdict = self._with_certificate(self._certificate, prop, verdict, result)
 
@@ -146,6 +151,12 @@ class _StagedCheck:
         save_certificate(path, certificate_text(goal, result.invariant, origin))
         self._notes.append(certificate_note(path))
         return replace(verdict, certificate=path)
+
+
+def _time_covered(model: Model, depth: int) -> str:
+    """Return a clause on how little time the steps cover. A trace of this model shows a whole wait as one step."""
+    time = depth * timing_of(model).resolution
+    return f"; each tick counts as a step, so {plural(depth, 'step')} can only reach time {time}"
 
 
 def _out_of_time(request: Request, prop: Property | TemporalProperty, depth: int | None) -> Stop:

@@ -44,7 +44,6 @@ from conclave.semantics.results.verdict import (
     Verdict,
     VerdictBuilder,
 )
-from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 from conclave.semantics.traces.trace import Trace
 from conclave.specs.election import recovery
@@ -125,11 +124,7 @@ class ZoneFindings:
         """Return a run that ends with the model error that stopped the search."""
         fields = self.search.fields
         end = stay_in(self._space, fields.failed, label=fields.failed_label)
-        run = run_of(self._space, self._model, schedule_to(self.search, end))
-        for outcome in run.interpreter.outcomes(run.state):
-            if outcome.fault is not None:
-                return run.trace(outcome.step)
-        raise ReplayError("the zones have a model error in a state where the interpreter finds none")
+        return run_of(self._space, self._model, schedule_to(self.search, end)).failing_trace()
 
     def fail(self, trace: Trace) -> Stop:
         """Record a model error, and withdraw all proofs."""

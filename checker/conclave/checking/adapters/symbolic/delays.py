@@ -1,0 +1,233 @@
+"""``bmc`` for a model with durations: state properties are searched with a delay step (``engines/timed_smt/``).
+
+Single ticks remain for temporal and step properties. If ticks are few, they also take what the delays leave open,
+since their list of states can prove a property. So the delays pause at their first hard query, and resume afterwards.
+"""
+
+from collections.abc import Callable
+from dataclasses import replace
+from functools import cached_property
+
+from conclave.base.deadline import Cause, GaveUp, OutOfTime, interruptible
+from conclave.base.numerals import plural
+from conclave.base.text import Text
+from conclave.checking.adapters.explorer.zones.check import require_exact_stalls
+from conclave.checking.adapters.symbolic.query import state_properties
+from conclave.checking.asking.unknown import all_unknown
+from conclave.checking.engine import timed_run
+from conclave.checking.verdicts.states import inapplicable_properties
+from conclave.engines.audit.random_runs import RandomRunAudit
+from conclave.engines.search.exploration import compile_for_search
+from conclave.engines.smt.effort import BOUNDED
+from conclave.engines.smt.limits import Limits, z3_megabytes
+from conclave.engines.smt.solvers import session
+from conclave.engines.timed_smt.bmc import ANY_WORK, Failure, TimedSearch
+from conclave.engines.timed_smt.encoding import TimedEncoding
+from conclave.engines.timed_smt.runs import PathFollower
+from conclave.engines.zones.automaton import Automaton
+from conclave.engines.zones.undecided import Undecided
+from conclave.language.data.counters import with_dead_counters_of
+from conclave.language.model import Model
+from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
+from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import control_copy, has_drifting_timers, has_fine_ticks, longest_waits
+from conclave.language.timers import has_instants
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.refutation import confirm_violation
+from conclave.semantics.results.scope_text import Extent, Method
+from conclave.semantics.results.verdict import NO_VIOLATION, Outcome, Run, Stop, Verdict, VerdictBuilder
+from conclave.semantics.traces.trace import with_waits
+from conclave.specs.operation import leader_within
+
+_HARD_WORK = 10_000_000
+"""A query that needs more of Z3's resource units is hard. The races of three nodes need up to half as many."""
+_FEW_TICKS = 2000
+_FEW_TICKS_OF_LATENCY = 20
+"""With a longer duration or latency, a list of states is too long, or the ticks are slow to compile."""
+
+
+def check_with_delays(request: Request, depth: int, check_with_ticks: Callable[[Request], Run]) -> Run:
+    """Search all runs of up to ``depth`` steps, with delays or with ``check_with_ticks``."""
+    model = request.model
+    has_ticks = not has_instants(model) and not has_drifting_timers(model)
+    properties = [prop for prop in state_properties(request) if not prop.is_about_steps]
+    others = request.selection.names - {prop.name for prop in properties}
+    if has_ticks and others and properties in ([], [NO_MODEL_ERROR]):
+        return check_with_ticks(request)
+
+    check = _DelayCheck(request, properties, depth)
+    if not has_ticks:
+        check.search(ANY_WORK)
+        return check.result()
+
+    is_recorded = not request.is_single and not request.is_follow_up  # a suite may expect what ticks find
+    if is_recorded or not has_fine_ticks(model):
+        check.add(check_with_ticks(request))
+        check.search(_HARD_WORK)
+        return check.result()
+
+    check.search(_HARD_WORK if others or _has_few_ticks(model) else ANY_WORK)
+    names = {*others, *check.undecided} if check.is_refused or _has_few_ticks(model) else {*others}
+    if names and not check.has_ended:
+        names |= check.undecided & {NO_MODEL_ERROR.name}  # a search for a lasso ignores full links
+        check.add(check_with_ticks(replace(request, properties=sorted(names))))
+        check.search(ANY_WORK)
+    return check.result()
+
+
+def _has_few_ticks(model: Model) -> bool:
+    return max(longest_waits(model), default=0) <= _FEW_TICKS and timing_of(model).latency <= _FEW_TICKS_OF_LATENCY
+
+
+class _DelayCheck:
+    """A search with delays, and the verdicts so far. ``is_refused`` says that the automaton cannot answer."""
+
+    def __init__(self, request: Request, properties: list[Property], depth: int) -> None:
+        self._request = request
+        self._properties = {prop.name: prop for prop in properties}
+        self._depth = depth
+        self._model = request.model
+        self._builder = VerdictBuilder(BOUNDED, request.model)
+        self._left_out = dict(request.selection.left_out)
+        self._verdicts: dict[str, Verdict] = {}
+        self._search: TimedSearch | None = None
+        self._stop: Stop | None = None
+        self.is_refused = False
+
+    @property
+    def undecided(self) -> set[str]:
+        decided = {name for name, verdict in self._verdicts.items() if verdict.outcome is not Outcome.UNKNOWN}
+        return self._properties.keys() - decided - self._left_out.keys()
+
+    @property
+    def has_ended(self) -> bool:
+        """Whether a further search is useless. After an overflow, the caller asks again with larger sizes."""
+        has_overflow = any(verdict.overflow is not None for verdict in self._verdicts.values())
+        return has_overflow or self._is_interrupted or self._request.deadline.is_over
+
+    @property
+    def _is_interrupted(self) -> bool:
+        return any(one is not None and one.cause is Cause.INTERRUPT for one in [self._stop, *self._verdicts.values()])
+
+    def add(self, of_ticks: Run) -> None:
+        """Take over the verdicts of a search of ticks."""
+        self._model = of_ticks.model
+        self._left_out |= of_ticks.left_out
+        self._verdicts = {verdict.property: verdict for verdict in of_ticks.verdicts} | self._verdicts
+
+    def search(self, work: int) -> None:
+        """Search until the depth is covered, or a query needs more than ``work``."""
+        deadline = self._request.deadline
+        if self.has_ended or self.is_refused or not self.undecided:
+            return
+        self._stop = None
+        try:
+            with session(), interruptible(deadline):
+                self._decide(work)
+        except Undecided as obstacle:
+            self.is_refused = True
+            self._stop = Stop(Cause.UNSUPPORTED if self._search is None else Cause.INCONCLUSIVE, str(obstacle))
+        except (GaveUp, KeyboardInterrupt) as problem:
+            self._stop = Stop(deadline.cause_of(problem), str(problem) or "interrupted")
+
+    def result(self) -> Run:
+        request = self._request
+        verdicts = dict(self._verdicts)
+        stop = self._stop
+        if request.deadline.is_over:
+            stop = Stop(Cause.TIME, str(OutOfTime.after(request.deadline)))
+        for name in self.undecided:
+            verdicts[name] = self._unknown(self._properties[name], stop)
+        if stop is not None and self.has_ended:
+            verdicts = {one.property: one for one in all_unknown(request, BOUNDED, stop).verdicts} | verdicts
+
+        names = [prop.name for prop in state_properties(request)]
+        names += (prop.name for prop, _ in request.selection.temporal)
+        listed = [verdicts[name] for name in names if name in verdicts and name not in self._left_out]
+        return timed_run(request, self._model, listed, (), interrupted=self._is_interrupted, left_out=self._left_out)
+
+    def _unknown(self, prop: Property, stop: Stop | None) -> Verdict:
+        """Return the verdict that says how deep an undecided property is searched."""
+        depth = -1 if self._search is None else self._search.depth
+        searched = Text(NO_VIOLATION, f" within {plural(depth, 'step')}")
+        has_run_out = stop is not None and stop.cause is not Cause.INCONCLUSIVE and depth >= 0
+        if depth == self._depth:
+            stop = Stop(Cause.INCONCLUSIVE, searched)
+        elif prop.name in self._verdicts and not (has_run_out and self._request.is_single):
+            return self._verdicts[prop.name]
+        elif stop is None:
+            stop = Stop(Cause.INTERRUPT, "interrupted")
+        elif depth >= 0 and not self.is_refused:
+            stop = Stop(stop.cause, Text(stop.reason, ", ", searched))
+        return replace(self._builder.unknown(prop, stop), depth=depth if depth >= 0 else None)
+
+    @cached_property
+    def _automaton(self) -> Automaton:
+        request = replace(self._request, model=control_copy(self._request.model))
+        automaton = Automaton(compile_for_search(request, [*self._properties.values()]))
+        require_exact_stalls(automaton)
+        return automaton
+
+    @cached_property
+    def _follower(self) -> PathFollower:
+        return PathFollower(self._automaton, self._model)
+
+    def _begin(self) -> TimedSearch:
+        system = self._automaton.system
+        self._model = with_dead_counters_of(system.model, self._request.model)
+        self._left_out |= inapplicable_properties([*self._properties.values()], system)
+        extent = Extent(Method.SYMBOLIC, details=("by Z3",), limits=system.horizon)
+        self._builder = VerdictBuilder(BOUNDED, self._model, extent, finds_shortest=False)
+
+        encoding = TimedEncoding(self._automaton)
+        terms = system.terms
+        violations = {}
+        for prop, predicate in zip(self._properties.values(), system.predicates, strict=True):
+            fails = terms.or_(predicate.error, terms.not_(predicate.value))
+            if outage := self._forbidden_outage(prop):
+                fails = encoding.system.outage_reaches(outage)
+            violations[prop.name] = encoding.translator.truth(terms.and_(encoding.system.in_scope(prop.scope), fails))
+        return TimedSearch(encoding, violations)
+
+    def _forbidden_outage(self, prop: Property) -> int:
+        """Return the shortest outage that violates a property, in ticks, or 0 if it is about something else."""
+        limit = self._automaton.timing.leader_within
+        return limit + 1 if prop.function is leader_within and limit is not None else 0
+
+    def _decide(self, work: int) -> None:
+        search = self._search = self._search or self._begin()
+        limits = Limits(self._request.deadline.remaining, memory=z3_megabytes(self._request.memory))
+        while failure := search.find(self.undecided, self._depth, limits, work):
+            if failure.name is None:
+                self._accept_model_error(failure)
+            else:
+                self._accept_violation(self._properties[failure.name], failure)
+        if search.is_complete and self.undecided:
+            self._accept_proofs()
+
+    def _accept_violation(self, prop: Property, failure: Failure) -> None:
+        run = self._follower.run_to(failure, self._forbidden_outage(prop))
+        if prop.scope is not Scope.ALWAYS:
+            run.settle()
+        self._accept(confirm_violation(self._builder, prop, run.trace()))
+
+    def _accept_model_error(self, failure: Failure) -> None:
+        trace = with_waits(self._follower.run_to(failure).failing_trace())
+        assert trace.fault is not None
+        for name in sorted(self.undecided):
+            self._accept(self._builder.model_error(self._properties[name], trace.fault, trace))
+
+    def _accept_proofs(self) -> None:
+        properties = [*self._properties.values()]
+        RandomRunAudit(self._model, properties).confirm(self.undecided, self._request.deadline.elapsed)
+        reason = "all runs end, and all have been searched"
+        for prop, predicate in zip(properties, self._automaton.system.predicates, strict=True):
+            if prop.name in self.undecided:
+                is_trivial = predicate.is_always_true and not self._forbidden_outage(prop)
+                vacuous = prop.lacking.missing if is_trivial and prop.lacking is not None else None
+                self._accept(self._builder.build(prop, Outcome.HOLDS, reason, vacuous=vacuous))
+
+    def _accept(self, verdict: Verdict) -> None:
+        self._verdicts[verdict.property] = verdict
+        if self._request.on_verdict is not None:
+            self._request.on_verdict(verdict)
