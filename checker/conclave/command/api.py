@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
 from conclave.base.locks import API_LOCK
 
 if TYPE_CHECKING:
+    from conclave.checking.settings.result import SafeSettings
     from conclave.command.reports.standalone.standalone_page import StandalonePage
     from conclave.language.model import Model
     from conclave.regression.faults.rows import FaultTable
@@ -198,6 +199,57 @@ def check_faults(
     table = schedule.run(deadline)
     emit_warnings(table.warnings)
     return with_plain_strings(table, FaultTable, FaultRow, Violation)
+
+
+@API_LOCK.synchronized
+@library_call
+def find_settings(
+    model: type[Model] | str | PathLike[str],
+    *,
+    properties: str | Sequence[str] = (),
+    seconds: float | None = None,
+    memory: str | None = None,
+    **parameters: Any,
+) -> SafeSettings:
+    """Find the durations for which invariants hold, as ``conclave settings`` does::
+
+        safe = find_settings(MyElection, n=3, crashes=1, period=(50, 500), latency=(1, 100))
+        safe.formula
+
+    properties: one or more invariants; by default uniqueness, or else those of the model.
+    seconds: the time limit; by default 60.
+    parameters: values, and a pair for each range. Without ranges, each duration gets one around its value.
+
+    The other arguments and the exceptions are those of ``check``.
+    """
+    from conclave.base.deadline import Deadline
+    from conclave.base.errors import UsageError
+    from conclave.checking.settings.answer import DEFAULT_SECONDS, safe_settings
+    from conclave.checking.settings.question import bind_in_box
+    from conclave.checking.settings.ranges import split_keywords
+    from conclave.command.plain_results import with_plain_strings
+    from conclave.language.diagnostics.warnings import emit_warnings
+    from conclave.language.model import Model
+    from conclave.semantics.native.kernels.load_kernels import load_kernels
+    from conclave.semantics.requests.memory_limit import default_memory, parse_memory
+    from conclave.semantics.requests.request import Request
+
+    deadline = Deadline(DEFAULT_SECONDS if seconds is None else seconds)
+    name, cls = _resolve_model(model)
+    if isinstance(model, Model):
+        raise UsageError(f"{name} has its parameters already: give the class, and a range for each open parameter")
+    _reject_misplaced_arguments(cls, parameters)
+    if isinstance(model, type):
+        name = _command_line_name(model)
+
+    values, box = split_keywords(cls, parameters)
+    names = (properties,) if isinstance(properties, str) else tuple(properties)
+    max_bytes = default_memory() if memory is None else parse_memory(memory)
+    with deadline.paused():
+        load_kernels()
+    result = safe_settings(Request(bind_in_box(cls, values, box), name, names, max_bytes, deadline), box)
+    emit_warnings(result.warnings)
+    return with_plain_strings(result, type(result))
 
 
 def _command_line_name(cls: type) -> str:

@@ -73,6 +73,7 @@ class _Parser(argparse.ArgumentParser):
 _MODULES = {
     "run": "run",
     "faults": "faults",
+    "settings": "settings",
     "list": "list_models",
     "new": "new",
     "check": "check",

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
-from conclave.command.api import assert_holds, check, check_faults, conformance, explore, replay
+from conclave.command.api import assert_holds, check, check_faults, conformance, explore, find_settings, replay
 from conclave.language.classes.declarations import MODEL_BUILDERS
 from conclave.language.classes.model_state import INITIAL_FILTERS, State
 from conclave.language.classes.overriding import override
@@ -181,6 +181,7 @@ __all__ = [
     "ever",
     "explore",
     "fault",
+    "find_settings",
     "implies",
     "initial",
     "invariant",

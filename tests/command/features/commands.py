@@ -209,6 +209,30 @@ def check_faults_function(version: Version) -> None:
     assert any(version.feature.breaks in row.violated for row in table.rows) == version.is_wrong
 
 
+# Safe settings
+
+
+def _check_own_setting(version: Version, own_outcome: Callable[[], str]) -> None:
+    """A refusal has to point to ``conclave run``. A formula is about the model within its bounds."""
+    try:
+        outcome = own_outcome()
+    except (Refusal, conclave.errors.UsageError) as refusal:
+        assert "conclave run" in str(refusal)
+        return
+    options = ("--property", version.feature.breaks, "--bounded", "--json")
+    assert outcome == outcomes_in(json.loads(command("run", *version.words, *options)[1]))[version.feature.breaks]
+
+
+def settings(version: Version) -> None:
+    words = ("settings", *version.words, "--property", version.feature.breaks, "--json", "--report", "settings.html")
+    _check_own_setting(version, lambda: json.loads(command(*words)[1])["own"]["verdict"])
+
+
+def find_settings_function(version: Version) -> None:
+    find = partial(conclave.find_settings, version.model, properties=version.feature.breaks, **version.keywords)
+    _check_own_setting(version, lambda: find().outcome_at().value)
+
+
 # Suites and versions
 
 
@@ -385,6 +409,8 @@ TESTS: dict[str, Test] = {
     "check_faults()": on_both(check_faults_function),
     "explore()": on_both(explore_function),
     "replay()": replay_function,
+    "settings": on_both(settings),
+    "find_settings()": on_both(find_settings_function),
 }
 
 WITHOUT_VERDICTS = {

@@ -1,6 +1,6 @@
 """Names the timing that each *holds* of a model with timeouts assumes."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from conclave.base.numerals import plural
 from conclave.base.text import Context, Phrase, Text, join_clauses
@@ -11,7 +11,14 @@ from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.language.timeouts.budget import budget_of, has_unstated_budget
-from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_OUTAGE, LONGEST_STALL, SLOW_LINKS, outage_limit
+from conclave.language.timeouts.parameters import (
+    AUTOMATIC,
+    LATENCY,
+    LONGEST_OUTAGE,
+    LONGEST_STALL,
+    SLOW_LINKS,
+    outage_limit,
+)
 from conclave.language.timeouts.timing import Timing, timing_of
 from conclave.language.timers import has_instants
 from conclave.semantics.results.assumptions import ON_TIME, Assumption, AssumptionKind
@@ -63,11 +70,17 @@ def _assumptions_on_clock(model: Model, clock: Timing) -> Iterator[Assumption]:
         yield Assumption(AssumptionKind.WHOLE_UNITS, text="clocks show whole units")
         yield from _assumptions_on_wall_clocks(model)
     if clock.outages:
-        limit = outage_limit(model)
-        text = f"a fault that ends with {' or '.join(clock.outages)} lasts at most {limit} (see {LONGEST_OUTAGE}=)"
-        yield Assumption(AssumptionKind.LONGEST_OUTAGE, covered=limit, text=text)
+        yield assumption_on_outages(model)
     if clock.links:
         yield from assumptions_on_links(model)
+
+
+def assumption_on_outages(model: Model, open_names: Collection[str] = ()) -> Assumption:
+    """Return the limit on temporary faults. The text gives a parameter in ``open_names`` by its name."""
+    limit = outage_limit(model)
+    shown = LONGEST_OUTAGE if LONGEST_OUTAGE in open_names else f"{limit} (see {LONGEST_OUTAGE}=)"
+    text = f"a fault that ends with {' or '.join(timing_of(model).outages)} lasts at most {shown}"
+    return Assumption(AssumptionKind.LONGEST_OUTAGE, covered=limit, text=text)
 
 
 def _assumptions_on_wall_clocks(model: Model) -> Iterator[Assumption]:
@@ -85,20 +98,27 @@ def _assumptions_on_wall_clocks(model: Model) -> Iterator[Assumption]:
         yield Assumption(AssumptionKind.NO_DRIFT, "now", text="drift_rate does not affect now(), the wall clock")
 
 
-def assumptions_on_links(model: Model, has_any_stall: bool = False) -> Iterator[Assumption]:
+def assumptions_on_links(
+    model: Model, has_any_stall: bool = False, open_names: Collection[str] = ()
+) -> Iterator[Assumption]:
+    """Yield the limits on delays. The text gives a parameter in ``open_names`` by its name."""
     clock = timing_of(model)
     slow_links = model.parameters[SLOW_LINKS]
     latency = max(clock.latency - clock.slack, 0) * clock.resolution
     stall = (clock.longest_stall - clock.slack) * clock.resolution
 
-    text = f"messages take at most {latency}" if latency else "messages arrive at once (latency=0)"
+    shown_latency = LATENCY if LATENCY in open_names else latency
+    shown_stall = LONGEST_STALL if LONGEST_STALL in open_names else stall
+    hint = "" if LONGEST_STALL in open_names else f" (see {LONGEST_STALL}=)"
+
+    text = f"messages take at most {shown_latency}" if shown_latency else "messages arrive at once (latency=0)"
     if has_any_stall:
         text += ", except on a slow link, which stalls for any time"
     elif slow_links:
-        stalls = Phrase(f"stalls for up to {stall} (see {LONGEST_STALL}=)", {Context.STALL_STATED: "may stall"})
+        stalls = Phrase(f"stalls for up to {shown_stall}{hint}", {Context.STALL_STATED: "may stall"})
         text = Text(text, ", except on a slow link, which ", stalls)
     if clock.pauses:
-        text = join_clauses(text, f"a node is paused or hung for up to {stall}")
+        text = join_clauses(text, f"a node is paused or hung for up to {shown_stall}")
 
     yield Assumption(AssumptionKind.LATENCY, covered=latency, text=text)
     if slow_links != UNLIMITED:

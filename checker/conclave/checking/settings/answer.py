@@ -1,0 +1,220 @@
+"""Takes a question about settings to its answer: covers the box, confirms the formula, and adds the failover.
+
+The result begins without claims, and each stage adds only what it has confirmed. So it is true whenever the time ends.
+"""
+
+from collections.abc import Mapping
+from dataclasses import replace
+from fractions import Fraction
+
+from conclave.base.deadline import Cause, Deadline, GaveUp, on_each_poll
+from conclave.base.errors import InternalError
+from conclave.base.exact import as_fraction, exact
+from conclave.base.numerals import plural
+from conclave.base.open_time import value_at
+from conclave.base.stack import call_on_large_stack
+from conclave.checking.settings.question import Question, open_question
+from conclave.checking.settings.ranges import Box
+from conclave.checking.settings.replaying import Replay, ReplayingOracle
+from conclave.checking.settings.result import Bug, Clause, FailoverFormula, SafeSettings, shares_text
+from conclave.checking.settings.scope import assumed_in_box, covered_runs, cutoffs_in_box
+from conclave.checking.settings.spot_checks import SpotChecks
+from conclave.engines.settings.cover import Cover
+from conclave.engines.settings.failover import longest_failover
+from conclave.engines.settings.formula import Condition, Cube
+from conclave.engines.settings.notation import clause_text, cube_text, face_text, number_text
+from conclave.engines.settings.oracle import Kind
+from conclave.engines.settings.polytope import Setting, point_of, satisfies, setting_of
+from conclave.engines.settings.samples import Interval, room
+from conclave.engines.settings.summary import Summary, summarize
+from conclave.language.diagnostics.warnings import warnings_of
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.property_selection import existing_properties
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Run
+
+DEFAULT_SECONDS = 60.0
+
+_REPORT_SECONDS = 0.5
+_SHARE_OF_COVER = 0.8
+"""Of the time. The rest is for the ordinary checks."""
+_SHARE_OF_FAILOVER = 1 / 15
+"""Of the time, for the formula and again for its check."""
+_LONGEST_FAILOVER = 16
+"""Times the longest duration. A longer outage most likely has no end."""
+_OUTCOMES = {
+    Kind.SAFE: Outcome.HOLDS,
+    Kind.UNSAFE: Outcome.VIOLATED,
+    Kind.MODEL_ERROR: Outcome.MODEL_ERROR,
+    Kind.UNKNOWN: Outcome.UNKNOWN,
+}
+_ENDINGS = {
+    Cause.TIME: "out of time; give more --seconds, or fewer or narrower ranges",
+    Cause.MEMORY: "out of memory; give more --memory, or narrower ranges",
+    Cause.INTERRUPT: "interrupted",
+}
+
+
+def safe_settings(request: Request, box: Box) -> SafeSettings:
+    """Decide the invariants of a request for all settings in a box, or without one, around the model's own."""
+    return call_on_large_stack(lambda: _Answer(open_question(request, box)).find())
+
+
+class _Answer:
+    def __init__(self, question: Question) -> None:
+        parametric = question.parametric
+        self._question = question
+        self._deadline = question.request.deadline
+        self._names = parametric.names
+        self._oracle = ReplayingOracle(question)
+        self._cover = Cover(self._oracle, parametric.domain)
+        self._stage = ""
+        self._last_report = 0.0
+        self._result = SafeSettings(
+            model=question.request.name,
+            parameters=question.commands.fixed,
+            properties=tuple(question.request.properties),
+            box={name: (exact(low), exact(high)) for name, (low, high) in parametric.ranges.items()},
+            domain=parametric.domain,
+            own=question.named(question.own),
+            moved=question.moved,
+            requirements=tuple(face_text(face, self._names) for face in parametric.conditions),
+            notes=question.notes,
+            warnings=tuple(warnings_of(parametric.model)),
+        )
+
+    def find(self) -> SafeSettings:
+        try:
+            with on_each_poll(self._report_progress):
+                self._cover.run(self._share_of_time(_SHARE_OF_COVER), self._question.own)
+                self._stage = "confirming the result"
+                with self._deadline.paused():  # it limits its own work on an unfinished cover
+                    summary = summarize(self._cover)
+                self._add_bugs(summary, {})
+                self._confirm(summary)
+        except (GaveUp, KeyboardInterrupt, MemoryError) as problem:
+            cause = self._deadline.cause_of(problem)
+            self._result = replace(self._result, cause=cause, reason=_ENDINGS.get(cause, str(problem)))
+        return replace(self._result, shares=self._stated_shares())
+
+    def _share_of_time(self, share: float) -> Deadline:
+        remaining = self._deadline.remaining
+        return Deadline(None if remaining is None else remaining * share)
+
+    def _report_progress(self) -> None:
+        request = self._question.request
+        elapsed = self._deadline.elapsed
+        if request.on_progress is not None and elapsed > self._last_report + _REPORT_SECONDS:
+            self._last_report = elapsed
+            activity = self._stage or shares_text(self._shares())
+            request.on_progress(Progress(self._result.title, seconds=elapsed, activity=activity))
+
+    def _shares(self) -> dict[Outcome, float]:
+        return {_OUTCOMES[kind]: share for kind, share in self._cover.shares().items()}
+
+    def _stated_shares(self) -> dict[Outcome, float]:
+        """Return the shares, in which proofs that the ordinary search has not confirmed count as unknown."""
+        shares = self._shares()
+        if self._result.clauses is None:
+            shares[Outcome.UNKNOWN] += shares[Outcome.HOLDS]
+            shares[Outcome.HOLDS] = 0.0
+        return shares
+
+    def _confirm(self, summary: Summary) -> None:
+        checks = SpotChecks(self._question, self._oracle.parametric)
+        typical = checks.typical_setting(summary.safe)
+        proved = None if typical is None else checks.prove(typical)
+        if summary.is_exact:
+            self._add_bugs(summary, checks.confirm_borders(summary))
+            self._result = replace(self._result, is_exact=True)
+        else:
+            self._add_reason()
+        if typical is None or proved is None:
+            return
+
+        self._add_formula(summary.safe, proved, len(checks.results))
+        if summary.is_exact and existing_properties(proved.model, ["recovery"]):
+            self._stage = "finding the longest time without a leader"
+            self._add_failover(summary.safe, typical, checks)
+
+    def _add_reason(self) -> None:
+        cause = self._cover.ending or Cause.INCONCLUSIVE
+        reasons = [*self._oracle.obstacles[:1], _ENDINGS.get(cause)]
+        if self._cover.of_kind(Kind.MODEL_ERROR):
+            reasons.append("a model error ends the search at some settings")
+        self._result = replace(self._result, cause=cause, reason="; ".join(filter(None, reasons)))
+
+    def _add_bugs(self, summary: Summary, at_borders: Mapping[int, Replay]) -> None:
+        """Give each unsafe cube its run at the border, or else another. Of the model errors, one is enough."""
+        cover = self._cover
+        replays = [part.evidence for part in cover.of_kind(Kind.UNSAFE)]
+        bugs = [self._bug(cover.cubes[part], part.evidence) for part in cover.of_kind(Kind.MODEL_ERROR)[:1]]
+        for index, cube in enumerate(summary.unsafe):
+            inside = (replay for replay in replays if satisfies(point_of(replay.setting), cube))
+            if replay := at_borders.get(index) or next(inside, None):
+                bugs.append(self._bug(cube, replay))
+        self._result = replace(self._result, bugs=tuple(bugs))
+
+    def _bug(self, cube: Cube, replay: Replay) -> Bug:
+        question = self._question
+        setting, verdict = replay
+        return Bug(cube_text(cube, self._names), question.named(setting), question.command_at(setting), verdict, cube)
+
+    def _add_formula(self, safe: Condition, proved: Run, checked: int) -> None:
+        parametric = self._oracle.parametric
+        effort = [
+            plural(len(self._cover.of_kind(Kind.SAFE)), "proof"),
+            plural(len(self._cover.of_kind(Kind.UNSAFE)), "replayed run"),
+            plural(checked, "spot check"),
+        ]
+        intervals = zip(self._names, room(self._cover, self._question.own), strict=True)
+        vacuous = (
+            f"{one.property} is vacuous at a safe setting: {one.vacuous}" for one in proved.verdicts if one.vacuous
+        )
+        self._result = replace(
+            self._result,
+            clauses=tuple(Clause(clause_text(clause, self._names), clause) for clause in safe.clauses),
+            room={name: _room_text(name, one, *parametric.ranges[name]) for name, one in intervals if one},
+            bounded_by=tuple(dict.fromkeys(cutoffs_in_box(parametric, proved, self._oracle.horizon))),
+            scope=f"{covered_runs(proved)} ({', '.join(effort)})",
+            assumptions=tuple(dict.fromkeys(assumed_in_box(parametric, proved))),
+            notes=(*self._result.notes, *vacuous),
+            warnings=proved.warnings,
+        )
+
+    def _add_failover(self, safe: Condition, typical: Setting, checks: SpotChecks) -> None:
+        # Beyond a bound, an outage may go on.
+        failover = None if self._oracle.horizon else self._failover(safe, typical, checks)
+        command = self._question.command_at(typical, "recovery")
+        notes = [] if failover else [f"no formula for the time without a leader was found; for one setting: {command}"]
+        self._result = replace(self._result, failover=failover, notes=(*self._result.notes, *notes))
+
+    def _failover(self, safe: Condition, typical: Setting, checks: SpotChecks) -> FailoverFormula | None:
+        """Return a formula only if it gives the time that ``conclave run`` prints for a typical setting, with ties."""
+        parametric = self._oracle.parametric
+        domain = parametric.domain
+        longest = max(value_at(form, setting_of(corner)) for form in parametric.forms for corner in domain.corners)
+        deadline = self._share_of_time(_SHARE_OF_FAILOVER)
+        formula = longest_failover(self._oracle.for_failover(), domain, safe, _LONGEST_FAILOVER * longest, deadline)
+        if formula is None or formula.is_bounded:
+            return None
+
+        measured = checks.check_recovery(typical, self._share_of_time(_SHARE_OF_FAILOVER)).failover
+        if measured is None or measured.time is None or measured.excludes_ties:
+            return None
+        excess = as_fraction(measured.time) - formula.at(typical)
+        if excess > 0 and not measured.is_upper_bound:
+            command = self._question.command_at(typical, "recovery")
+            raise InternalError(f"a time without a leader exceeds its formula: {command}")
+        return None if excess > 0 else FailoverFormula(formula.text(self._names), formula.is_exact and not excess)
+
+
+def _room_text(name: str, interval: Interval, lowest: Fraction, highest: Fraction) -> str:
+    """Write the safe values of a parameter, without the ends that only the box sets."""
+    low = number_text(interval.low)
+    upper = f"{name} {'≤' if interval.includes_high else '<'} {number_text(interval.high)}"
+    if interval.has(lowest):
+        return f"any {name}" if interval.has(highest) else upper
+    if interval.has(highest):
+        return f"{name} {'≥' if interval.includes_low else '>'} {low}"
+    return f"{low} {'≤' if interval.includes_low else '<'} {upper}"

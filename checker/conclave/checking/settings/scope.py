@@ -1,0 +1,50 @@
+"""What a formula covers and assumes: the same as a check at one setting, with names in place of open values."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from conclave.base.text import Context, render
+from conclave.checking.cutoffs import cutoffs_of
+from conclave.checking.questions import longest_stall
+from conclave.checking.timing.assumptions import assumption_on_outages, assumptions_on_links
+from conclave.engines.settings.notation import form_text
+from conclave.engines.settings.parametric import ParametricAutomaton
+from conclave.language.timeouts.parameters import LONGEST_STALL
+from conclave.semantics.results.assumptions import AssumptionKind
+from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
+from conclave.semantics.results.limits import Limit
+from conclave.semantics.results.scope_text import describe_runs
+from conclave.semantics.results.verdict import Run
+
+_ABOUT_LINKS = (AssumptionKind.LATENCY, AssumptionKind.SLOW_LINKS, AssumptionKind.LONGEST_STALL)
+
+
+def cutoffs_in_box(parametric: ParametricAutomaton, proved: Run, horizon: Sequence[Limit]) -> Iterator[Cutoff]:
+    """Yield the limits of a formula. ``horizon`` has the bounds that any of its proofs may have reached."""
+    model = parametric.model  # unlike the checked one, it still has its default stall
+    for proof in proved.verdicts:
+        limits = (*horizon, *(limit for limit in proof.limits if not limit.is_horizon))
+        in_box = replace(proof, extent=replace(proof.extent, limits=limits))
+        for cutoff in cutoffs_of(replace(proved, model=model), in_box):
+            if cutoff.kind is not CutoffKind.STALL:
+                yield cutoff
+            elif parametric.default_stall is not None:
+                stall = form_text(parametric.default_stall, parametric.names)
+                yield replace(cutoff, text=cutoff.text.removesuffix(str(longest_stall(model))) + stall)
+
+
+def covered_runs(proved: Run) -> str:
+    extent = proved.verdicts[-1].extent
+    return ", ".join(filter(None, [describe_runs(extent), *extent.setting.faults, extent.setting.early_timeouts]))
+
+
+def assumed_in_box(parametric: ParametricAutomaton, proved: Run) -> Iterator[str]:
+    """Yield the assumptions. They call a default stall by its name, since its length follows the setting."""
+    names = parametric.names if parametric.default_stall is None else (*parametric.names, LONGEST_STALL)
+    for assumption in (one for proof in proved.verdicts for one in proof.assumptions):
+        if assumption.kind in _ABOUT_LINKS:
+            yield str(next(assumptions_on_links(proved.model, open_names=names)).text)
+        elif assumption.kind is AssumptionKind.LONGEST_OUTAGE:
+            yield assumption_on_outages(proved.model, names).text
+        elif assumption.phrase:
+            yield str(render(assumption.phrase, Context.TERMINAL))

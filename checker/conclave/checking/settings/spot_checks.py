@@ -1,0 +1,110 @@
+"""Holds a formula against the ordinary search, at a setting on each side of each border.
+
+A disagreement is a bug in Conclave, and raises ``InternalError``. A check without a verdict raises ``GaveUp``.
+"""
+
+from dataclasses import replace
+from itertools import product
+
+from conclave.base.deadline import Cause, Deadline, GaveUp
+from conclave.base.errors import InternalError
+from conclave.checking.dispatch import dispatch
+from conclave.checking.run_engine import run_engine
+from conclave.checking.settings.question import Question
+from conclave.checking.settings.replaying import Replay
+from conclave.engines.settings.formula import Condition
+from conclave.engines.settings.parametric import ParametricAutomaton
+from conclave.engines.settings.polytope import Setting, point_of
+from conclave.engines.settings.samples import Border, borders, round_setting
+from conclave.engines.settings.summary import Summary
+from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+
+
+class SpotChecks:
+    """Checks single settings with the sizes and the bounds of ``parametric``."""
+
+    def __init__(self, question: Question, parametric: ParametricAutomaton) -> None:
+        self._question = question
+        self._parametric = parametric
+        self._budget = Budget()  # it remembers which reductions pay
+        self.results: dict[Setting, Run] = {}
+
+    def typical_setting(self, safe: Condition) -> Setting | None:
+        """Return a safe setting near the model's own, if there is any. No value is 0, which would hide a term."""
+        question = self._question
+        pieces = sorted(safe.pieces(self._parametric.domain), key=lambda piece: point_of(question.own) not in piece)
+        near = tuple(value or step for value, step in zip(question.own, question.steps[0], strict=True))
+        settings = (round_setting(piece, steps, near) for steps, piece in product(question.steps, pieces))
+        found = next(filter(None, settings), None)
+        if pieces and found is None:
+            raise GaveUp("the safe region is too thin for a check in whole ticks")
+        return found
+
+    def prove(self, setting: Setting) -> Run:
+        """Check a safe setting with the further questions, which find out what a proof assumes."""
+        self.results[setting] = run_engine(self._request_at(setting))
+        self._confirm_safe(setting)
+        return self.results[setting]
+
+    def check_recovery(self, setting: Setting, deadline: Deadline) -> Run:
+        return dispatch(replace(self._request_at(setting), properties=("recovery",), deadline=deadline), EXPLORER)
+
+    def confirm_borders(self, summary: Summary) -> dict[int, Replay]:
+        """Return a counterexample just inside each unsafe cube, by its index."""
+        found: dict[int, Replay] = {}
+        for border in self._borders(summary):
+            if border.unsafe is None:
+                raise GaveUp("an unsafe region is too thin for a check in whole ticks")
+            failure = self._failure_at(border.unsafe)
+            if failure is None:
+                raise InternalError(f"a refuted setting holds: {self._question.command_at(border.unsafe)}")
+            if failure.outcome is Outcome.VIOLATED:  # a model error may have ended that search first
+                found.setdefault(border.cube, Replay(border.unsafe, failure))
+            if border.safe is not None:
+                self._confirm_safe(border.safe)
+        return found
+
+    def _borders(self, summary: Summary) -> list[Border]:
+        """Return each border in the coarsest precision that has a setting on both of its sides."""
+        found: list[Border] = []
+        for steps in self._question.steps:
+            finer = borders(summary, self._parametric.domain, steps, self._question.own)
+            found = [old if _is_complete(old) else new for old, new in zip(found or finer, finer, strict=True)]
+            if all(map(_is_complete, found)):
+                break
+        return found
+
+    def _confirm_safe(self, setting: Setting) -> None:
+        if self._failure_at(setting) is not None:
+            raise InternalError(f"a proved setting fails: {self._question.command_at(setting)}")
+
+    def _failure_at(self, setting: Setting) -> Verdict | None:
+        """Return a violation or a model error, or None if all properties hold."""
+        if setting not in self.results:
+            self.results[setting] = dispatch(self._request_at(setting), EXPLORER)
+        verdicts = {verdict.outcome: verdict for verdict in self.results[setting].verdicts}
+        failure = verdicts.get(Outcome.VIOLATED, verdicts.get(Outcome.MODEL_ERROR))
+        if failure is None and Outcome.UNKNOWN in verdicts:
+            problem = GaveUp(f"the ordinary search has not confirmed a setting: {self._question.command_at(setting)}")
+            problem.cause = verdicts[Outcome.UNKNOWN].cause or Cause.INCONCLUSIVE
+            raise problem
+        return failure
+
+    def _request_at(self, setting: Setting) -> Request:
+        return replace(
+            self._question.request,
+            model=self._parametric.model_at(setting),
+            budget=self._budget,
+            on_progress=None,
+            is_bounded=True,
+            widening_seconds=0,
+            prefers_zones=True,
+            may_use_hulls=True,
+        )
+
+
+def _is_complete(border: Border) -> bool:
+    return border.unsafe is not None and (border.safe is not None or border.face is None)

@@ -1,0 +1,72 @@
+"""``conclave settings MODEL [name=low..high ...]``: the safe durations of a model, as a formula.
+
+The exit status is 0 only if the whole box is decided, and some setting in it is safe.
+"""
+
+import argparse
+import json
+
+from conclave.base.deadline import Deadline
+from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration
+from conclave.command.write_reports import announce_report, check_targets, write_file
+from conclave.semantics.results.verdict import Outcome
+
+
+def add_to(commands: Subcommands) -> None:
+    command = commands.add_parser(
+        "settings",
+        help="find the safe timeouts of a model, as a formula",
+        description="Find all values of durations, latency and longest_stall for which an invariant holds, within the "
+        "given ranges. Without ranges, each duration gets one around its value.",
+        epilog="Example: conclave settings bully-timed n=3 crashes=1 answer=10..500 latency=1..100",
+    )
+
+    add_configuration(command, "n=3, or a range such as period=50..500")
+    command.add_argument(
+        "--property",
+        action="append",
+        default=[],
+        metavar="NAME",
+        help="an invariant that must hold (may be repeated; default: uniqueness, or else the model's invariants)",
+    )
+    command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds (default: 60)")
+    command.add_argument("--memory", metavar="SIZE", help="memory limit, such as 2G (default: most of the free memory)")
+    command.add_argument("--require-proof", action="store_true", help="fail if the formula has limits (◐)")
+    command.add_argument("--json", action="store_true", help="print the result as JSON")
+    command.add_argument("--report", metavar="FILE.html", help="write a page that draws the safe region")
+    command.set_defaults(action=run)
+
+
+def run(args: argparse.Namespace) -> int:
+    from conclave.checking.loading.find_model import find_model
+    from conclave.checking.settings.answer import DEFAULT_SECONDS, safe_settings
+    from conclave.checking.settings.question import bind_in_box
+    from conclave.checking.settings.ranges import split_assignments
+    from conclave.command.progress import load_kernels, progress_display
+    from conclave.command.show_settings import settings_as_dict, settings_text
+    from conclave.semantics.requests.memory_limit import default_memory, parse_memory
+    from conclave.semantics.requests.request import Request
+
+    deadline = Deadline(DEFAULT_SECONDS if args.seconds is None else args.seconds)
+    check_targets(args)
+    memory = parse_memory(args.memory) if args.memory else default_memory()
+    model = find_model(args.model)
+    values, box = split_assignments(model, args.parameters)
+    bound = bind_in_box(model, values, box)
+    with deadline.paused():
+        load_kernels(quiet=args.json)
+
+    with progress_display(quiet=args.json) as display:
+        request = Request(bound, args.model, tuple(args.property), memory, deadline, on_progress=display.watch)
+        result = safe_settings(request, box)
+
+    try:
+        print(json.dumps(settings_as_dict(result), indent=2) if args.json else settings_text(result))
+    finally:  # write the file even if the reader of the output has left
+        if args.report:
+            from conclave.command.reports.settings_page import settings_report
+
+            write_file(args.report, settings_report(result))
+    announce_report(args)
+    lacks_proof = args.require_proof and result.bounded_by
+    return EXIT_OK if result.outcome is Outcome.HOLDS and result.cause is None and not lacks_proof else EXIT_FAILED
