@@ -14,13 +14,13 @@ from numbers import Number, Real
 from typing import Any, NoReturn
 
 from conclave.base.errors import Position, UsageError
-from conclave.base.exact import OpenNumber, as_fraction
+from conclave.base.exact import OpenNumber, as_fraction, exact
 
 LinearForm = tuple[Fraction, ...]
 """A constant, followed by a factor for each open parameter."""
 Ranges = Mapping[str, tuple[Fraction, Fraction]]
 
-_TOO_WIDE = "a comparison has both outcomes within the ranges; narrow them"
+_TOO_WIDE = "narrow the ranges to one side of that"
 
 
 class CannotOpen(UsageError):
@@ -83,6 +83,13 @@ class OpenBox:
     def names_in(self, *forms: LinearForm) -> list[str]:
         return [name for k, name in enumerate(self.names, start=1) if any(form[k] for form in forms)]
 
+    def text_of(self, form: LinearForm) -> str:
+        constant, *factors = map(exact, form)
+        terms = [name if k == 1 else f"{k} × {name}" for k, name in zip(factors, self.names, strict=True) if k]
+        if constant or not terms:
+            terms.append(str(constant))
+        return " + ".join(terms).replace("+ -", "- ")
+
     def is_above(self, first: LinearForm, second: LinearForm) -> bool:
         """Return whether the first form exceeds the second. Only a validation may depend on the setting."""
         excess = difference(first, second)
@@ -90,7 +97,8 @@ class OpenBox:
         if least > 0 or greatest <= 0:
             return least > 0
         if not self._is_validating:
-            raise NeedsValue(self.names_in(excess), _TOO_WIDE)
+            use = f"it changes where {self.text_of(first)} = {self.text_of(second)}; {_TOO_WIDE}"
+            raise NeedsValue(self.names_in(excess), use)
         is_above = value_at(excess, self.valid) > 0
         self.assumptions.append((excess if is_above else difference(second, first), is_above))
         return is_above
@@ -141,7 +149,7 @@ class OpenTime(OpenNumber):
         if self.box.is_in_duration:
             self.refuse("it needs that value itself")
         self.box.last_shown = self.box.names_in(self.form)
-        return f"<a time that depends on {', '.join(self.box.last_shown)}>"
+        return self.box.text_of(self.form)
 
     def __getattr__(self, name: str) -> NoReturn:
         if name.startswith("_") or not (hasattr(int, name) or hasattr(Fraction, name)):
