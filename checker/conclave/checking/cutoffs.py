@@ -39,7 +39,7 @@ def cutoffs_of(found: Run, proof: Verdict) -> tuple[Cutoff, ...]:
     model = found.model
     cutoffs = [*Checker.of(model).cutoffs(proof), *_of_sizes(found, proof)]
     if proof.extent.method is not Method.EVERY_N:  # such a proof is about any timing
-        cutoffs += [*_of_stalls(model), *_of_early_timeouts(model, proof), *_of_ticks(model, proof)]
+        cutoffs += [*stall_cutoffs(model), *_of_early_timeouts(model, proof), *_of_ticks(model, proof)]
         cutoffs += _of_queued_faults(model, proof)
     if has_instants(model) and model.parameters.get("skew"):
         from conclave.checking.offsets import offset_cutoffs
@@ -64,7 +64,7 @@ def _sizes(model: Model) -> list[str]:
     return [*dict.fromkeys([*given, *describe_sizes(model)])]
 
 
-def _of_stalls(model: Model) -> Iterator[Cutoff]:
+def stall_cutoffs(model: Model) -> Iterator[Cutoff]:
     """A stall or a pause that can begin can last until its limit. A link stalls only when a message is due."""
     if not has_default_stall(model):
         return

@@ -9,7 +9,7 @@ from conclave.base.errors import UsageError
 from conclave.base.text import join_sentences
 from conclave.checking.decision import decide
 from conclave.checking.evidence import Weaker
-from conclave.engines.smt.effort import BOUNDED
+from conclave.engines.smt.effort import BOUNDED, INDUCTION, REACHABILITY
 from conclave.language.faults.clocks import has_drift_steps
 from conclave.language.formulas.formula import steps_of
 from conclave.language.model import Model
@@ -24,7 +24,7 @@ from conclave.semantics.transitions.system import count_initial
 
 ROUND_DURATIONS = "round all times to multiples of a longer tick"
 
-ENGINES_WITH_DELAYS = (BOUNDED,)
+ENGINES_WITH_DELAYS = (BOUNDED, INDUCTION, REACHABILITY)
 """The solver engines that take the automaton of zones, for state properties."""
 
 _MAX_LISTED_STARTS = 10_000
@@ -54,6 +54,10 @@ def tick_features(request: Request, engine: str = EXPLORER) -> Iterator[TickFeat
             yield TickFeature("the model has too many initial states", "use the default engine")
         if engine == BOUNDED and request.options.get("certificate"):
             yield TickFeature(f"--engine {BOUNDED} has no --certificate with delays", "use --engine induction")
+        if request.options.get("no_lemmas"):
+            yield TickFeature("--no-lemmas rules out an invariant of zones", "leave it out")
+        if engine != BOUNDED:
+            yield from _of_state_properties(request)
         return
     without_option = "leave it out" if has_instants(request.model) else f"leave it out, or {ROUND_DURATIONS}"
     for name, value in request.options.items():
@@ -63,7 +67,10 @@ def tick_features(request: Request, engine: str = EXPLORER) -> Iterator[TickFeat
     for temporal, formula in request.selection.temporal:
         if any("=" in text and _names_message(request.model, text) for text in steps_of(formula)):
             yield TickFeature(f"{temporal.name} names the message of a step", "note that message in a variable")
+    yield from _of_state_properties(request)
 
+
+def _of_state_properties(request: Request) -> Iterator[TickFeature]:
     states = request.selection.states
     for prop in states:
         if prop.is_about_steps:

@@ -46,7 +46,8 @@ def check_with_rate(request: Request, engine: str, check: Ask) -> Run:
         return _check_with_timers(request, engine, check)
     needs_ticks = engine not in (SIMULATE, EVERY_N) and any(tick_features(request, engine))
     if engine in ENGINES_WITH_DELAYS:  # ticks check its temporal properties, and come first in a suite
-        needs_ticks |= not request.is_single or (engine == BOUNDED and bool(request.selection.temporal))
+        prefers_temporal = engine == BOUNDED or not request.selection.states
+        needs_ticks |= not request.is_single or (prefers_temporal and bool(request.selection.temporal))
     widened = with_clocks(_in_coarse_ticks(model) if needs_ticks else model, ClockSetting())
     searches = DriftSearches(request, engine, check, widened, _border(widened))
     for suspect in searches.suspects:

@@ -19,6 +19,9 @@ from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.lemmas import has_dedicated_lemma, needs_history
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import has_drifting_timers, has_fine_ticks
+from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.results.verdict import Outcome, Run
 
@@ -47,6 +50,9 @@ LEMMAS = Option[Path | None](
     parse=Path,
 )
 """For ``every-n``, which shares ``CERTIFICATE``. Each check imports both, and few the code that writes their files."""
+
+_SHORT_LATENCY = 20
+"""In ticks. A link has a variable for each."""
 
 FIRST_DEPTHS = (3, 6)
 """All properties are searched to these depths before any is searched deeper.
@@ -121,14 +127,29 @@ class BoundedSearchEngine(SymbolicEngine):
         return [first, Stage(INDUCTION, replace(full, is_quick=True)), *deeper, Stage(INDUCTION, full)]
 
 
-class PdrEngine(SymbolicEngine):
+class ProvingEngine(SymbolicEngine):
+    """An engine that looks for an inductive invariant. With real durations, zones supply that."""
+
+    def uses_zones(self, request: Request) -> bool:
+        is_preferred = request.prefers_zones or has_fine_ticks(request.model)
+        return is_preferred and not request.is_beside_explorer and uses_delays(request, self.name)
+
+    def check(self, request: Request) -> Run:
+        if not self.uses_zones(request):
+            return super().check(request)
+        from conclave.checking.adapters.symbolic.zone_proofs import prove_with_zones
+
+        return prove_with_zones(request, self.name, request.option(CERTIFICATE), super().check)
+
+
+class PdrEngine(ProvingEngine):
     """Property-directed reachability, alternating with other methods (``engines/smt/portfolio.py``)."""
 
     name = REACHABILITY
     summary = "IC3/PDR with Z3's Spacer: an invariant, or a violation"
 
 
-class InductionEngine(SymbolicEngine):
+class InductionEngine(ProvingEngine):
     """k-induction, in turns with others (``engines/smt/portfolio.py``); for LTL, a proof that all runs end."""
 
     name = INDUCTION
@@ -149,7 +170,19 @@ class InductionEngine(SymbolicEngine):
                 return self._prove_from_lemmas(request)
             if request.option(NO_LEMMAS) or not provable_formulas(request.selection):
                 return super().check(request)
-            return check_lemmas_first(request, request.option(CERTIFICATE), partial(self._check_states, request))
+            if self.uses_zones(request) and not _may_count_ticks(request):
+                return super().check(request)
+            certificate = request.option(CERTIFICATE)
+            has_invariants = bool(request.selection.states) and certificate is None
+            if not self.uses_zones(request) or not has_invariants or has_fitting_lemmas(request):
+                return check_lemmas_first(request, certificate, partial(self._check_states, request))
+
+            # The proof from lemmas counts single ticks, and could use up the time that zones need.
+            names = [prop.name for prop in (NO_MODEL_ERROR, *request.selection.states)]
+            by_zones = self._check_states(request, names)
+            if by_zones.interrupted or any(verdict.overflow for verdict in by_zones.verdicts):
+                return by_zones
+            return check_lemmas_first(request, None, lambda _: by_zones)
 
     def _prove_from_lemmas(self, request: Request) -> Run:
         """Try only the proof from lemmas: ``bmc --try-proofs`` has the other methods."""
@@ -168,6 +201,15 @@ class InductionEngine(SymbolicEngine):
         """Check these state properties. A certificate, if one is wanted, is about the temporal property."""
         options = {name: value for name, value in request.options.items() if name != CERTIFICATE.name}
         return super().check(replace(request, properties=names, options=options))
+
+
+def _may_count_ticks(request: Request) -> bool:
+    """Return whether to try liveness in single ticks. If they are slow to compile, the user has to ask for that."""
+    model = request.model
+    if has_instants(model) or has_drifting_timers(model):
+        return False
+    is_wanted = bool(request.properties or model.lemma_names) or not request.is_single
+    return is_wanted or timing_of(model).latency <= _SHORT_LATENCY
 
 
 def cores_for_proofs(request: Request) -> int:

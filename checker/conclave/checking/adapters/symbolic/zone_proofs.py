@@ -4,7 +4,7 @@ The explorer's search comes first. Its counterexamples are replayed, and stand. 
 Z3 has proved the zones of ``closed_zones.py`` inductive. One invariant serves all these properties.
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -17,6 +17,7 @@ from conclave.checking.adapters.symbolic.closed_zones import ClosedZones
 from conclave.checking.adapters.symbolic.query import state_properties
 from conclave.checking.adapters.symbolic.stages import require_one_property
 from conclave.checking.asking.unknown import stop_with_remedy
+from conclave.checking.cutoffs import stall_cutoffs
 from conclave.checking.engine import timed_run
 from conclave.checking.questions import uses_zones
 from conclave.checking.verdicts.certificates import save_certificate, subject_with_sizes
@@ -30,15 +31,17 @@ from conclave.engines.timed_smt.encoding import TimedEncoding
 from conclave.engines.timed_smt.obligations import ZoneProof
 from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.undecided import Undecided
-from conclave.language.properties import Property
+from conclave.language.data.variant import variant_of
+from conclave.language.properties import NO_MODEL_ERROR, Property
 from conclave.language.timeouts.waits import control_copy
+from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.notes import certificate_note
 from conclave.semantics.results.scope_text import Extent, Method, describe_scope
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.specs.operation import leader_within
 
-_EASIER = "use the default engine, whose reductions leave fewer zones"
+_EASIER = "use the default engine, which needs no invariant"
 _ENDINGS = {Cause.TIME: "out of time", Cause.MEMORY: "out of memory", Cause.INTERRUPT: "interrupted"}
 
 
@@ -59,7 +62,7 @@ def prove_with_zones(
     except _NeedsTicks:
         return check_with_ticks(request)
 
-    verdicts = {one.property: one for one in found.verdicts if one.property in names or one.trace is not None}
+    verdicts = {verdict.property: verdict for verdict in _requested(found, state_properties(request))}
     notes: list[str] = []
     if claims := [one for one in verdicts.values() if one.is_proof or one.lacks_witness]:
         with session():
@@ -82,6 +85,20 @@ def prove_with_zones(
         left_out={**request.selection.left_out, **found.left_out},
         starvation=found.starvation,
     )
+
+
+def _requested(found: Run, properties: Sequence[Property]) -> Iterator[Verdict]:
+    """Yield the verdicts on the properties. A solver engine reports a model error for each that it leaves undecided."""
+    error = found.verdict(NO_MODEL_ERROR.name)
+    if error.outcome is Outcome.MODEL_ERROR and variant_of(found.model).clocks is not None:
+        yield from found.verdicts  # the explorer has to confirm the error with real clocks, under its own name
+        return
+    for prop in properties:
+        if prop.name in found.left_out:
+            continue
+        verdict = found.verdict(prop.name)
+        is_stopped = error.outcome is Outcome.MODEL_ERROR and verdict.outcome is Outcome.UNKNOWN
+        yield replace(error, property=prop.name, doc=prop.doc) if is_stopped else verdict
 
 
 class _NeedsTicks(Exception):
@@ -171,10 +188,16 @@ def check_zone_certificate(text: str, request: Request, limits: Limits) -> Certi
         except Undecided as obstacle:
             return CertificateCheck(False, f"it is about zones, but {obstacle}")
         check = verify(text, encoding, _violation(encoding, dict(enumerate(states))), limits)
+    if not check.accepted:
+        return check
+
+    parts = [check.reason, *(cutoff.text for cutoff in stall_cutoffs(request.model))]
     has_ties = any(move.rule.is_clocked_tie for move in encoding.automaton.moves)
-    if check.accepted and has_ties and any(prop.function is leader_within for prop in states):
-        return replace(check, reason=f"{check.reason}; about outages without a tie")
-    return check
+    if has_ties and any(prop.function is leader_within for prop in states):
+        parts.append("about outages without a tie")
+    if has_instants(request.model) and request.model.parameters.get("skew"):
+        parts.append("for the offsets of the clocks that a check tries first")
+    return replace(check, reason="; ".join(parts))
 
 
 def _encoding(request: Request) -> TimedEncoding:
