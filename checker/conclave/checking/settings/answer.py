@@ -7,24 +7,23 @@ from collections.abc import Mapping
 from dataclasses import replace
 from fractions import Fraction
 
-from conclave.base.deadline import Cause, Deadline, GaveUp, on_each_poll
-from conclave.base.errors import InternalError
-from conclave.base.exact import as_fraction, exact
+from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible, on_each_poll
+from conclave.base.exact import exact
 from conclave.base.numerals import plural
 from conclave.base.open_time import value_at
 from conclave.base.stack import call_on_large_stack
-from conclave.checking.settings.question import Question, open_question
+from conclave.checking.settings.question import Question, open_question, share_of
 from conclave.checking.settings.ranges import Box
 from conclave.checking.settings.replaying import Replay, ReplayingOracle
 from conclave.checking.settings.result import Bug, Clause, FailoverFormula, SafeSettings, shares_text
 from conclave.checking.settings.scope import assumed_in_box, covered_runs, cutoffs_in_box
 from conclave.checking.settings.spot_checks import SpotChecks
 from conclave.engines.settings.cover import Cover
-from conclave.engines.settings.failover import longest_failover
+from conclave.engines.settings.failover import Failover, longest_failover
 from conclave.engines.settings.formula import Condition, Cube
 from conclave.engines.settings.notation import clause_text, cube_text, face_text, number_text
 from conclave.engines.settings.oracle import Kind
-from conclave.engines.settings.polytope import Setting, point_of, satisfies, setting_of
+from conclave.engines.settings.polytope import point_of, satisfies, setting_of
 from conclave.engines.settings.samples import Interval, room
 from conclave.engines.settings.summary import Summary, summarize
 from conclave.language.diagnostics.warnings import warnings_of
@@ -39,7 +38,7 @@ _REPORT_SECONDS = 0.5
 _SHARE_OF_COVER = 0.8
 """Of the time. The rest is for the ordinary checks."""
 _SHARE_OF_FAILOVER = 1 / 15
-"""Of the time, for the formula and again for its check."""
+_GRACE_SECONDS = 15.0
 _LONGEST_FAILOVER = 16
 """Times the longest duration. A longer outage most likely has no end."""
 _OUTCOMES = {
@@ -57,7 +56,13 @@ _ENDINGS = {
 
 def safe_settings(request: Request, box: Box) -> SafeSettings:
     """Decide the invariants of a request for all settings in a box, or without one, around the model's own."""
-    return call_on_large_stack(lambda: _Answer(open_question(request, box)).find())
+
+    def find() -> SafeSettings:
+        with interruptible(_with_grace(request.deadline)):
+            answer = _Answer(open_question(request, box))
+        return answer.find()
+
+    return call_on_large_stack(find)
 
 
 class _Answer:
@@ -86,20 +91,17 @@ class _Answer:
     def find(self) -> SafeSettings:
         try:
             with on_each_poll(self._report_progress):
-                self._cover.run(self._share_of_time(_SHARE_OF_COVER), self._question.own)
+                self._cover.run(share_of(self._deadline, _SHARE_OF_COVER), self._question.own)
                 self._stage = "confirming the result"
-                with self._deadline.paused():  # it limits its own work on an unfinished cover
+                with self._deadline.paused(), interruptible(_with_grace(self._deadline)):
                     summary = summarize(self._cover)
                 self._add_bugs(summary, {})
                 self._confirm(summary)
         except (GaveUp, KeyboardInterrupt, MemoryError) as problem:
             cause = self._deadline.cause_of(problem)
-            self._result = replace(self._result, cause=cause, reason=_ENDINGS.get(cause, str(problem)))
+            reason = f"while {self._stage}: {_ENDINGS.get(cause, problem)}"
+            self._result = replace(self._result, cause=cause, reason=reason)
         return replace(self._result, shares=self._stated_shares())
-
-    def _share_of_time(self, share: float) -> Deadline:
-        remaining = self._deadline.remaining
-        return Deadline(None if remaining is None else remaining * share)
 
     def _report_progress(self) -> None:
         request = self._question.request
@@ -122,20 +124,19 @@ class _Answer:
 
     def _confirm(self, summary: Summary) -> None:
         checks = SpotChecks(self._question, self._oracle.parametric)
-        typical = checks.typical_setting(summary.safe)
-        proved = None if typical is None else checks.prove(typical)
         if summary.is_exact:
             self._add_bugs(summary, checks.confirm_borders(summary))
-            self._result = replace(self._result, is_exact=True)
         else:
             self._add_reason()
-        if typical is None or proved is None:
-            return
+        if checks.proved is None and (typical := checks.typical_setting(summary.safe)):
+            checks.confirm_safe(typical)
 
-        self._add_formula(summary.safe, proved, len(checks.results))
-        if summary.is_exact and existing_properties(proved.model, ["recovery"]):
+        if checks.proved is not None:
+            self._add_formula(summary.safe, checks.proved, len(checks.results))
+        self._result = replace(self._result, is_exact=summary.is_exact)
+        if summary.is_exact and existing_properties(self._question.request.model, ["recovery"]):
             self._stage = "finding the longest time without a leader"
-            self._add_failover(summary.safe, typical, checks)
+            self._add_failover(Condition(()) if checks.proved is None else summary.safe, checks)
 
     def _add_reason(self) -> None:
         cause = self._cover.ending or Cause.INCONCLUSIVE
@@ -182,31 +183,33 @@ class _Answer:
             warnings=proved.warnings,
         )
 
-    def _add_failover(self, safe: Condition, typical: Setting, checks: SpotChecks) -> None:
-        # Beyond a bound, an outage may go on.
-        failover = None if self._oracle.horizon else self._failover(safe, typical, checks)
-        command = self._question.command_at(typical, "recovery")
-        notes = [] if failover else [f"no formula for the time without a leader was found; for one setting: {command}"]
-        self._result = replace(self._result, failover=failover, notes=(*self._result.notes, *notes))
+    def _add_failover(self, settings: Condition, checks: SpotChecks) -> None:
+        result = self._result
+        typical = checks.typical_setting(settings)
+        assert typical is not None
+        parametric = self._oracle.parametric
+        # An outage may go on beyond a bound. And without a safe setting, no ◐ names the limit of a default stall.
+        is_limited = self._oracle.horizon or (result.clauses is None and parametric.default_stall is not None)
+        formula = None if is_limited else self._failover_formula(settings)
+        if formula is not None and (confirmed := checks.confirm_failover(formula, typical)):
+            self._result = replace(result, failover=FailoverFormula(confirmed.text(self._names), confirmed.is_exact))
+        elif result.clauses is not None:
+            command = self._question.command_at(typical, "recovery")
+            note = f"no formula for the time without a leader was found; for one setting: {command}"
+            self._result = replace(result, notes=(*result.notes, note))
 
-    def _failover(self, safe: Condition, typical: Setting, checks: SpotChecks) -> FailoverFormula | None:
-        """Return a formula only if it gives the time that ``conclave run`` prints for a typical setting, with ties."""
+    def _failover_formula(self, settings: Condition) -> Failover | None:
         parametric = self._oracle.parametric
         domain = parametric.domain
         longest = max(value_at(form, setting_of(corner)) for form in parametric.forms for corner in domain.corners)
-        deadline = self._share_of_time(_SHARE_OF_FAILOVER)
-        formula = longest_failover(self._oracle.for_failover(), domain, safe, _LONGEST_FAILOVER * longest, deadline)
-        if formula is None or formula.is_bounded:
-            return None
+        deadline = share_of(self._deadline, _SHARE_OF_FAILOVER)
+        formula = longest_failover(self._oracle.for_failover(), domain, settings, _LONGEST_FAILOVER * longest, deadline)
+        return None if formula is None or formula.is_bounded else formula
 
-        measured = checks.check_recovery(typical, self._share_of_time(_SHARE_OF_FAILOVER)).failover
-        if measured is None or measured.time is None or measured.excludes_ties:
-            return None
-        excess = as_fraction(measured.time) - formula.at(typical)
-        if excess > 0 and not measured.is_upper_bound:
-            command = self._question.command_at(typical, "recovery")
-            raise InternalError(f"a time without a leader exceeds its formula: {command}")
-        return None if excess > 0 else FailoverFormula(formula.text(self._names), formula.is_exact and not excess)
+
+def _with_grace(deadline: Deadline) -> Deadline:
+    """Return the deadline for work without which there is no result at all."""
+    return Deadline(None if deadline.remaining is None else max(deadline.remaining, _GRACE_SECONDS))
 
 
 def _room_text(name: str, interval: Interval, lowest: Fraction, highest: Fraction) -> str:

@@ -7,6 +7,7 @@ from fractions import Fraction
 from itertools import product
 from typing import Any
 
+from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import as_fraction, exact
 from conclave.base.open_time import CannotOpen
@@ -46,6 +47,12 @@ class Question:
 
     def command_at(self, setting: Setting, *properties: str) -> str:
         return self.commands.at(self.parametric.parameters_at(setting), properties or self.request.properties)
+
+
+def share_of(deadline: Deadline, share: float) -> Deadline:
+    """Return a deadline with a part of the remaining time."""
+    remaining = deadline.remaining
+    return Deadline(None if remaining is None else remaining * share)
 
 
 def bind_in_box(model: type[Model], values: Mapping[str, Any], box: Box) -> Model:

@@ -104,7 +104,9 @@ class Commands:
         ranges = {}
         for name, (low, high) in box.items():
             is_whole = low.denominator == high.denominator == 1
-            step = max((high - low) // steps, 1) if is_whole else (high - low) / steps
+            step = Fraction(f"{float(high - low) / steps:.1g}") if steps > 1 else high - low
+            if is_whole:
+                step = max(step, Fraction(1))
             ranges[name] = f"{exact(low)}..{exact(high)}" + (f":{exact(step)}" if step != 1 else "")
         return self._command(ranges, properties)
 

@@ -55,14 +55,14 @@ class Bug:
 
 @dataclass(frozen=True)
 class FailoverFormula:
-    """The longest time without a leader at the safe settings. Unless it is exact, it is an upper bound."""
+    """The longest time without a leader at the safe settings, or at all if none is safe. It may be an upper bound."""
 
     formula: str
     is_exact: bool
 
     @property
     def text(self) -> str:
-        return f"the longest time without a leader is then {'' if self.is_exact else 'at most '}{self.formula}"
+        return self.formula if self.is_exact else f"at most {self.formula}"
 
 
 @dataclass(frozen=True, repr=False)
@@ -136,20 +136,23 @@ class SafeSettings:
 
     def statement(self) -> list[str]:
         """Return the lines that follow the names of the properties."""
-        if self.clauses is None:
-            return ["violated in the whole box" if self.is_exact else "no setting is proved safe"]
         holds = f"holds {describe_cutoffs(self.bounded_by)}," if self.bounded_by else "holds"
-        lines = [f"{holds} in the whole box"]
-        if self.clauses:
+        if self.clauses is None:
+            lines = ["violated in the whole box" if self.is_exact else "no setting is proved safe"]
+        elif self.clauses:
             first, *others = self._clause_texts
             lines = [f"{holds} {'exactly' if self.is_exact else 'at least'} if {first}"]
             lines += [f"  and {text}" for text in others]
-        return [*lines, self.failover.text] if self.failover else lines
+        else:
+            lines = [f"{holds} in the whole box"]
+        if self.failover:
+            lines.append(f"the longest time without a leader is {'then ' if self.clauses else ''}{self.failover.text}")
+        return lines
 
     def details(self) -> dict[str, list[str]]:
         """Return the lines about the box, the model's own setting and what is unknown, by their label."""
         valid = f", where {' and '.join(self.requirements)}" if self.requirements else ""
-        unknown = [] if self.is_exact else [f"of the box, {shares_text(self.shares)}", self.reason]
+        unknown = ["" if self.is_exact else f"of the box, {shares_text(self.shares)}", self.reason]
         return {"box": [box_text(self.box) + valid], "own": [*self._own_lines()], "unknown": unknown}
 
     def remarks(self) -> dict[str, list[str]]:
@@ -167,7 +170,7 @@ class SafeSettings:
         yield f"{self.sign_of(outcome)} {setting_text(self.own)}{outside}"
         if self.room and self.clauses:
             purpose = "room" if outcome is Outcome.HOLDS else "safe"
-            yield f"{purpose} if only one changes: {'; '.join(self.room.values())}"
+            yield f"{purpose} in the box, if only one changes: {'; '.join(self.room.values())}"
 
     def __bool__(self) -> NoReturn:
         """Raise, since ``assert find_settings(...)`` would otherwise always pass."""

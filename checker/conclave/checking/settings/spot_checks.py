@@ -6,12 +6,14 @@ A disagreement is a bug in Conclave, and raises ``InternalError``. A check witho
 from dataclasses import replace
 from itertools import product
 
-from conclave.base.deadline import Cause, Deadline, GaveUp
+from conclave.base.deadline import Cause, GaveUp
 from conclave.base.errors import InternalError
+from conclave.base.exact import as_fraction
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
-from conclave.checking.settings.question import Question
+from conclave.checking.settings.question import Question, share_of
 from conclave.checking.settings.replaying import Replay
+from conclave.engines.settings.failover import Failover
 from conclave.engines.settings.formula import Condition
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.engines.settings.polytope import Setting, point_of
@@ -22,6 +24,10 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
+_SHARE_OF_EXACT_FAILOVER = 1 / 3
+_SHARE_OF_BOUND = 1 / 30
+"""Of the remaining time, for the check of a time without a leader."""
+
 
 class SpotChecks:
     """Checks single settings with the sizes and the bounds of ``parametric``."""
@@ -31,6 +37,8 @@ class SpotChecks:
         self._parametric = parametric
         self._budget = Budget()  # it remembers which reductions pay
         self.results: dict[Setting, Run] = {}
+        self.proved: Run | None = None
+        """The first check of a safe setting. Only it asks the further questions, which tell what a proof assumes."""
 
     def typical_setting(self, safe: Condition) -> Setting | None:
         """Return a safe setting near the model's own, if there is any. No value is 0, which would hide a term."""
@@ -43,14 +51,21 @@ class SpotChecks:
             raise GaveUp("the safe region is too thin for a check in whole ticks")
         return found
 
-    def prove(self, setting: Setting) -> Run:
-        """Check a safe setting with the further questions, which find out what a proof assumes."""
-        self.results[setting] = run_engine(self._request_at(setting))
-        self._confirm_safe(setting)
-        return self.results[setting]
+    def confirm_failover(self, formula: Failover, setting: Setting) -> Failover | None:
+        """Return the formula if ``conclave run`` prints its value, and as an upper bound if that prints less.
 
-    def check_recovery(self, setting: Setting, deadline: Deadline) -> Run:
-        return dispatch(replace(self._request_at(setting), properties=("recovery",), deadline=deadline), EXPLORER)
+        A clock that shows whole units may not attain the supremum. A time that leaves out ties is another figure.
+        """
+        request = self._request_at(setting)
+        deadline = share_of(request.deadline, _SHARE_OF_EXACT_FAILOVER if formula.is_exact else _SHARE_OF_BOUND)
+        measured = dispatch(replace(request, properties=("recovery",), deadline=deadline), EXPLORER).failover
+        if measured is None or measured.time is None or measured.excludes_ties:
+            return None
+        excess = as_fraction(measured.time) - formula.at(setting)
+        if excess > 0 and not measured.is_upper_bound:
+            command = self._question.command_at(setting, "recovery")
+            raise InternalError(f"a time without a leader exceeds its formula: {command}")
+        return None if excess > 0 else replace(formula, is_exact=formula.is_exact and not excess)
 
     def confirm_borders(self, summary: Summary) -> dict[int, Replay]:
         """Return a counterexample just inside each unsafe cube, by its index."""
@@ -64,7 +79,7 @@ class SpotChecks:
             if failure.outcome is Outcome.VIOLATED:  # a model error may have ended that search first
                 found.setdefault(border.cube, Replay(border.unsafe, failure))
             if border.safe is not None:
-                self._confirm_safe(border.safe)
+                self.confirm_safe(border.safe)
         return found
 
     def _borders(self, summary: Summary) -> list[Border]:
@@ -77,7 +92,9 @@ class SpotChecks:
                 break
         return found
 
-    def _confirm_safe(self, setting: Setting) -> None:
+    def confirm_safe(self, setting: Setting) -> None:
+        if self.proved is None:
+            self.proved = self.results[setting] = run_engine(self._request_at(setting))
         if self._failure_at(setting) is not None:
             raise InternalError(f"a proved setting fails: {self._question.command_at(setting)}")
 
