@@ -141,7 +141,7 @@ def begin_derivation(tiling: Tiling, zone: OpenZone, goal: int) -> None:
     tiling.best.cost = IMPOSSIBLE
 
 
-@kernel
+@inline
 def offer_sum(tiling: Tiling, i: int, j: int, k: int, m: int, guard: int, deadline: int) -> None:
     """Keep D[i,j] + D[k,m] + guard + deadline if it implies the goal, and promises the largest tile so far."""
     table = tiling.search.table
@@ -183,10 +183,14 @@ def accept_derivation(tiling: Tiling) -> None:
 @kernel
 def offer_difference(tiling: Tiling, transition: Transition, row: int, column: int, deadline: int) -> None:
     """Offer each bound on the difference of two clocks right after a transition, plus a deadline."""
+    if tiling.best.cost == 0:
+        return
     i = transition.origins[row]
     j = transition.origins[column]
     offer_sum(tiling, i, j, 0, 0, ZERO, deadline)
     for clock in range(transition.uppers):
+        if tiling.best.cost == 0:
+            return
         upper = transition.upper[clock]
         if upper != NO_BOUND and clock != 0:
             offer_sum(tiling, i, clock, 0, j, upper, deadline)

@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from conclave.base.deadline import check_deadlines
+from conclave.base.exact import as_fraction
 from conclave.engines.liveness.graph.csr import Int64Array
 from conclave.engines.settings import kernels_path
 from conclave.engines.settings.machine_code import settings_kernels
@@ -153,7 +154,7 @@ class TimedPath:
 
         Raise ``Undecided`` if the path is no run in the model's ticks, and ``FullLink`` as ``run_of`` does.
         """
-        delays = self.constraints.delays(point_of(setting), Fraction(timing_of(model).resolution) * self.scale)
+        delays = self.constraints.delays(point_of(setting), as_fraction(timing_of(model).resolution) * self.scale)
         if delays is None:
             raise Undecided("the path is no run in whole ticks at this setting")
         edges = [self.space.record(Edge, address) for address in self.edges]

@@ -6,9 +6,10 @@ holds throughout its tile, and ``paths.py`` finds the settings that allow a run.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from contextlib import suppress
 from fractions import Fraction
-from math import lcm
+from math import inf, lcm
 from typing import Any, NamedTuple, TypeVar
 
 import numpy as np
@@ -51,6 +52,10 @@ _SLICE = 1 << 19
 _MARGIN = 1 << 20
 """Room beyond the limit for one zone and its location."""
 _MAX_BOUNDS = 1 << 21
+_FACES_AT_ONCE = 8
+_FIRST_TURN = 1 << 26
+"""The work after which hulls first give way to exact zones: about a second."""
+_TURN_FACTOR = 4
 _LEADS = {MoveKind.IDLING: NOWHERE, MoveKind.CUT_OFF: TO_HORIZON, MoveKind.ERROR: TO_ERROR}
 _KINDS = {TO_VIOLATION: Kind.UNSAFE, TO_ERROR: Kind.MODEL_ERROR, TO_CLOCK_LIMIT: Kind.UNKNOWN}
 
@@ -85,6 +90,7 @@ class ZoneOracle:
     ) -> None:
         self.directions = [*parametric.directions]
         self._space = space
+        self._turn = threshold(_FIRST_TURN, low=100)
         self._asks_failover = asks_failover
         self._kernels = settings_kernels()
         self._initial = initial_locations(space)
@@ -123,7 +129,8 @@ class ZoneOracle:
     def decide(self, point: Point, domain: Polytope) -> Part | None:
         """Search at a point of the domain. Return None if the memory or 64 bits are too little for that."""
         try:
-            if self._is_safe(point, has_hulls=True) or self._is_safe(point, has_hulls=False):
+            self._search_in_turns(point)
+            if not self._search.ending:
                 return self._tile(point, domain)
             path = self._path()
         except _TooLarge:
@@ -132,26 +139,40 @@ class ZoneOracle:
         assert point in region, "the path of the exact zones is no run"
         return Part(_KINDS[self._record(Transition, self._search.ending).leads], region, point, path)
 
-    def _is_safe(self, point: Point, has_hulls: bool) -> bool:
-        """Search, and return whether the zones reach neither a violation nor an error."""
+    def _search_in_turns(self, point: Point) -> None:
+        """Search until hulls have a proof, or exact zones any answer.
+
+        Hulls may reach far more locations than runs do, so the exact search gets a part of each turn.
+        """
+        with suppress(_TooLarge):
+            while not self._search_at(point, has_hulls=True, max_work=self._turn):
+                if self._search_at(point, has_hulls=False, max_work=self._turn / _TURN_FACTOR):
+                    return
+                self._turn *= _TURN_FACTOR
+            if not self._search.ending:
+                return
+        self._search_at(point, has_hulls=False)
+
+    def _search_at(self, point: Point, has_hulls: bool, max_work: float = inf) -> bool:
+        """Search from the start, and return whether the search has ended within ``max_work``."""
         values = [dot(form, point) for form in self._forms]
         if any(abs(number) > MAX_NUMBER for numbers in (values, *self._forms) for number in numbers):
             raise _TooLarge
         coded = self._arrays["coded"]
         self._is_demanded[: self._table.count] = False
         self._kernels.reset_bounds(self._table, np.array(self._forms), np.array(values), len(values), coded)
-        self._search.set(free=self._base, has_hulls=has_hulls, unit=coded[self._code_of_unit])
+        self._search.set(free=self._base, work=0, has_hulls=has_hulls, unit=coded[self._code_of_unit])
         self._search.outage_limit = coded[-1] if self._asks_failover else NO_BOUND
         self._kernels.begin_search(self._search, self._initial, self._initial.size)
-        self._finish(self._kernels.continue_search, self._search)
-        return not self._search.ending
+        return self._finish(self._kernels.continue_search, self._search, max_work)
 
-    def _finish(self, kernel: Callable[..., int], fields: Struct) -> None:
-        """Call a kernel in slices until no work remains."""
+    def _finish(self, kernel: Callable[..., int], fields: Struct, max_work: float = inf) -> bool:
+        """Call a kernel in slices, and return whether it has finished within ``max_work``."""
         goes_on = True
-        while goes_on:
+        while goes_on and self._search.work < max_work:
             goes_on = bool(kernel(fields, threshold(_SLICE, low=100)))
             self._check_limits()
+        return not goes_on
 
     def _check_limits(self) -> None:
         check_deadlines()
@@ -167,19 +188,27 @@ class ZoneOracle:
         self._finish(self._kernels.continue_tiling, tiling)
         assert not tiling.has_failed, "the zones are not inductive"
 
-        # The nearest faces come first, since they make most others needless.
-        demanded = np.flatnonzero(self._is_demanded[: self._table.count])
-        nearest_first = demanded[np.argsort(self._bounds["values"][demanded])]
-        region = domain
-        for form, is_strict in self._faces(nearest_first):
-            check_deadlines()
-            rest = region.cut(Face(reduced(form), is_strict))
-            assert rest is not None, "the tile lacks the setting of its proof"
-            region = rest
-
+        region = self._demanded_region(domain)
         cut_off = tuple(moves[label] for label in np.flatnonzero(is_cut_off))
         proof = Proof(tiling.zones - 1, bool(self._search.has_hulls), cut_off)  # without the root
         return Part(Kind.SAFE, region, point, proof, is_bounded=bool(cut_off))
+
+    def _demanded_region(self, domain: Polytope) -> Polytope:
+        """Cut the domain by the demands of a proof, the nearest first. A few of them imply thousands of others."""
+        demanded = np.flatnonzero(self._is_demanded[: self._table.count])
+        demanded = demanded[np.argsort(self._bounds["values"][demanded])]
+        region = domain
+        while demanded.size:
+            check_deadlines()
+            faces = (Face(reduced(form), is_strict) for form, is_strict in self._faces(demanded[:_FACES_AT_ONCE]))
+            rest = region.meet(faces)
+            assert rest is not None, "the tile lacks the setting of its proof"
+            region = rest
+            demanded = demanded[_FACES_AT_ONCE:]
+            lowest = _products(self._bounds["forms"][demanded], region.corners).min(axis=1)
+            are_strict = self._bounds["values"][demanded] & 1
+            demanded = demanded[lowest < are_strict]
+        return region
 
     def _path(self) -> TimedPath:
         """Return the path to the ending of the last search."""
@@ -222,6 +251,12 @@ class ZoneOracle:
     def _record(self, kind: type[S], address: Any) -> S:
         first = (address - self._base) // 8
         return kind(self._heap[first : first + kind.size])
+
+
+def _products(forms: Int64Array, points: Sequence[Point]) -> NDArray[Any]:
+    """Return the exact ``dot`` of each form with each point."""
+    largest = int(np.abs(forms).max(initial=1)) * max(sum(map(abs, point)) for point in points)
+    return np.asarray(forms @ np.array(points, np.int64 if largest < 1 << 63 else object).T)
 
 
 def _bound_arrays(capacity: int, width: int) -> dict[str, NDArray[Any]]:

@@ -162,7 +162,7 @@ def _compile_further_kernels(modules: set[str]) -> bytes:
             callee = caller.function.__globals__.get(name)
             if callable(callee) and callee in others:
                 needed.append(replace(others.pop(callee), is_exported=False))
-    return compile_object(compile_kernels(needed))
+    return compile_object(compile_kernels(needed), is_awaited=True)
 
 
 def _kernel_files() -> list[Path]:
@@ -170,8 +170,10 @@ def _kernel_files() -> list[Path]:
     return sorted(_PACKAGE / name for folder in folders for name in glob(f"{folder}/kernels_*.py", root_dir=_PACKAGE))
 
 
-def compile_object(assembly: str, processor: Processor | None = None, optimized: bool = True) -> bytes:
-    """Compile LLVM IR to an object file, by default for the host."""
+def compile_object(
+    assembly: str, processor: Processor | None = None, optimized: bool = True, is_awaited: bool = False
+) -> bytes:
+    """Compile LLVM IR to an object file, by default for the host. If the user waits for it, skip the slow passes."""
     from llvmlite import binding
 
     from conclave.semantics.native.jit import parse_module
@@ -184,7 +186,8 @@ def compile_object(assembly: str, processor: Processor | None = None, optimized:
     module.verify()
 
     if optimized:
-        options = binding.create_pipeline_tuning_options(speed_level=3)
+        options = binding.create_pipeline_tuning_options(speed_level=1 if is_awaited else 3)
+        options.loop_unrolling = not is_awaited
         options.loop_vectorization = False  # Kernel loops are short.
         passes = binding.create_pass_builder(machine, options)
         passes.getModulePassManager().run(module, passes)
