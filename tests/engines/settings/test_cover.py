@@ -225,3 +225,34 @@ def test_a_failover_with_infinitely_many_cases_gets_an_upper_bound() -> None:
     failover = longest_failover(Scripted(answer, (0, 0, -1)), SQUARE, polling, 1000, Deadline())
     assert failover
     assert (failover.is_exact, failover.text("ab")) == (False, "a + b")
+
+
+def test_a_border_of_infinitely_many_runs_leaves_a_short_sufficient_condition() -> None:
+    runs = []
+
+    def answer(a: Fraction, b: Fraction) -> tuple[Kind, list[Face]]:
+        """The safe side has a thin strip, which the largest pieces would keep waiting."""
+        border = Face((0, 1, -1), True)
+        if a > b:
+            strip = Face((-1, 0, 10**6))
+            return Kind.SAFE, [border, strip if satisfies(point_of([a, b]), [strip]) else strip.opposite]
+        runs.append(b)
+        if len(runs) > 60:
+            raise KeyboardInterrupt
+        return Kind.UNSAFE, [border.opposite, Face.of([-b, 0, 1]), Face.of([b + Fraction(1, 10), 0, -1])]
+
+    summary = summarize(covered(Scripted(answer)))
+    assert not summary.is_exact
+    assert [clause_text(clause, "ab") for clause in summary.safe.clauses] == ["a > b"]
+    assert [border.cube for border in borders(summary, SQUARE, [1, 1])] == [0]
+
+
+def test_the_safe_side_of_a_model_error_need_not_be_convex() -> None:
+    def answer(a: Fraction, b: Fraction) -> tuple[Kind, list[Face]]:
+        halves = [Face((-50, 1, 0)), Face((-50, 0, 1))]
+        quarter = [half if satisfies(point_of([a, b]), [half]) else half.opposite for half in halves]
+        return Kind.MODEL_ERROR if quarter == halves else Kind.SAFE, quarter
+
+    summary = summarize(covered(Scripted(answer)))
+    assert (summary.is_exact, summary.unsafe) == (False, ())
+    assert [clause_text(clause, "ab") for clause in summary.safe.clauses] == ["a < 50 or b < 50"]

@@ -25,6 +25,8 @@ from conclave.engines.settings.oracle import Kind, Oracle, Part
 from conclave.engines.settings.polytope import Face, Point, Polytope, Setting, dot, point_of, reduced, satisfies
 from conclave.engines.settings.shares import Sample, as_floats, spread
 
+NOT_SAFE = (Kind.UNSAFE, Kind.MODEL_ERROR, Kind.UNKNOWN)
+
 _RUNS_BEFORE_A_CONJECTURE = 40
 _CONJECTURES = 8
 _SHARE_OF_ONE_SEARCH = 1 / 3
@@ -60,8 +62,10 @@ class Cover:
         self.start: Point | None = None
         self.ending: Cause | None = None
         """Why the work has ended early, if it has."""
-        self.conjecture: Condition | None = None
-        """The last condition that the cover has tried to prove."""
+        self.is_complete = False
+        """Whether each setting of the domain is in some part."""
+        self.sufficient: Condition | None = None
+        """A condition whose settings the tiles cover, if the cover has proved one on its way."""
 
         # A proof at a harsh setting covers the milder ones, too.
         self._leanings = leanings or oracle.directions
@@ -109,7 +113,7 @@ class Cover:
                 pieces = self._fill_safe_side(pieces)
             pieces = self.fill(pieces)
             self._seconds_of_a_search = None
-            self.fill(pieces)
+            self.is_complete = not self.fill(pieces)
 
     @contextmanager
     def until(self, deadline: Deadline) -> Iterator[None]:
@@ -125,20 +129,22 @@ class Cover:
         for _ in range(_CONJECTURES):
             if not pieces or not self.of_kind(Kind.SAFE):
                 break
-            runs = len(self.of_kind(Kind.UNSAFE))
-            self.conjecture = self.separating_condition()
-            postponed, safe_side = split(pieces, self.conjecture.excluded)
-            pieces = postponed + self.fill(safe_side, max_runs=1)
-            if len(self.of_kind(Kind.UNSAFE)) == runs:
+            known = len(self.parts)
+            conjecture = self.separating_condition(*NOT_SAFE)
+            postponed, safe_side = split(pieces, conjecture.excluded)
+            unproved = self.fill(safe_side, max_runs=1)
+            pieces = postponed + unproved
+            if all(part.kind is Kind.SAFE for part in self.parts[known:]):
+                self.sufficient = None if unproved else conjecture
                 break
         return pieces
 
-    def separating_condition(self) -> Condition:
-        """Return a short condition that holds in all tiles and for no run. Between them, it is only a conjecture."""
-        runs = [part.region for part in self.of_kind(Kind.UNSAFE)]
+    def separating_condition(self, *kinds: Kind) -> Condition:
+        """Return a short condition that keeps the tiles and excludes these kinds. Between them, it is a conjecture."""
+        excluded = [part for part in self.parts if part.kind in kinds]
         tiles = [part.region for part in self.of_kind(Kind.SAFE)]
-        faces = self.ranked(face for cube in self.cubes_of(Kind.UNSAFE) for face in cube)
-        return Condition.outside(separate(runs, tiles, faces))
+        faces = self.ranked(face for part in excluded for face in self.cubes[part])
+        return Condition.outside(separate([part.region for part in excluded], tiles, faces))
 
     def ranked(self, faces: Iterable[Face]) -> list[Face]:
         """Sort the faces of runs: first those that a tile touches from the other side, and then the simple ones."""

@@ -19,7 +19,7 @@ from conclave.engines.settings.notation import cube_text, form_text
 from conclave.engines.settings.oracle import Kind, Oracle
 from conclave.engines.settings.polytope import Face, Polytope, Setting, point_of, satisfies, setting_of
 
-_MAX_RUNS = 16
+_MAX_RUNS = 24
 _MAX_PARTS = 150
 _MAX_FACES = 6
 _MAX_CONJECTURES = 4
@@ -146,6 +146,7 @@ class _LimitSearch:
         return self._result(cubes, is_exact=True) if sum(map(len, cubes)) <= _MAX_FACES else None
 
     def upper_bound(self) -> Failover | None:
+        """Try to prove the lowest of the forms that runs and tiles suggest."""
         for _ in range(_MAX_CONJECTURES):
             ceiling = self._lowest_ceiling()
             if ceiling is None or self._is_hopeless():

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_left
+from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from functools import cache
@@ -113,4 +114,14 @@ def separate(targets: Sequence[Polytope], obstacles: Sequence[Polytope], faces: 
         others = [other for other in cubes if other is not cube]
         if all(is_covered(target, others) for target in targets if target.intersects(cube)):
             cubes = others
-    return tuple(cubes)
+    return _aligned(cubes)
+
+
+def _aligned(cubes: Sequence[Cube]) -> tuple[Cube, ...]:
+    """Put the faces first that many cubes share, and then the simple ones."""
+    uses = Counter(face for cube in cubes for face in cube)
+
+    def place(face: Face) -> tuple[int, int, list[bool]]:
+        return -uses[face], complexity(face), [not factor for factor in face.form[1:]]
+
+    return tuple(tuple(sorted(cube, key=place)) for cube in cubes)

@@ -67,7 +67,7 @@ class Border(NamedTuple):
 
 
 def borders(summary: Summary, domain: Polytope, steps: Steps, near: Setting | None = None) -> list[Border]:
-    """Return a border for each face of each unsafe cube."""
+    """Return a border for each face of each unsafe cube. If the formula is not exact, one for each cube will do."""
     safe_pieces = summary.safe.pieces(domain)
     if near:
         safe_pieces.sort(key=lambda piece: point_of(near) not in piece)
@@ -78,7 +78,8 @@ def borders(summary: Summary, domain: Polytope, steps: Steps, near: Setting | No
         assert unsafe is not None
         if not cube:
             found.append(Border(index, None, None, round_setting(unsafe, steps, near)))
-        for face in cube:
+        facing = sorted(cube, key=lambda face: not all(piece.implies(face.opposite) for piece in safe_pieces))
+        for face in cube if summary.is_exact else facing[:1]:
             beyond = [rest for piece in safe_pieces if (rest := piece.cut(face.opposite))]
             found.append(Border(index, face, *_pair_across(face, beyond, unsafe, steps, near)))
     return found

@@ -8,11 +8,13 @@ from dataclasses import dataclass
 
 from conclave.base.deadline import Deadline, OutOfTime, deadline_scope
 from conclave.engines.settings.confirmation import Region, in_any, in_none
-from conclave.engines.settings.cover import Cover
+from conclave.engines.settings.cover import NOT_SAFE, Cover
 from conclave.engines.settings.formula import Condition, Cube, complexity, fewest_faces, is_covered
 from conclave.engines.settings.oracle import Kind, Part
 
 _MAX_CUBES = 3
+_MIN_GAIN = 0.05
+"""The share of the decided settings that a further cube must add."""
 _MAX_FACES = 10
 _SECONDS_TO_SIMPLIFY = 2
 
@@ -33,9 +35,9 @@ def summarize(cover: Cover) -> Summary:
     tiles = cover.cubes_of(Kind.SAFE)
     runs = cover.cubes_of(Kind.UNSAFE)
     domain = Region(cover.domain)
-    is_exact = not cover.shares()[Kind.UNKNOWN] and domain.excludes(in_none(tiles + runs))
+    is_exact = cover.is_complete and (len(tiles + runs) == len(cover.parts) or domain.excludes(in_none(tiles + runs)))
     if is_exact:
-        safe = cover.separating_condition()
+        safe = cover.separating_condition(Kind.UNSAFE)
         unsafe = safe.excluded
     else:
         safe = _sufficient_condition(cover)
@@ -52,26 +54,28 @@ def _optional(deadline: Deadline) -> Iterator[None]:
 
 def _sufficient_condition(cover: Cover) -> Condition:
     """Return a short condition within the tiles. Prefer one that the first setting meets, and then a weak one."""
-    proved = [Condition.inside(cube) for cube in _large_cubes(cover, Kind.SAFE)]
-    if not proved:
+    if not cover.of_kind(Kind.SAFE):
         return Condition.outside([()])
 
-    unproved = Region(cover.domain, in_none(cover.cubes_of(Kind.SAFE)))
+    def is_short(condition: Condition) -> bool:
+        return sum(map(len, condition.clauses)) <= _MAX_FACES
 
-    def try_to_prove(condition: Condition) -> None:
-        if sum(map(len, condition.clauses)) <= _MAX_FACES and unproved.excludes(in_none(condition.excluded)):
-            proved.append(condition)
-
-    with _optional(Deadline(_SECONDS_TO_SIMPLIFY)):
-        if cover.conjecture:
-            try_to_prove(cover.conjecture)
-        try_to_prove(cover.separating_condition())
+    def has_start(condition: Condition) -> bool:
+        return cover.start is not None and condition.holds_at(cover.start)
 
     def merit(condition: Condition) -> tuple[bool, bool, int]:
-        is_short = sum(map(len, condition.clauses)) <= _MAX_FACES
-        has_start = cover.start is not None and condition.holds_at(cover.start)
-        return is_short, has_start, -cover.sample.inside_any(condition.excluded).bit_count()
+        return is_short(condition), has_start(condition), -cover.sample.inside_any(condition.excluded).bit_count()
 
+    known = cover.separating_condition(*NOT_SAFE) if cover.is_complete else cover.sufficient
+    if known and is_short(known):
+        return known
+
+    proved = [Condition.inside(cube) for cube in _large_cubes(cover, Kind.SAFE)]
+    with _optional(Deadline(_SECONDS_TO_SIMPLIFY)):
+        conjecture = cover.separating_condition(*NOT_SAFE)
+        unproved = Region(cover.domain, in_none(cover.cubes_of(Kind.SAFE)))
+        if is_short(conjecture) and unproved.excludes(in_none(conjecture.excluded)):
+            proved.append(conjecture)
     return max(proved, key=merit)
 
 
@@ -108,6 +112,8 @@ def _large_cubes(cover: Cover, kind: Kind) -> list[Cube]:
             for order in (cover.cubes[seed], faces, weakest_first):
                 choices.append(fewest_faces(list(filter(seed.region.implies, order)), is_decided))
         best = max(choices, key=lambda cube: (gain(cube) + 1) / (len(cube) + 3))
+        if cubes and gain(best) <= _MIN_GAIN * decided.bit_count():
+            break
         cubes = [cube for cube in cubes if not _is_within(cover, cube, best)]
         cubes.append(best)
     return cubes
