@@ -1,0 +1,72 @@
+"""With a delay step, bmc finds each violation of generated models within as many steps as the explorer shows."""
+
+from dataclasses import replace
+
+import pytest
+
+from conclave.checking.adapters.symbolic.delays import check_with_delays
+from conclave.checking.dispatch import dispatch
+from conclave.checking.questions import uses_delays
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
+from tests.durations.test_against_reference import case_of
+from tests.engines.zones import test_generated_instants, test_phases
+from tests.engines.zones.test_against_ticks import generated_election, without_ticks
+from tests.engines.zones.test_links_against_ticks import bursts
+from tests.generation.examples import batches
+
+pytestmark = pytest.mark.soundness
+
+DEPTH_OF_PROOFS = 4
+
+
+def compare(model, seed) -> int:
+    """Return how many violations both find. The explorer searches ticks, unless the model has instants."""
+    request = Request(model, memory=512 << 20, threads=1)
+    request = replace(request, properties=[prop.name for prop in request.selection.states])
+    if not request.properties or not uses_delays(request, "bmc"):
+        return 0
+    exhaustive = replace(request, prefers_zones=False, max_states=100_000, options={"exhaustive": True})
+    expected = dispatch(exhaustive, "explorer")
+    if not expected.is_complete:
+        return 0
+
+    def searched(names, depth):
+        question = replace(request, model=expected.model, properties=names)
+        return check_with_delays(question, depth, without_ticks).verdicts if names else ()
+
+    lengths = {one.property: len(one.trace) for one in expected.verdicts if one.trace is not None}
+    verdicts = searched([*lengths], max(lengths.values(), default=0))
+    for found in verdicts:
+        where = f"seed {seed}, {found.property}: {found.reason}"
+        if found.outcome is Outcome.UNKNOWN:  # a query was hard
+            assert (found.depth or 0) < lengths[found.property] or found.depth is None, where
+        else:
+            assert found.outcome is expected.verdict(found.property).outcome, where
+    for found in searched([one.property for one in expected.verdicts if one.is_proof], DEPTH_OF_PROOFS):
+        assert found.trace is None, f"seed {seed}, {found.property}"
+    return sum(found.trace is not None for found in verdicts)
+
+
+@batches(1, middle=8, full=200)
+def test_links(seeds: range, tmp_path) -> None:
+    assert sum(compare(bursts(seed, tmp_path), seed) for seed in seeds)
+
+
+@pytest.mark.middle
+@batches(6, full=200)
+def test_protocols(seeds: range) -> None:
+    assert sum(compare(case_of(seed).made.model(), seed) for seed in seeds)
+
+
+@pytest.mark.middle
+@batches(6, full=200)
+def test_elections(seeds: range, tmp_path) -> None:
+    assert sum(compare(generated_election(seed, tmp_path)[0], seed) for seed in seeds)
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize("module", [test_phases, test_generated_instants], ids=["timers", "instants"])
+@batches(3, full=100)
+def test_phases_of_times(seeds: range, module, tmp_path) -> None:
+    assert sum(compare(module.generated(seed, tmp_path), seed) for seed in seeds)
