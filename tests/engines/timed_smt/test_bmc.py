@@ -82,6 +82,7 @@ def test_a_safe_model_is_searched_to_the_depth() -> None:
     assert (verdict.outcome, verdict.reason) == (Outcome.UNKNOWN, "no violation within 6 steps")
 
 
+@pytest.mark.soundness
 def test_silent_moves_are_no_steps_and_a_full_link_grows() -> None:
     verdict = bmc(Unheard, depth=2)
     assert verdict.outcome is Outcome.VIOLATED

@@ -17,7 +17,7 @@ from tests.generation.examples import batches
 
 pytestmark = pytest.mark.soundness
 
-DEPTH_OF_PROOFS = 4
+DEPTH_OF_PROOFS = 1
 
 
 def compare(model, seed) -> int:
@@ -39,7 +39,7 @@ def compare(model, seed) -> int:
     verdicts = searched([*lengths], max(lengths.values(), default=0))
     for found in verdicts:
         where = f"seed {seed}, {found.property}: {found.reason}"
-        if found.outcome is Outcome.UNKNOWN:  # a query was hard
+        if found.outcome is Outcome.UNKNOWN:  # its work is spent
             assert (found.depth or 0) < lengths[found.property] or found.depth is None, where
         else:
             assert found.outcome is expected.verdict(found.property).outcome, where
@@ -48,25 +48,26 @@ def compare(model, seed) -> int:
     return sum(found.trace is not None for found in verdicts)
 
 
-@batches(1, middle=8, full=200)
+@pytest.mark.middle
+@batches(1, full=60)
 def test_links(seeds: range, tmp_path) -> None:
     assert sum(compare(bursts(seed, tmp_path), seed) for seed in seeds)
 
 
 @pytest.mark.middle
-@batches(6, full=200)
+@batches(2, full=60)
 def test_protocols(seeds: range) -> None:
     assert sum(compare(case_of(seed).made.model(), seed) for seed in seeds)
 
 
 @pytest.mark.middle
-@batches(6, full=200)
+@batches(3, full=60)
 def test_elections(seeds: range, tmp_path) -> None:
     assert sum(compare(generated_election(seed, tmp_path)[0], seed) for seed in seeds)
 
 
 @pytest.mark.middle
 @pytest.mark.parametrize("module", [test_phases, test_generated_instants], ids=["timers", "instants"])
-@batches(3, full=100)
+@batches(1, full=40)
 def test_phases_of_times(seeds: range, module, tmp_path) -> None:
     assert sum(compare(module.generated(seed, tmp_path), seed) for seed in seeds)

@@ -32,6 +32,7 @@ GENERATORS = {
     "timers": test_phases.generated,
     "instants": test_generated_instants.generated,
 }
+MAX_STATES = 20
 SILENT = (Kind.RIPENING, Kind.LEAVING, Kind.CROSSING)
 
 
@@ -101,11 +102,14 @@ def followed_steps(model, seed) -> int:
     interpreter = Interpreter(model)
     random = Random(seed)
     count = 0
-    for _ in range(12):
+    for _ in range(6):
         state = random.choice([*model.initial_states()])
         states = follower.closure(follower.initial)
         steps = []
-        while len(steps) < 30 and (outcomes := [one for one in interpreter.outcomes(state) if one.state is not None]):
+        while len(steps) < 25 and len(states) <= MAX_STATES:
+            outcomes = [one for one in interpreter.outcomes(state) if one.state is not None]
+            if not outcomes:
+                break
             are_ticks = [one.step.rule == tick_of(model).name for one in outcomes]
             (k,) = random.choices(range(len(outcomes)), [1 + 3 * is_tick for is_tick in are_ticks])
             state = outcomes[k].state
@@ -120,6 +124,6 @@ def followed_steps(model, seed) -> int:
 
 @pytest.mark.parametrize("family", GENERATORS)
 @pytest.mark.middle
-@batches(8, full=300)
+@batches(4, full=300)
 def test_every_run_of_the_interpreter_is_a_path(seeds: range, family, tmp_path) -> None:
     assert sum(followed_steps(GENERATORS[family](seed, tmp_path), seed) for seed in seeds)

@@ -50,22 +50,31 @@ class TimedSearch:
         self.is_complete = False
 
     def find(self, names: Collection[str], depth: int, limits: Limits, work: int = ANY_WORK) -> Failure | None:
-        """Return a failure, or None once ``depth`` is covered. Raise ``GaveUp`` if a query needs more than ``work``.
+        """Return a failure, or None once ``depth`` is covered. Raise ``GaveUp`` once ``work`` is spent.
 
         names: the properties that are still asked. A later call can only leave out more.
         """
         self._violations = {name: violation for name, violation in self._violations.items() if name in names}
         self._limits = limits
         unrolling = self._unrolling
+        end = self._spent + work
+
+        def work_left() -> int:
+            return ANY_WORK if work == ANY_WORK else max(1, end - self._spent)
+
         while self._violations and self.depth < depth and not self.is_complete:
             fails = unrolling.at_end(or_(self._encoding.error, *self._violations.values()))
-            if self._is_sat(work, fails):
+            if self._is_sat(work_left(), fails):
                 return self._failure(self._shortened(fails))
             self._solver.add(not_(fails))
             unrolling.extend()
             self.is_complete = self._is_refuted(_OPTIONAL_WORK)
-            self._raise_depth(depth, work if len(unrolling.rounds) > depth else _OPTIONAL_WORK)
+            self._raise_depth(depth, work_left() if len(unrolling.rounds) > depth else _OPTIONAL_WORK)
         return None
+
+    @property
+    def _spent(self) -> int:
+        return int(getattr(self._solver.statistics(), "rlimit_count", 0))
 
     def _raise_depth(self, goal: int, work: int) -> None:
         """Raise ``depth`` as far as all rounds but the last cover it."""

@@ -1,7 +1,7 @@
 """``bmc`` for a model with durations: state properties are searched with a delay step (``engines/timed_smt/``).
 
 Single ticks remain for temporal and step properties. If ticks are few, they also take what the delays leave open,
-since their list of states can prove a property. So the delays pause at their first hard query, and resume afterwards.
+since their list of states can prove a property. So the delays pause after a budget of work, and resume afterwards.
 """
 
 from collections.abc import Callable
@@ -39,8 +39,8 @@ from conclave.semantics.results.verdict import NO_VIOLATION, Outcome, Run, Stop,
 from conclave.semantics.traces.trace import with_waits
 from conclave.specs.operation import leader_within
 
-_HARD_WORK = 10_000_000
-"""A query that needs more of Z3's resource units is hard. The races of three nodes need up to half as many."""
+_FIRST_WORK = 18_000_000
+"""In Z3's resource units, about six seconds. That finds the usual races of three nodes."""
 _FEW_TICKS = 2000
 _FEW_TICKS_OF_LATENCY = 20
 """With a longer duration or latency, a list of states is too long, or the ticks are slow to compile."""
@@ -63,10 +63,13 @@ def check_with_delays(request: Request, depth: int, check_with_ticks: Callable[[
     is_recorded = not request.is_single and not request.is_follow_up  # a suite may expect what ticks find
     if is_recorded or not has_fine_ticks(model):
         check.add(check_with_ticks(request))
-        check.search(_HARD_WORK)
+        check.search(_FIRST_WORK)
         return check.result()
 
-    check.search(_HARD_WORK if others or _has_few_ticks(model) else ANY_WORK)
+    if others or _has_few_ticks(model):
+        check.search(_FIRST_WORK, share=0.5)
+    else:
+        check.search(ANY_WORK)
     names = {*others, *check.undecided} if check.is_refused or _has_few_ticks(model) else {*others}
     if names and not check.has_ended:
         names |= check.undecided & {NO_MODEL_ERROR.name}  # a search for a lasso ignores full links
@@ -115,15 +118,16 @@ class _DelayCheck:
         self._left_out |= of_ticks.left_out
         self._verdicts = {verdict.property: verdict for verdict in of_ticks.verdicts} | self._verdicts
 
-    def search(self, work: int) -> None:
-        """Search until the depth is covered, or a query needs more than ``work``."""
+    def search(self, work: int, share: float = 1) -> None:
+        """Search until the depth is covered, with so much work for each violation, and this share of the time."""
         deadline = self._request.deadline
         if self.has_ended or self.is_refused or not self.undecided:
             return
         self._stop = None
         try:
             with session(), interruptible(deadline):
-                self._decide(work)
+                seconds = None if deadline.remaining is None else share * deadline.remaining
+                self._decide(work, Limits(seconds, memory=z3_megabytes(self._request.memory)))
         except Undecided as obstacle:
             self.is_refused = True
             self._stop = Stop(Cause.UNSUPPORTED if self._search is None else Cause.INCONCLUSIVE, str(obstacle))
@@ -134,7 +138,7 @@ class _DelayCheck:
         request = self._request
         verdicts = dict(self._verdicts)
         stop = self._stop
-        if request.deadline.is_over:
+        if request.deadline.is_over or (stop is not None and stop.cause is Cause.TIME):
             stop = Stop(Cause.TIME, str(OutOfTime.after(request.deadline)))
         for name in self.undecided:
             verdicts[name] = self._unknown(self._properties[name], stop)
@@ -194,9 +198,8 @@ class _DelayCheck:
         limit = self._automaton.timing.leader_within
         return limit + 1 if prop.function is leader_within and limit is not None else 0
 
-    def _decide(self, work: int) -> None:
+    def _decide(self, work: int, limits: Limits) -> None:
         search = self._search = self._search or self._begin()
-        limits = Limits(self._request.deadline.remaining, memory=z3_megabytes(self._request.memory))
         while failure := search.find(self.undecided, self._depth, limits, work):
             if failure.name is None:
                 self._accept_model_error(failure)
