@@ -12,15 +12,17 @@ from typing import Any
 import pytest
 
 from conclave import Model, Param, Range, Var, check, find_settings, invariant, timeout, when, within
-from conclave.base.deadline import OutOfTime
+from conclave.base.deadline import Deadline, OutOfTime
 from conclave.base.errors import InternalError
+from conclave.checking.dispatch import dispatch
 from conclave.checking.settings.replaying import ReplayingOracle
 from conclave.command.common import EXIT_FAILED, EXIT_OK
 from conclave.engines.settings.oracle import Kind, Part
 from conclave.engines.settings.polytope import Face, Point, Polytope, point_of, satisfies
 from conclave.engines.settings.zone_oracle import ZoneOracle
 from conclave.errors import UsageError
-from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Run
 from tests.command.features.commands import Refusal, command
 
 MODELS = Path(__file__).parent.parent / "engines" / "settings" / "models"
@@ -152,6 +154,15 @@ def test_an_unfinished_cover_claims_only_its_proofs(monkeypatch: pytest.MonkeyPa
     assert status == EXIT_FAILED
     assert "? uniqueness  holds at least if wait > write" in output
     assert re.search(r"about [45]\d% unknown", output)
+
+
+def test_a_border_without_a_check_is_not_exact(monkeypatch: pytest.MonkeyPatch) -> None:
+    def without_time(request: Request, engine: str) -> Run:
+        return dispatch(replace(request, deadline=Deadline(0)), engine)
+
+    monkeypatch.setattr("conclave.checking.settings.spot_checks.dispatch", without_time)
+    safe = find_settings(Watchdog, patience=(1, 5000))
+    assert (safe.outcome, safe.formula) == (Outcome.UNKNOWN, None)
 
 
 def test_without_time_nothing_is_claimed() -> None:

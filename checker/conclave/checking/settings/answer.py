@@ -35,7 +35,7 @@ from conclave.semantics.results.verdict import Outcome, Run
 DEFAULT_SECONDS = 60.0
 
 _REPORT_SECONDS = 0.5
-_SHARE_OF_COVER = 0.8
+_SHARE_OF_COVER = 0.85
 """Of the time. The rest is for the ordinary checks."""
 _SHARE_OF_FAILOVER = 1 / 15
 _GRACE_SECONDS = 15.0
@@ -123,9 +123,14 @@ class _Answer:
         return shares
 
     def _confirm(self, summary: Summary) -> None:
-        checks = SpotChecks(self._question, self._oracle.parametric)
+        checks = SpotChecks(self._question, self._oracle.parametric, _with_grace(self._deadline))
         if summary.is_exact:
-            self._add_bugs(summary, checks.confirm_borders(summary))
+            try:
+                self._add_bugs(summary, checks.confirm_borders(summary))
+            except GaveUp:
+                if checks.proved is not None:  # that is as much as an unfinished cover has
+                    self._add_formula(summary.safe, checks.proved, len(checks.results) - 1)
+                raise
         else:
             self._add_reason()
         if checks.proved is None and (typical := checks.typical_setting(summary.safe)):
@@ -141,6 +146,8 @@ class _Answer:
     def _add_reason(self) -> None:
         cause = self._cover.ending or Cause.INCONCLUSIVE
         reasons = [*self._oracle.obstacles[:1], _ENDINGS.get(cause)]
+        if cause is Cause.TIME and self._oracle.parametric.default_stall is not None:
+            reasons.append("the default stall is long, so try slow_links=0, or a short range for longest_stall")
         if self._cover.of_kind(Kind.MODEL_ERROR):
             reasons.append("a model error ends the search at some settings")
         self._result = replace(self._result, cause=cause, reason="; ".join(filter(None, reasons)))

@@ -6,7 +6,7 @@ A disagreement is a bug in Conclave, and raises ``InternalError``. A check witho
 from dataclasses import replace
 from itertools import product
 
-from conclave.base.deadline import Cause, GaveUp
+from conclave.base.deadline import Cause, Deadline, GaveUp
 from conclave.base.errors import InternalError
 from conclave.base.exact import as_fraction
 from conclave.checking.dispatch import dispatch
@@ -32,9 +32,10 @@ _SHARE_OF_BOUND = 1 / 30
 class SpotChecks:
     """Checks single settings with the sizes and the bounds of ``parametric``."""
 
-    def __init__(self, question: Question, parametric: ParametricAutomaton) -> None:
+    def __init__(self, question: Question, parametric: ParametricAutomaton, deadline: Deadline) -> None:
         self._question = question
         self._parametric = parametric
+        self._deadline = deadline
         self._budget = Budget()  # it remembers which reductions pay
         self.results: dict[Setting, Run] = {}
         self.proved: Run | None = None
@@ -94,9 +95,11 @@ class SpotChecks:
 
     def confirm_safe(self, setting: Setting) -> None:
         if self.proved is None:
-            self.proved = self.results[setting] = run_engine(self._request_at(setting))
+            self.results[setting] = run_engine(self._request_at(setting))
         if self._failure_at(setting) is not None:
             raise InternalError(f"a proved setting fails: {self._question.command_at(setting)}")
+        if self.proved is None:
+            self.proved = self.results[setting]
 
     def _failure_at(self, setting: Setting) -> Verdict | None:
         """Return a violation or a model error, or None if all properties hold."""
@@ -114,6 +117,7 @@ class SpotChecks:
         return replace(
             self._question.request,
             model=self._parametric.model_at(setting),
+            deadline=self._deadline,
             budget=self._budget,
             on_progress=None,
             is_bounded=True,

@@ -46,7 +46,7 @@ def settings_report(result: SafeSettings) -> str:
         "main",
         element("h1", f"Safe settings of {result.title}"),
         element("p", names, first, class_="reason"),
-        *(paragraph(line, "reason") for line in others),
+        *(paragraph(line, "reason continued") for line in others),
         warning_boxes(result.warnings),
         _legend(result),
         element("div", *(_Picture(result, axes).figure() for axes in _pictured_axes(result)), class_="regions"),
@@ -61,7 +61,8 @@ def _row(label: str, lines: Iterable[str]) -> Markup:
 
 
 def _legend(result: SafeSettings) -> Markup:
-    outcomes = dict.fromkeys([Outcome.HOLDS, *(bug.verdict.outcome for bug in result.bugs), result.outcome])
+    undecided = [] if result.is_exact else [Outcome.UNKNOWN]
+    outcomes = dict.fromkeys([Outcome.HOLDS, *(bug.verdict.outcome for bug in result.bugs), *undecided])
     badges = (outcome_badge(outcome, sign=result.sign_of(outcome)) for outcome in outcomes)
     meaning = "the setting nearest to the model's own" if result.moved else "the model's own setting"
     return element("div", *badges, element("span", element("b", "● ", class_="own-dot"), meaning), class_="chips")
@@ -127,6 +128,7 @@ class _Picture:
             if outcome is Outcome.HOLDS:  # the pieces then hide all of this layer but the outline of their union
                 yield _layer(shapes, "border")
             yield _layer(shapes, outcome.value.replace(" ", "-"))
+        yield _layer((shape for shape in layers[Outcome.VIOLATED] if _area(shape) < 1), "thin")  # such as a = b
         for outcome, shapes in layers.items():
             if shapes and _area(largest := max(shapes, key=_area)) > _SIGN_AREA:
                 x, y = (sum(values) / len(largest) for values in zip(*largest, strict=True))
