@@ -16,6 +16,7 @@ Start with ``decision.py``, which says what ✓ and ◐ need, and ``plan.py``, w
    replays such a file in a changed model. ``advice/`` suggests what to change, and tries it.
 
 If clocks drift, ``drift/`` takes several copies of the model through steps 2 to 4.
+``settings/`` finds the safe durations of a model as a formula.
 ``cross_check.py`` holds engines against each other, and ``verify_certificate.py`` checks a stored proof.
 
 What nobody has asked for has a limit in ``budgets.py``. Give a new search ``max_states``, or run it within
