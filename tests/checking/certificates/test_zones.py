@@ -73,6 +73,35 @@ class Heartbeat(Election):
         return self.leads[i]
 """
 
+RACE = """
+from conclave import Election, Map, Network, receive, restart_timer, timeout, when
+
+
+class Race(Election):
+    asks = Map(Election.Node, bool)
+    leads = Map(Election.Node, bool)
+    net = Network(Election.Node, carries=None)
+
+    @timeout(i=Election.Node, after=(150, 300), random=True)
+    def ask(self, i):
+        when(not self.asks[i] and not any(self.leads[j] for j in self.Node))
+        self.asks[i] = True
+        self.net.send(i, 1 - i, None)
+
+    @receive(net)
+    def give_way(self, i, sender, message):
+        self.asks[i] = False
+        restart_timer(self.ask, i)
+
+    @timeout(i=Election.Node, after=20)
+    def win(self, i):
+        when(self.asks[i] and not self.leads[i])
+        self.leads[i] = True
+
+    def is_leader(self, i):
+        return self.leads[i]
+"""
+
 BELLS = """
 from conclave import Model, Range, Var, invariant, timeout, within
 
@@ -286,3 +315,10 @@ def test_a_model_error_is_shown_in_place_of_a_proof(drift, tmp_path, capsys) -> 
     failed = Certified(tmp_path, source, f"n=2 wait=1101 {drift} --property uniqueness")
     assert "model error: 3 is outside" in capsys.readouterr().out
     assert not failed.path.exists()
+
+
+def test_an_outage_with_a_tie_is_left_out_and_named(tmp_path) -> None:
+    proved = Certified(tmp_path, RACE, "n=2 slow_links=0 latency=7 leader_within=1000 --property leader_within")
+    result = proved.verify()
+    assert result.accepted and "about outages without a tie" in result.reason
+    assert "refutes safety" in proved.refusal("leader_within=1000", "leader_within=300")
