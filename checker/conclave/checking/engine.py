@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cache
 from importlib import import_module
+from importlib.util import find_spec
 from pkgutil import iter_modules
 from typing import Any, ClassVar
 
@@ -71,6 +72,11 @@ class Engine(ABC):
 
         Raise ``UsageError`` for an invalid request, and ``ModelMistake`` if the model is outside the language.
         """
+
+
+def has_bdd_library() -> bool:
+    """Return whether OxiDD is installed. It has no wheel for some platforms."""
+    return find_spec("oxidd") is not None
 
 
 def timed_run(request: Request, model: Model, verdicts: Iterable[Verdict], notes: Iterable[str], **more: Any) -> Run:

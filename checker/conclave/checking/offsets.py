@@ -42,10 +42,10 @@ def offset_cutoffs(found: Run, proof: Verdict) -> Iterator[Cutoff]:
         return
     names = tuple(verdict.property for verdict in found.verdicts)
     if proof.property not in _independent(found.model, names):
-        yield Cutoff(CutoffKind.OFFSETS, _describe(offsets))
+        yield Cutoff(CutoffKind.OFFSETS, describe_offsets(offsets))
 
 
-def _describe(offsets: tuple[int, ...]) -> str:
+def describe_offsets(offsets: tuple[int, ...]) -> str:
     if len(offsets) <= _MAX_LISTED:
         return f"for the clock offsets {join_with_and([*map(str, offsets)])}"
     gap = max(high - low for low, high in pairwise(offsets))

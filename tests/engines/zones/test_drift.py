@@ -259,9 +259,11 @@ def test_nothing_ignores_the_rate_of_a_timer() -> None:
     assert "drift apart" in verdict_on("compares clocks", ComparedTimers(drift_rate="1%")).reason
     with pytest.raises(UsageError, match="needs timers of many ticks"):
         check("lease", drift_rate="1%")
-    for engine in ("every-n", "bdd", "induction"):
+    for engine in ("every-n", "bdd"):
         with pytest.raises(UsageError, match="needs zones"):
             check("lease", duration=100, drift_rate="1%", engine=engine)
+    lease = find_model("lease")(n=2, duration=100, drift_rate="1%")
+    assert verdict_on("uniqueness", lease, "induction").sign == verdict_on("uniqueness", lease).sign
 
 
 def test_no_timeout_is_widened_to_an_instant() -> None:

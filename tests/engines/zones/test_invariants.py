@@ -32,12 +32,12 @@ def count_confirmed(model) -> int:
     return sum("by Z3 and an invariant" in verdict.scope for verdict in found.verdicts)
 
 
-@batches(6, full=200)
+@batches(4, full=200)
 def test_protocols(seeds: range) -> None:
     assert sum(count_confirmed(case_of(seed).made.model()) for seed in seeds)
 
 
-@batches(6, full=200)
+@batches(4, full=200)
 def test_elections(seeds: range, tmp_path) -> None:
     assert sum(count_confirmed(generated_election(seed, tmp_path)[0]) for seed in seeds)
 

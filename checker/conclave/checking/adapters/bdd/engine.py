@@ -1,18 +1,11 @@
 """The engine ``bdd``: symbolic model checking, for configurations with too many states to enumerate."""
 
-from importlib.util import find_spec
-
 from conclave.base.errors import UsageError
 from conclave.checking.adapters.symbolic.engine import CERTIFICATE
-from conclave.checking.engine import Engine, PortfolioRole
+from conclave.checking.engine import Engine, PortfolioRole, has_bdd_library
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import BDD
 from conclave.semantics.results.verdict import Run
-
-
-def has_bdd_library() -> bool:
-    """Return whether OxiDD is installed. It has no wheel for some platforms."""
-    return find_spec("oxidd") is not None
 
 
 def require_bdd_library() -> None:

@@ -7,11 +7,11 @@ from functools import partial
 from conclave.base.deadline import interruptible
 from conclave.base.stopwatch import REDUCTIONS, activity
 from conclave.base.thresholds import threshold
-from conclave.checking.adapters.bdd.engine import has_bdd_library
 from conclave.checking.adapters.explorer.tiers import reporting_once
 from conclave.checking.asking.attempt import Attempt
 from conclave.checking.asking.log import logged_search, note_abandoned
 from conclave.checking.asking.unknown import all_unknown
+from conclave.checking.engine import has_bdd_library
 from conclave.checking.verdicts.states import violation_verdict
 from conclave.checking.verdicts.temporal import formula_errors
 from conclave.engines.bdd.forking import iterate_apart

@@ -19,6 +19,7 @@ from conclave.checking.adapters.symbolic.stages import require_one_property
 from conclave.checking.asking.unknown import stop_with_remedy
 from conclave.checking.cutoffs import stall_cutoffs
 from conclave.checking.engine import timed_run
+from conclave.checking.offsets import describe_offsets
 from conclave.checking.questions import uses_zones
 from conclave.checking.verdicts.certificates import save_certificate, subject_with_sizes
 from conclave.engines.search.exploration import compile_for_search
@@ -32,6 +33,7 @@ from conclave.engines.timed_smt.obligations import ZoneProof
 from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.data.variant import variant_of
+from conclave.language.faults.skew import tried_offsets
 from conclave.language.properties import NO_MODEL_ERROR, Property
 from conclave.language.timeouts.waits import control_copy
 from conclave.language.timers import has_instants
@@ -41,7 +43,7 @@ from conclave.semantics.results.scope_text import Extent, Method, describe_scope
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.specs.operation import leader_within
 
-_EASIER = "use the default engine, which needs no invariant"
+_EASIER = "use the default engine, or --engine induction --no-lemmas"
 _ENDINGS = {Cause.TIME: "out of time", Cause.MEMORY: "out of memory", Cause.INTERRUPT: "interrupted"}
 
 
@@ -171,7 +173,7 @@ class _Confirmation:
 
     def _stop(self, problem: GaveUp | KeyboardInterrupt | MemoryError | Undecided | Refused) -> Stop:
         if isinstance(problem, Undecided | Refused):
-            return Stop(Cause.INCONCLUSIVE, f"the explorer finds no violation, but no inductive invariant: {problem}")
+            return Stop(Cause.INCONCLUSIVE, f"the zones have no violation, but give no inductive invariant: {problem}")
         cause = Cause.MEMORY if isinstance(problem, MemoryError) else self._request.deadline.cause_of(problem)
         ending = _ENDINGS.get(cause, str(problem))
         return stop_with_remedy(cause, f"{ending} during {self._activity}", _EASIER)
@@ -196,7 +198,7 @@ def check_zone_certificate(text: str, request: Request, limits: Limits) -> Certi
     if has_ties and any(prop.function is leader_within for prop in states):
         parts.append("about outages without a tie")
     if has_instants(request.model) and request.model.parameters.get("skew"):
-        parts.append("for the offsets of the clocks that a check tries first")
+        parts.append(describe_offsets(tried_offsets(request.model)))
     return replace(check, reason="; ".join(parts))
 
 
