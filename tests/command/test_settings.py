@@ -111,6 +111,10 @@ def test_a_model_without_ranges_or_an_election() -> None:
         bool(safe)
 
 
+def test_a_resolution_does_not_limit_the_settings() -> None:
+    assert find_settings(Watchdog, patience=(500, 2000), resolution=500).formula == "patience > 1000"
+
+
 def test_a_bound_gives_no_proof() -> None:
     status, output = command("settings", f"{__file__}:BoundedWatchdog", "patience=1..5000", "--require-proof")
     assert status == EXIT_FAILED
@@ -119,7 +123,8 @@ def test_a_bound_gives_no_proof() -> None:
 
 def test_only_the_default_stall_gives_no_proof() -> None:
     asked: dict[str, Any] = {"n": 2, "answer": (1, 3), "slow_links": 1, "properties": "no model error"}
-    assert [cutoff.kind.value for cutoff in find_settings("bully-timed", **asked).bounded_by] == ["stall"]
+    (cutoff,) = find_settings("bully-timed", **asked).bounded_by
+    assert cutoff.text == f"for stalls up to answer + {300 + 500 + 600}"  # the sum of the timeouts
     assert find_settings("bully-timed", longest_stall=2, **asked).bounded_by == ()
 
 

@@ -35,11 +35,12 @@ def with_cutoffs(found: Run) -> Run:
     return decide(found, [BoundedBy(claim.property, cutoffs_of(found, claim)) for claim in claims])
 
 
-def cutoffs_of(found: Run, proof: Verdict) -> tuple[Cutoff, ...]:
+def cutoffs_of(found: Run, proof: Verdict, stall: str = "") -> tuple[Cutoff, ...]:
+    """Return the limits of a proof. ``stall`` is the length of a default stall, if that is a formula."""
     model = found.model
     cutoffs = [*Checker.of(model).cutoffs(proof), *_of_sizes(found, proof)]
     if proof.extent.method is not Method.EVERY_N:  # such a proof is about any timing
-        cutoffs += [*stall_cutoffs(model), *_of_early_timeouts(model, proof), *_of_ticks(model, proof)]
+        cutoffs += [*stall_cutoffs(model, stall), *_of_early_timeouts(model, proof), *_of_ticks(model, proof)]
         cutoffs += _of_queued_faults(model, proof)
     if has_instants(model) and model.parameters.get("skew"):
         from conclave.checking.offsets import offset_cutoffs
@@ -64,7 +65,7 @@ def _sizes(model: Model) -> list[str]:
     return [*dict.fromkeys([*given, *describe_sizes(model)])]
 
 
-def stall_cutoffs(model: Model) -> Iterator[Cutoff]:
+def stall_cutoffs(model: Model, stall: str = "") -> Iterator[Cutoff]:
     """A stall or a pause that can begin can last until its limit. A link stalls only when a message is due."""
     if not has_default_stall(model):
         return
@@ -72,7 +73,7 @@ def stall_cutoffs(model: Model) -> Iterator[Cutoff]:
     can_stall = model.parameters[SLOW_LINKS] and any(map(timing.must_be_received, model.rules))
     faults = [name for name, is_possible in (("stalls", can_stall), ("pauses", timing.pauses)) if is_possible]
     if faults:
-        yield Cutoff(CutoffKind.STALL, f"for {' and '.join(faults)} up to {longest_stall(model)}")
+        yield Cutoff(CutoffKind.STALL, f"for {' and '.join(faults)} up to {stall or longest_stall(model)}")
 
 
 def _of_early_timeouts(model: Model, proof: Verdict) -> Iterator[Cutoff]:

@@ -20,7 +20,7 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parse_parameters, shown_parameters
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import Scope
-from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL
+from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION, has_durations
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.outage import TIME_LIMIT
 
@@ -57,6 +57,8 @@ def share_of(deadline: Deadline, share: float) -> Deadline:
 
 def bind_in_box(model: type[Model], values: Mapping[str, Any], box: Box) -> Model:
     """Bind a model to the setting of the box that is nearest to its own. If it rejects that, try the corners."""
+    if has_durations(model):  # no single tick divides all settings
+        values = {**values, RESOLUTION: AUTOMATIC}
 
     def bind(setting: Setting) -> Model:
         return instantiate(model, {**values, **dict(zip(box, map(exact, setting), strict=True))})

@@ -5,13 +5,12 @@ from dataclasses import replace
 
 from conclave.base.text import Context, render
 from conclave.checking.cutoffs import cutoffs_of
-from conclave.checking.questions import longest_stall
 from conclave.checking.timing.assumptions import assumption_on_outages, assumptions_on_links
 from conclave.engines.settings.notation import form_text
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.language.timeouts.parameters import LONGEST_STALL
 from conclave.semantics.results.assumptions import AssumptionKind
-from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
+from conclave.semantics.results.cutoffs import Cutoff
 from conclave.semantics.results.limits import Limit
 from conclave.semantics.results.scope_text import describe_runs
 from conclave.semantics.results.verdict import Run
@@ -22,15 +21,11 @@ _ABOUT_LINKS = (AssumptionKind.LATENCY, AssumptionKind.SLOW_LINKS, AssumptionKin
 def cutoffs_in_box(parametric: ParametricAutomaton, proved: Run, horizon: Sequence[Limit]) -> Iterator[Cutoff]:
     """Yield the limits of a formula. ``horizon`` has the bounds that any of its proofs may have reached."""
     model = parametric.model  # unlike the checked one, it still has its default stall
+    stall = "" if parametric.default_stall is None else form_text(parametric.default_stall, parametric.names)
     for proof in proved.verdicts:
         limits = (*horizon, *(limit for limit in proof.limits if not limit.is_horizon))
         in_box = replace(proof, extent=replace(proof.extent, limits=limits))
-        for cutoff in cutoffs_of(replace(proved, model=model), in_box):
-            if cutoff.kind is not CutoffKind.STALL:
-                yield cutoff
-            elif parametric.default_stall is not None:
-                stall = form_text(parametric.default_stall, parametric.names)
-                yield replace(cutoff, text=cutoff.text.removesuffix(str(longest_stall(model))) + stall)
+        yield from cutoffs_of(replace(proved, model=model), in_box, stall)
 
 
 def covered_runs(proved: Run) -> str:
