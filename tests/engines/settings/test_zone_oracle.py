@@ -231,6 +231,18 @@ def test_an_oracle_that_was_stopped_goes_on_in_short_turns(monkeypatch) -> None:
     assert oracle.decide((1, 10, 11), parametric.domain).kind is Kind.SAFE
 
 
+def test_a_path_of_hulls_refutes_only_if_it_is_a_run(monkeypatch) -> None:
+    monkeypatch.setenv(LOW_THRESHOLDS, "1")
+    dynamo = find_model(str(MODELS / "dynamo.py"))(n=2, crashes=1, slow_links=0, heartbeat=10_000, latency=10)
+    leases = [5999, 6000, 6121]
+    parametric, oracle = opened(dynamo, {"lease": leases})
+    for lease in leases:
+        part = oracle.decide((1, lease), parametric.domain)
+        is_violated = ordinary_zones_violate_uniqueness(parametric.model_at((lease,)))
+        assert part.kind is (Kind.UNSAFE if is_violated else Kind.SAFE)
+        assert is_violated or not part.evidence.is_by_hulls
+
+
 @pytest.mark.parametrize("scale", [1, 10**20])
 def test_the_settings_of_constraints_agree_with_z3(scale) -> None:
     random = Random(0)

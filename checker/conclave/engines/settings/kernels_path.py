@@ -1,4 +1,4 @@
-"""Traces an exact search back from its ending, and states what the path asks of the times of its steps.
+"""Traces a search back from its ending, and states what the path asks of the times of its steps.
 
 A *constraint* is a triple (i, j, bound), which says that time i - time j is within the bound. Time 0 is the start, and
 time k that of the k-th transition.
@@ -47,6 +47,7 @@ def zone_before(search: OpenSearch, transition: Transition, wanted: Ints, later:
     """Take ``wanted`` back over a transition, and return the oldest zone before ``later`` that intersects it, or 0.
 
     All zones that were merged into that zone are older, so its own transition leads to a wanted valuation.
+    Only a hull may have valuations that neither has.
     """
     if not restrict_to_predecessors(search, transition, wanted):
         return 0

@@ -106,10 +106,7 @@ def extrapolate(table: BoundTable, dbm: Ints, location: OpenLocation) -> None:
 
 @kernel
 def enqueue_zone(search: OpenSearch, zone: OpenZone) -> None:
-    if zone.is_waiting != 0:
-        return
     zone.is_waiting = 1
-    zone.next_waiting = 0
     if search.first_waiting[zone.level] == 0:
         search.first_waiting[zone.level] = int(zone)
     else:
@@ -121,7 +118,7 @@ def enqueue_zone(search: OpenSearch, zone: OpenZone) -> None:
 
 @kernel
 def enlarge_hull(search: OpenSearch, hull: OpenZone, dbm: Ints) -> None:
-    """Let a hull include a DBM. If it keeps growing, its growing bounds jump to the deadlines."""
+    """Let a DBM include the hull so far. If that keeps growing, the growing bounds jump to the deadlines."""
     location = hull.location
     size = location.clocks
     join_bounds(search.table.values, dbm, bounds_of(hull), size)
@@ -132,8 +129,6 @@ def enlarge_hull(search: OpenSearch, hull: OpenZone, dbm: Ints) -> None:
                 if dbm[entry] != bounds_of(hull)[entry]:
                     dbm[entry] = location.invariant[i]
         close_bounds(search.table, dbm, size)
-    copy_dbm(dbm, bounds_of(hull), size)
-    enqueue_zone(search, hull)
 
 
 @kernel
@@ -145,7 +140,7 @@ def absorb_passed(search: OpenSearch, new: OpenZone) -> bool:
     previous = new
     while int(previous.next_passed) != 0:
         old = previous.next_passed
-        search.work += 1
+        search.work += 4 * size
         if not are_within(values, bounds_of(old), bounds_of(new), size):
             if not is_union_convex(values, bounds_of(new), bounds_of(old), size):
                 previous = old
@@ -163,7 +158,7 @@ def including_zone(search: OpenSearch, zone: OpenZone, dbm: Ints, size: int) -> 
     """Return the first passed zone from this one on that includes a DBM, or 0."""
     values = search.table.values
     while int(zone) != 0 and not are_within(values, dbm, bounds_of(zone), size):
-        search.work += 1
+        search.work += size
         zone = zone.next_passed
     return zone
 
@@ -181,7 +176,6 @@ def add_successor(search: OpenSearch, source: OpenZone, transition: Transition) 
     extrapolate(search.table, dbm, target)
     if search.has_hulls != 0 and target.passed != 0:
         enlarge_hull(search, OpenZone(target.passed), dbm)
-        return
 
     zone = OpenZone(new_record(search, OpenZone.bytes + 4 * size * size))
     copy_dbm(dbm, bounds_of(zone), size)

@@ -47,6 +47,9 @@ class TimeConstraints:
     rows: Int64Array
     bounds: Sequence[Face]
 
+    def allow(self, point: Point) -> bool:
+        return self._obstacle(point) is None
+
     def region(self, domain: Polytope) -> Polytope:
         """Return the settings of the domain at which the constraints have a solution. There must be some.
 

@@ -1,6 +1,6 @@
 """Decides a setting by a search of zones whose bounds carry their forms, and with it a polytope of other settings.
 
-Hulls come first, since their tiles are larger, but only exact zones can refute. ``kernels_tile.py`` argues why a proof
+Hulls come first, since their tiles are larger, but their paths may be no runs. ``kernels_tile.py`` argues why a proof
 holds throughout its tile, and ``paths.py`` finds the settings that allow a run.
 """
 
@@ -128,30 +128,35 @@ class ZoneOracle:
 
     def decide(self, point: Point, domain: Polytope) -> Part | None:
         """Search at a point of the domain. Return None if the memory or 64 bits are too little for that."""
-        try:
-            self._search_in_turns(point)
-            if not self._search.ending:
-                return self._tile(point, domain)
-            path = self._path()
-        except _TooLarge:
-            return None
-        region = path.constraints.region(domain)
-        assert point in region, "the path of the exact zones is no run"
-        return Part(_KINDS[self._record(Transition, self._search.ending).leads], region, point, path)
-
-    def _search_in_turns(self, point: Point) -> None:
-        """Search until hulls have a proof, or exact zones any answer.
-
-        Hulls may reach far more locations than runs do, so the exact search gets a part of each turn.
-        """
         with suppress(_TooLarge):
-            while not self._search_at(point, has_hulls=True, max_work=self._turn):
-                if self._search_at(point, has_hulls=False, max_work=self._turn / _TURN_FACTOR):
-                    return
-                self._turn *= _TURN_FACTOR
-            if not self._search.ending:
-                return
-        self._search_at(point, has_hulls=False)
+            if part := self._decide_with_hulls(point, domain):
+                return part
+        with suppress(_TooLarge):
+            return self._decide_exactly(point, domain)
+        return None
+
+    def _decide_with_hulls(self, point: Point, domain: Polytope) -> Part | None:
+        """Return None if only a long search of exact zones can answer.
+
+        Short ones get their turns, since hulls may reach far more locations than runs do, and by detours.
+        """
+        while not self._search_at(point, has_hulls=True, max_work=self._turn):
+            if part := self._decide_exactly(point, domain, self._turn / _TURN_FACTOR):
+                return part
+            self._turn *= _TURN_FACTOR
+        if not self._search.ending:
+            return self._tile(point, domain)
+        if part := self._decide_exactly(point, domain, self._turn / _TURN_FACTOR):
+            return part
+        self._search_at(point, has_hulls=True)
+        return self._run(point, domain)
+
+    def _decide_exactly(self, point: Point, domain: Polytope, max_work: float = inf) -> Part | None:
+        if not self._search_at(point, has_hulls=False, max_work=max_work):
+            return None
+        part = self._run(point, domain) if self._search.ending else self._tile(point, domain)
+        assert part is not None, "the path of the exact zones is no run"
+        return part
 
     def _search_at(self, point: Point, has_hulls: bool, max_work: float = inf) -> bool:
         """Search from the start, and return whether the search has ended within ``max_work``."""
@@ -210,9 +215,17 @@ class ZoneOracle:
             demanded = demanded[lowest < are_strict]
         return region
 
-    def _path(self) -> TimedPath:
-        """Return the path to the ending of the last search."""
+    def _run(self, point: Point, domain: Polytope) -> Part | None:
+        """Return the settings that allow the path to the ending of the last search, unless the point is none."""
         transitions = self._transitions_to_ending()
+        if transitions is None:
+            return None
+        path = self._path(transitions)
+        if not path.constraints.allow(point):
+            return None
+        return Part(_KINDS[transitions[-1].leads], path.constraints.region(domain), point, path)
+
+    def _path(self, transitions: list[Transition]) -> TimedPath:
         sources = [self._record(OpenLocation, transition.source) for transition in transitions]
         rows = np.empty((sum(2 * source.clocks + 2 for source in sources), 3), np.int64)
         resets = np.zeros(2 * MAX_CLOCKS, np.int64)
@@ -229,14 +242,15 @@ class ZoneOracle:
             ends_in_error=transitions[-1].leads == TO_ERROR,
         )
 
-    def _transitions_to_ending(self) -> list[Transition]:
+    def _transitions_to_ending(self) -> list[Transition] | None:
         backward = [self._record(Transition, self._search.ending)]
         wanted = np.empty(MAX_CLOCKS**2, np.int32)
         zone = self._search.free
         while True:
             zone = self._kernels.zone_before(self._search, backward[-1], wanted, zone)
             self._check_limits()
-            assert zone, "the exact zones have a valuation that no run reaches"
+            if not zone:
+                return None
             transition = self._record(Transition, self._record(OpenZone, zone).transition)
             if not transition.edge:
                 return backward[::-1]
