@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from fractions import Fraction
-from itertools import product
+from itertools import count, product
 from random import Random
 
 import pytest
@@ -210,9 +210,14 @@ def test_no_failover_is_claimed_beyond_the_highest_limit() -> None:
     assert longest_failover(Cells([(UP_TO_2B,)], directions=(0, 0, -1)), SQUARE, ALWAYS, 199, Deadline()) is None
 
 
-def test_a_failover_with_infinitely_many_cases_gets_an_upper_bound() -> None:
+@pytest.mark.parametrize("searches_before_ctrl_c", [30, 1000])
+def test_a_failover_with_infinitely_many_cases_gets_an_upper_bound(searches_before_ctrl_c: int) -> None:
+    searches = count()
+
     def answer(lease: Fraction, poll: Fraction, limit: Fraction) -> tuple[Kind, list[Face]]:
         """A leader comes with the first poll after the lease."""
+        if next(searches) == searches_before_ctrl_c:
+            raise KeyboardInterrupt
         if limit > lease + poll:
             return Kind.SAFE, [Face((0, -1, -1, 1), True)]
         polls = lease // poll + 1

@@ -7,7 +7,7 @@ the oracle. It then subtracts the part from the piece. Floats only rank pieces a
 from __future__ import annotations
 
 import heapq
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from functools import cached_property
@@ -73,7 +73,6 @@ class Cover:
         self._rows: NDArray[np.float64] = np.zeros((0, len(domain.axes) + 1))
         self._part_of_row: NDArray[np.int64] = np.zeros(0, np.int64)
         self._seconds_of_a_search: float | None = None
-        self._on_progress: Callable[[Cover], object] | None = None
         widths = [high - low for low, high in map(domain.span, domain.axes) if low < high]
         self._denominator = 1 << ceil(_PRECISION / min(widths, default=1)).bit_length()
 
@@ -97,11 +96,8 @@ class Cover:
             rest &= ~points
         return {**shares, Kind.UNKNOWN: self.sample.share(rest)}
 
-    def run(
-        self, deadline: Deadline, start: Setting | None = None, on_progress: Callable[[Cover], object] | None = None
-    ) -> None:
+    def run(self, deadline: Deadline, start: Setting | None = None) -> None:
         """Cover the domain, beginning at ``start``. Return early if the time ends or the user interrupts."""
-        self._on_progress = on_progress
         with self.until(deadline):
             if start is not None and point_of(start) in self.domain:
                 self.start = point_of(start)
@@ -224,8 +220,6 @@ class Cover:
                 if sign:
                     part = replace(part, region=extended(part.region, self.domain, axis, -sign))
         self._record(part)
-        if self._on_progress:
-            self._on_progress(self)
         return part
 
     def _record(self, part: Part) -> None:

@@ -12,6 +12,7 @@ from fractions import Fraction
 from typing import NamedTuple
 
 from conclave.base.deadline import Cause, Deadline
+from conclave.base.open_time import LinearForm, value_at
 from conclave.engines.settings.confirmation import Region, in_any, in_none
 from conclave.engines.settings.cover import Cover, extended
 from conclave.engines.settings.formula import Condition, Cube, complexity, separate
@@ -19,22 +20,16 @@ from conclave.engines.settings.notation import cube_text, form_text
 from conclave.engines.settings.oracle import Kind, Oracle
 from conclave.engines.settings.polytope import Face, Polytope, Setting, point_of, satisfies, setting_of
 
-_MAX_RUNS = 24
+_FIRST_RUNS = 4
+_FURTHER_RUNS = 20
 _MAX_PARTS = 150
 _MAX_FACES = 6
 _MAX_CONJECTURES = 4
 
-Duration = tuple[Fraction, ...]
-"""A form with rational factors."""
 
-
-def _solved(face: Face) -> Duration:
+def _solved(face: Face) -> LinearForm:
     """Return the limit at which the form of a face is 0."""
     return tuple(Fraction(factor, -face.form[-1]) for factor in face.form[:-1])
-
-
-def _value(duration: Duration, setting: Setting) -> Fraction:
-    return sum((factor * value for factor, value in zip(duration[1:], setting, strict=True)), duration[0])
 
 
 def _call_text(function: str, arguments: Sequence[str]) -> str:
@@ -44,7 +39,7 @@ def _call_text(function: str, arguments: Sequence[str]) -> str:
 class Case(NamedTuple):
     """The minimum of some durations, which counts for the settings that satisfy the guard."""
 
-    durations: tuple[Duration, ...]
+    durations: tuple[LinearForm, ...]
     guard: Cube
 
     @classmethod
@@ -68,7 +63,7 @@ class Failover:
 
     def at(self, setting: Setting) -> Fraction:
         cases = (case for case in self.cases if satisfies(point_of(setting), case.guard))
-        return max([Fraction(0), *(min(_value(duration, setting) for duration in case.durations) for case in cases)])
+        return max([Fraction(0), *(min(value_at(duration, setting) for duration in case.durations) for case in cases)])
 
     def text(self, names: Sequence[str]) -> str:
         return _call_text("max", [case.text(names) for case in self.cases] or ["0"])
@@ -82,13 +77,18 @@ def longest_failover(
     if not search.pieces:
         return None
     remaining = deadline.remaining
-    with search.cover.until(deadline):
-        with search.cover.until(Deadline(None if remaining is None else remaining * 2 / 3)):
-            if exact := search.exact():
-                return exact
-        if search.cover.ending is not Cause.INTERRUPT:
-            return search.upper_bound()
-    return None
+    cover = search.cover
+    best = None
+    with cover.until(deadline):
+        with cover.until(Deadline(None if remaining is None else remaining * 2 / 3)):
+            best = search.exact(_FIRST_RUNS)
+        if best or cover.ending is Cause.INTERRUPT:
+            return best
+        # The bound comes before further runs, so that it remains if they use up the time.
+        best = search.upper_bound()
+        if len(cover.of_kind(Kind.UNSAFE)) >= _FIRST_RUNS:
+            best = search.exact(_FURTHER_RUNS) or best or search.upper_bound()
+    return best
 
 
 class _LimitSearch:
@@ -137,8 +137,9 @@ class _LimitSearch:
         is_bounded = any(part.is_bounded for part in self.cover.of_kind(Kind.SAFE))
         return Failover(tuple(map(Case.of, cubes)), is_exact, is_bounded)
 
-    def exact(self) -> Failover | None:
-        if not self._fill(self.pieces, _MAX_RUNS):
+    def exact(self, max_runs: int) -> Failover | None:
+        """Return the border, if so many further runs complete it and it is short."""
+        if not self._fill(self.pieces, max_runs):
             return None
         runs = self._runs()
         faces = self.cover.ranked(face for cube in runs for face in cube)
@@ -168,7 +169,7 @@ class _LimitSearch:
             return all(run.implies(ceiling) for run in runs) and not self._reaches_highest((ceiling,))
 
         def height(ceiling: Face) -> tuple[Fraction | int, int, Face]:
-            return sum(_value(_solved(ceiling), setting) for setting in settings), complexity(ceiling), ceiling
+            return sum(value_at(_solved(ceiling), setting) for setting in settings), complexity(ceiling), ceiling
 
         ceilings = {Face(face.form) for face in faces if face.form[-1] < 0}
         return min(filter(is_plausible, ceilings), key=height, default=None)

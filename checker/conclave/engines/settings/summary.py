@@ -27,7 +27,6 @@ class Summary:
     """Each setting in one of these has a counterexample."""
     is_exact: bool
     """Whether no setting is left. Each unsafe cube is then the negation of the clause with its index."""
-    is_bounded: bool
 
 
 def summarize(cover: Cover) -> Summary:
@@ -43,7 +42,7 @@ def summarize(cover: Cover) -> Summary:
         safe = _sufficient_condition(cover)
         unsafe = tuple(_large_cubes(cover, Kind.UNSAFE))
     domain.confirm(safe, unsafe, tiles, runs)
-    return Summary(safe, unsafe, is_exact, any(part.is_bounded for part in cover.of_kind(Kind.SAFE)))
+    return Summary(safe, unsafe, is_exact)
 
 
 @contextmanager
