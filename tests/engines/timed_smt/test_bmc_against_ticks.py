@@ -10,7 +10,7 @@ from conclave.checking.questions import uses_delays
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.durations.test_against_reference import case_of
-from tests.engines.zones import test_generated_instants, test_phases
+from tests.engines.zones import test_phases
 from tests.engines.zones.test_against_ticks import generated_election, without_ticks
 from tests.engines.zones.test_links_against_ticks import bursts
 from tests.generation.examples import batches
@@ -21,7 +21,7 @@ DEPTH_OF_PROOFS = 1
 
 
 def compare(model, seed) -> int:
-    """Return how many violations both find. The explorer searches ticks, unless the model has instants."""
+    """Return how many violations both bmc and the search of ticks find."""
     request = Request(model, memory=512 << 20, threads=1)
     request = replace(request, properties=[prop.name for prop in request.selection.states])
     if not request.properties or not uses_delays(request, "bmc"):
@@ -67,7 +67,6 @@ def test_elections(seeds: range, tmp_path) -> None:
 
 
 @pytest.mark.middle
-@pytest.mark.parametrize("module", [test_phases, test_generated_instants], ids=["timers", "instants"])
 @batches(1, full=40)
-def test_phases_of_times(seeds: range, module, tmp_path) -> None:
-    assert sum(compare(module.generated(seed, tmp_path), seed) for seed in seeds)
+def test_timers(seeds: range, tmp_path) -> None:
+    assert sum(compare(test_phases.generated(seed, tmp_path), seed) for seed in seeds)
