@@ -159,6 +159,15 @@ It counts steps and not seconds, so that every machine shows the same counterexa
 SHRINKING_WORK = 30.0
 """For all these searches. It matters for actors with slow steps, and for models that compile slowly."""
 
+# Proofs with real durations, by ``induction`` and ``pdr``.
+
+FIRST_ZONES_WORK = 4.0
+"""If zones need more, short proofs in ticks get a turn. The search of zones then begins again."""
+SHORT_PROOFS_WORK = 3.0
+"""For those proofs. With a long latency, compiling the ticks alone may take minutes."""
+UNNAMED_LIVENESS_WORK = 1.0
+"""For temporal properties with such a latency, unless the user names them. Few of these proofs succeed."""
+
 # By the clock: when side searches begin, and when their answers end a check.
 
 SECONDS_ALONE = 2.0

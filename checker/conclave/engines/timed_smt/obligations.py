@@ -81,10 +81,10 @@ class ZoneProof:
             outside = f"(not {invariant.applied(location, {})})"
             yield Obligation(f"initiation in location {location:x}", (initial, outside))
 
+        spend(SOLVER_QUERY, len(invariant.locations))  # in advance, since a part of a proof is useless
         known: set[tuple[str, str]] = set()
         for location in invariant.locations:
             check_deadlines()
-            spend(SOLVER_QUERY)
             formulas = self._evaluator.formulas_in(location)
             inside = invariant.applied(location, {})
             if formulas.bad != "false":

@@ -46,7 +46,9 @@ _FEW_TICKS_OF_LATENCY = 20
 """With a longer duration or latency, a list of states is too long, or the ticks are slow to compile."""
 
 
-def check_with_delays(request: Request, depth: int, check_with_ticks: Callable[[Request], Run]) -> Run:
+def check_with_delays(
+    request: Request, depth: int, check_with_ticks: Callable[[Request], Run], tries_proofs: bool
+) -> Run:
     """Search all runs of up to ``depth`` steps, with delays or with ``check_with_ticks``."""
     model = request.model
     has_ticks = not has_instants(model) and not has_drifting_timers(model)
@@ -66,11 +68,12 @@ def check_with_delays(request: Request, depth: int, check_with_ticks: Callable[[
         check.search(_FIRST_WORK)
         return check.result()
 
-    if others or _has_few_ticks(model):
+    ticks_may_prove = tries_proofs or _has_few_ticks(model)
+    if others or ticks_may_prove:
         check.search(_FIRST_WORK, share=0.5)
     else:
         check.search(ANY_WORK)
-    names = {*others, *check.undecided} if check.is_refused or _has_few_ticks(model) else {*others}
+    names = {*others, *check.undecided} if check.is_refused or ticks_may_prove else {*others}
     if names and not check.has_ended:
         names |= check.undecided & {NO_MODEL_ERROR.name}  # a search for a lasso ignores full links
         check.add(check_with_ticks(replace(request, properties=sorted(names))))

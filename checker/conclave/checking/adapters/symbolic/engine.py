@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from conclave.base.cores import usable_cores
+from conclave.checking import budgets
 from conclave.checking.engine import Engine, PortfolioRole, timed_run
 from conclave.checking.questions import uses_delays
 from conclave.engines.smt.effort import BOUNDED, INDUCTION, REACHABILITY, Effort, Stage
@@ -112,7 +113,7 @@ class BoundedSearchEngine(SymbolicEngine):
             return super().check(request)
         from conclave.checking.adapters.symbolic.delays import check_with_delays
 
-        return check_with_delays(request, request.option(DEPTH), super().check)
+        return check_with_delays(request, request.option(DEPTH), super().check, request.option(TRY_PROOFS))
 
     def stages(self, request: Request, full: Effort) -> list[Stage]:
         # A shallow stage could end the check with a proof that has no invariant for the certificate.
@@ -137,9 +138,17 @@ class ProvingEngine(SymbolicEngine):
     def check(self, request: Request) -> Run:
         if not self.uses_zones(request):
             return super().check(request)
+        from conclave.checking.adapters.symbolic.stages import check_in_stages
+        from conclave.checking.adapters.symbolic.turns import prove_in_turns
         from conclave.checking.adapters.symbolic.zone_proofs import prove_with_zones
 
-        return prove_with_zones(request, self.name, request.option(CERTIFICATE), super().check)
+        certificate = request.option(CERTIFICATE)
+        by_zones = partial(prove_with_zones, engine=self.name, certificate=certificate, check_with_ticks=super().check)
+        if not _has_ticks(request):
+            return by_zones(request)
+        stages = [Stage(self.name, replace(_full_effort(request), is_quick=True))]
+        by_short_proofs = partial(check_in_stages, engine=self, stages=stages, certificate=certificate)
+        return prove_in_turns(request, by_zones, by_short_proofs)
 
 
 class PdrEngine(ProvingEngine):
@@ -164,13 +173,14 @@ class InductionEngine(ProvingEngine):
         from conclave.base.shared_work import sharing_work
         from conclave.checking.adapters.symbolic.lemma_verdicts import provable_formulas
         from conclave.checking.adapters.symbolic.lemmas_first import check_lemmas_first
+        from conclave.checking.adapters.symbolic.turns import with_decisions, within_work
 
         with sharing_work(cores_for_proofs(request)):
             if request.is_beside_explorer:
                 return self._prove_from_lemmas(request)
             if request.option(NO_LEMMAS) or not provable_formulas(request.selection):
                 return super().check(request)
-            if self.uses_zones(request) and not _may_count_ticks(request):
+            if self.uses_zones(request) and not _has_ticks(request):
                 return super().check(request)
             certificate = request.option(CERTIFICATE)
             has_invariants = bool(request.selection.states) and certificate is None
@@ -182,7 +192,10 @@ class InductionEngine(ProvingEngine):
             by_zones = self._check_states(request, names)
             if by_zones.interrupted or any(verdict.overflow for verdict in by_zones.verdicts):
                 return by_zones
-            return check_lemmas_first(request, None, lambda _: by_zones)
+            by_lemmas = partial(check_lemmas_first, certificate=None, fallback=lambda _: by_zones)
+            if _may_count_ticks(request):
+                return by_lemmas(request)
+            return with_decisions(by_zones, within_work(request, by_lemmas, budgets.UNNAMED_LIVENESS_WORK))
 
     def _prove_from_lemmas(self, request: Request) -> Run:
         """Try only the proof from lemmas: ``bmc --try-proofs`` has the other methods."""
@@ -203,11 +216,13 @@ class InductionEngine(ProvingEngine):
         return super().check(replace(request, properties=names, options=options))
 
 
+def _has_ticks(request: Request) -> bool:
+    return not has_instants(request.model) and not has_drifting_timers(request.model)
+
+
 def _may_count_ticks(request: Request) -> bool:
-    """Return whether to try liveness in single ticks. If they are slow to compile, the user has to ask for that."""
+    """Return whether liveness gets any amount of work. If ticks are slow to compile, the user has to ask for that."""
     model = request.model
-    if has_instants(model) or has_drifting_timers(model):
-        return False
     is_wanted = bool(request.properties or model.lemma_names) or not request.is_single
     return is_wanted or timing_of(model).latency <= _SHORT_LATENCY
 
