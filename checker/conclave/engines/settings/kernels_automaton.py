@@ -1,6 +1,8 @@
 """The automaton at one setting: the locations and edges of ``engines/zones/``, with bounds in place of their codes.
 
-Those locations and edges serve all settings. The records here last for one search.
+Those locations and edges serve all settings. The records here last for one search, and are made on demand.
+A violation, a model error and an outage that reaches its limit are transitions without a target, so a proof has only
+one kind of obligation: that these are disabled.
 """
 
 from __future__ import annotations

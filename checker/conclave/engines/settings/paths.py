@@ -28,7 +28,6 @@ from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.model import Model
 from conclave.language.timeouts.timing import timing_of
-from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.trace import Trace
 
 
@@ -163,9 +162,4 @@ class TimedPath:
         edges = [self.space.record(Edge, address) for address in self.edges]
         events = [Event(delay, edge) for delay, edge in zip(delays, [*edges, None], strict=True)]
         run = run_of(self.space, model, Schedule(self.start, events))
-        if not self.ends_in_error:
-            return run.trace()
-        for outcome in run.interpreter.outcomes(run.state):
-            if outcome.fault is not None:
-                return run.trace(outcome.step)
-        raise ReplayError("the zones have a model error in a state where the interpreter finds none")
+        return run.failing_trace() if self.ends_in_error else run.trace()
