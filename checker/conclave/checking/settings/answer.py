@@ -18,12 +18,13 @@ from conclave.checking.settings.replaying import Replay, ReplayingOracle
 from conclave.checking.settings.result import Bug, Clause, FailoverFormula, SafeSettings, shares_text
 from conclave.checking.settings.scope import assumed_in_box, covered_runs, cutoffs_in_box
 from conclave.checking.settings.spot_checks import SpotChecks
+from conclave.checking.settings.standstills import faces_against_standstills
 from conclave.engines.settings.cover import Cover
 from conclave.engines.settings.failover import Failover, longest_failover
 from conclave.engines.settings.formula import Condition, Cube
 from conclave.engines.settings.notation import clause_text, cube_text, face_text, number_text
 from conclave.engines.settings.oracle import Kind
-from conclave.engines.settings.polytope import point_of, satisfies, setting_of
+from conclave.engines.settings.polytope import Face, point_of, satisfies, setting_of
 from conclave.engines.settings.samples import Interval, room
 from conclave.engines.settings.summary import Summary, summarize
 from conclave.language.diagnostics.warnings import warnings_of
@@ -73,6 +74,7 @@ class _Answer:
         self._names = parametric.names
         self._oracle = ReplayingOracle(question)
         self._cover = Cover(self._oracle, parametric.domain)
+        self._time_passes: list[Face] = []
         self._stage = ""
         self._last_report = 0.0
         self._result = SafeSettings(
@@ -124,24 +126,48 @@ class _Answer:
 
     def _confirm(self, summary: Summary) -> None:
         checks = SpotChecks(self._question, self._oracle.parametric, _with_grace(self._deadline))
+        self._cut_off_standstills(summary.safe, checks)
+        safe = summary.safe.restricted(self._time_passes)
         if summary.is_exact:
             try:
-                self._add_bugs(summary, checks.confirm_borders(summary))
+                self._add_bugs(summary, checks.confirm_borders(replace(summary, safe=safe)))
             except GaveUp:
                 if checks.proved is not None:  # that is as much as an unfinished cover has
                     self._add_formula(summary.safe, checks.proved, len(checks.results) - 1)
                 raise
         else:
             self._add_reason()
-        if checks.proved is None and (typical := checks.typical_setting(summary.safe)):
+        if checks.proved is None and (typical := checks.typical_setting(safe)):
             checks.confirm_safe(typical)
 
         if checks.proved is not None:
             self._add_formula(summary.safe, checks.proved, len(checks.results))
         self._result = replace(self._result, is_exact=summary.is_exact)
+        if self._result.bounded_by:
+            self._stage = "looking beyond the limits"
+            self._look_beyond_limits(safe, checks)
         if summary.is_exact and existing_properties(self._question.request.model, ["recovery"]):
             self._stage = "finding the longest time without a leader"
-            self._add_failover(Condition(()) if checks.proved is None else summary.safe, checks)
+            self._add_failover(Condition(()) if checks.proved is None else safe, checks)
+
+    def _cut_off_standstills(self, safe: Condition, checks: SpotChecks) -> None:
+        result = self._result
+        self._time_passes = faces_against_standstills(self._oracle.parametric, safe, checks)
+        if not self._time_passes:
+            return
+        domain = result.domain.meet(self._time_passes)
+        if domain is None or not safe.pieces(domain):
+            raise GaveUp("time can stop at the safe settings: begin the ranges above 0")
+        needed = [face_text(face, self._names) for face in self._time_passes]
+        note = f"the box needs {' and '.join(needed)}, or steps can follow each other forever in one instant"
+        requirements = (*result.requirements, *needed)
+        self._result = replace(result, domain=domain, requirements=requirements, notes=(*result.notes, note))
+
+    def _look_beyond_limits(self, safe: Condition, checks: SpotChecks) -> None:
+        setting = checks.setting_within(safe)
+        if setting and (command := checks.command_beyond_limits(setting)):
+            note = f"beyond its limits, the formula is not enough; this setting meets it and fails: {command}"
+            self._result = replace(self._result, notes=(*self._result.notes, note))
 
     def _add_reason(self) -> None:
         cause = self._cover.ending or Cause.INCONCLUSIVE
@@ -175,7 +201,7 @@ class _Answer:
             plural(len(self._cover.of_kind(Kind.UNSAFE)), "replayed run"),
             plural(checked, "spot check"),
         ]
-        intervals = zip(self._names, room(self._cover, self._question.own), strict=True)
+        intervals = zip(self._names, room(self._cover, self._question.own, self._time_passes), strict=True)
         vacuous = (
             f"{one.property} is vacuous at a safe setting: {one.vacuous}" for one in proved.verdicts if one.vacuous
         )

@@ -19,6 +19,7 @@ from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.model import Model
 from conclave.language.timeouts.open_ranges import check_ranges, may_be_duration
+from conclave.language.timeouts.waits import has_phases
 from conclave.semantics.requests.request import Request
 from conclave.semantics.traces.trace import Trace
 
@@ -111,13 +112,13 @@ def _candidates(model: Model) -> list[str]:
 
 
 def _range_around(model: Model, name: str, factors: tuple[Fraction, Fraction]) -> tuple[Fraction, Fraction]:
-    """Return a range within the parameter's own limits. Its ends are whole if the value is whole and not small."""
+    """Return a range within the parameter's own limits. A whole value gets whole ends, unless finer ones help."""
     declared = model.declared_parameters[name]
     value = as_fraction(model.parameters[name])
     low, high = (value * factor for factor in factors)
-    if value.denominator == 1 and value - low >= 1:
+    if value.denominator == 1 and (value - low >= 1 or has_phases(model)):
         low = Fraction(ceil(low))
-        high = Fraction(floor(high))
+        high = Fraction(max(floor(high), value + 1))
     return Fraction(max(low, declared.least or 0)), Fraction(min(high, declared.most or high))
 
 

@@ -21,6 +21,7 @@ from conclave.language.parameter_text import instantiate, parse_parameters, show
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import Scope
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION, has_durations
+from conclave.language.timeouts.waits import has_phases
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.outage import TIME_LIMIT
 
@@ -99,7 +100,8 @@ def open_question(request: Request, box: Box) -> Question:
     own = tuple(as_fraction(model.parameters[name]) for name in names)
     wanted = [_default(type(model), name) for name in names] if box else own
     step = _coarsest_step([*own, *(end for ends in parametric.ranges.values() for end in ends)])
-    steps = [[step / factor] * len(names) for factor in _REFINEMENTS]
+    precisions = [Fraction(1)] if has_phases(model) else [step / factor for factor in _REFINEMENTS]
+    steps = [[precision] * len(names) for precision in precisions]
     if point_of(own) not in parametric.domain:
         own = round_setting(parametric.domain, steps[-1], own) or setting_of(parametric.domain.corners[0])
     moved = tuple(name for name, value, default in zip(names, own, wanted, strict=True) if value != default)

@@ -19,14 +19,17 @@ from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.engines.settings.polytope import Setting, point_of
 from conclave.engines.settings.samples import Border, borders, round_setting
 from conclave.engines.settings.summary import Summary
+from conclave.language.data.variant import copy_model
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.engine_names import AUTO, EXPLORER
+from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 _SHARE_OF_EXACT_FAILOVER = 1 / 3
 _SHARE_OF_BOUND = 1 / 30
 """Of the remaining time, for the check of a time without a leader."""
+_SHARE_BEYOND_LIMITS = 1 / 10
 
 
 class SpotChecks:
@@ -42,15 +45,41 @@ class SpotChecks:
         """The first check of a safe setting. Only it asks the further questions, which tell what a proof assumes."""
 
     def typical_setting(self, safe: Condition) -> Setting | None:
-        """Return a safe setting near the model's own, if there is any. No value is 0, which would hide a term."""
-        question = self._question
-        pieces = sorted(safe.pieces(self._parametric.domain), key=lambda piece: point_of(question.own) not in piece)
-        near = tuple(value or step for value, step in zip(question.own, question.steps[0], strict=True))
-        settings = (round_setting(piece, steps, near) for steps, piece in product(question.steps, pieces))
-        found = next(filter(None, settings), None)
-        if pieces and found is None:
+        """Return a safe setting near the model's own, if there is any."""
+        found = self.setting_within(safe)
+        if found is None and safe.pieces(self._parametric.domain):
             raise GaveUp("the safe region is too thin for a check in whole ticks")
         return found
+
+    def setting_within(self, region: Condition) -> Setting | None:
+        """Look for a round setting near the model's own. Avoid the value 0, which would hide a term."""
+        question = self._question
+        pieces = sorted(region.pieces(self._parametric.domain), key=lambda piece: point_of(question.own) not in piece)
+        near = tuple(value or step for value, step in zip(question.own, question.steps[0], strict=True))
+        settings = (round_setting(piece, steps, near) for steps, piece in product(question.steps, pieces))
+        return next(filter(None, settings), None)
+
+    def stops_time(self, setting: Setting) -> bool:
+        """Return whether the ordinary check withholds its proof of a safe setting, because a timeout starves."""
+        result = self.results[setting] = run_engine(self._request_at(setting))
+        if any(Safeguard.STARVATION in verdict.safeguards for verdict in result.verdicts):
+            return True
+        self._require_proof(setting)
+        return False
+
+    def command_beyond_limits(self, setting: Setting) -> str | None:
+        """Look briefly beyond the bounds and the default stall, and return the command if it has a counterexample."""
+        question = self._question
+        values = question.named(setting)
+        request = replace(
+            question.request,
+            model=copy_model(question.request.model, parameters=values),
+            deadline=share_of(self._deadline, _SHARE_BEYOND_LIMITS),
+            on_progress=None,
+            is_single=True,
+        )
+        is_violated = any(verdict.outcome is Outcome.VIOLATED for verdict in run_engine(request, AUTO).verdicts)
+        return question.commands.at(values, request.properties) if is_violated else None
 
     def confirm_failover(self, formula: Failover, setting: Setting) -> Failover | None:
         """Return the formula if ``conclave run`` prints its value, and as an upper bound if that prints less.
@@ -96,10 +125,13 @@ class SpotChecks:
     def confirm_safe(self, setting: Setting) -> None:
         if self.proved is None:
             self.results[setting] = run_engine(self._request_at(setting))
-        if self._failure_at(setting) is not None:
-            raise InternalError(f"a proved setting fails: {self._question.command_at(setting)}")
+        self._require_proof(setting)
         if self.proved is None:
             self.proved = self.results[setting]
+
+    def _require_proof(self, setting: Setting) -> None:
+        if self._failure_at(setting) is not None:
+            raise InternalError(f"a proved setting fails: {self._question.command_at(setting)}")
 
     def _failure_at(self, setting: Setting) -> Verdict | None:
         """Return a violation or a model error, or None if all properties hold."""

@@ -54,7 +54,7 @@ class Case(NamedTuple):
 
 @dataclass(frozen=True)
 class Failover:
-    """The maximum of the cases that apply, or 0 if none does."""
+    """The maximum of the cases that apply."""
 
     cases: tuple[Case, ...]
     is_exact: bool
@@ -63,10 +63,10 @@ class Failover:
 
     def at(self, setting: Setting) -> Fraction:
         cases = (case for case in self.cases if satisfies(point_of(setting), case.guard))
-        return max([Fraction(0), *(min(value_at(duration, setting) for duration in case.durations) for case in cases)])
+        return max(min(value_at(duration, setting) for duration in case.durations) for case in cases)
 
     def text(self, names: Sequence[str]) -> str:
-        return _call_text("max", [case.text(names) for case in self.cases] or ["0"])
+        return _call_text("max", [case.text(names) for case in self.cases])
 
 
 def longest_failover(
@@ -135,7 +135,16 @@ class _LimitSearch:
         region.confirm(Condition.outside(cubes), reached, self.cover.cubes_of(Kind.SAFE), self._runs())
         assert region.excludes(in_any(cubes), in_any([(self.at_highest,)]))
         is_bounded = any(part.is_bounded for part in self.cover.of_kind(Kind.SAFE))
-        return Failover(tuple(map(Case.of, cubes)), is_exact, is_bounded)
+        cases = [*map(Case.of, cubes)]
+        if self._lacks_zero(cubes):
+            cases.append(Case((tuple(Fraction(0) for _ in self.prism.axes),), ()))
+        return Failover(tuple(cases), is_exact, is_bounded)
+
+    def _lacks_zero(self, cubes: Sequence[Cube]) -> bool:
+        """Return whether at some setting, each case is negative or does not apply."""
+        closed = [tuple(Face(face.form) if face.form[-1] else face for face in cube) for cube in cubes]
+        at_zero = Face.of([*(0 for _ in self.prism.axes), -1])
+        return bool(Condition.outside([*self.excluded, *closed]).restricted([at_zero]).pieces(self.prism))
 
     def exact(self, max_runs: int) -> Failover | None:
         """Return the border, if so many further runs complete it and it is short."""

@@ -41,6 +41,9 @@ class Condition:
     def excluded(self) -> tuple[Cube, ...]:
         return tuple(map(negated, self.clauses))
 
+    def restricted(self, faces: Iterable[Face]) -> Condition:
+        return Condition((*self.clauses, *((face,) for face in faces)))
+
     def holds_at(self, point: Point) -> bool:
         return not any(satisfies(point, cube) for cube in self.excluded)
 

@@ -13,7 +13,7 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import as_fraction
-from conclave.base.open_time import CannotOpen, NeedsValue, OpenBox, Ranges, value_at
+from conclave.base.open_time import CannotOpen, LinearForm, NeedsValue, OpenBox, Ranges, value_at
 from conclave.engines.settings.polytope import Face, Polytope
 from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.space import ZoneSpace
@@ -99,6 +99,12 @@ class ParametricAutomaton:
         """The open parameters on which no clock depends."""
         used = self._box.names_in(*(self.forms[code] for duration in self._durations for code in duration))
         return [name for name in self.names if name not in used]
+
+    @cached_property
+    def open_deadlines(self) -> list[LinearForm]:
+        """The longest times of timers, messages and stalls, as far as they depend on the setting."""
+        forms = dict.fromkeys(self.forms[duration.longest] for duration in self._durations)
+        return [form for form in forms if self._box.names_in(form)]
 
     def parameters_at(self, setting: Sequence[Fraction]) -> dict[str, Any]:
         """Return the parameters with which the model has the runs of this automaton at a setting."""

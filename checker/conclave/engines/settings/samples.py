@@ -132,9 +132,9 @@ class Interval(NamedTuple):
         return self.includes_high if value == self.high else self.low < value < self.high
 
 
-def room(cover: Cover, setting: Setting) -> list[Interval | None]:
+def room(cover: Cover, setting: Setting, within: Sequence[Face] = ()) -> list[Interval | None]:
     """Return for each parameter the proved interval around its value, or else the nearest, if it alone changes."""
-    tiles = cover.cubes_of(Kind.SAFE)
+    tiles = [(*cube, *within) for cube in cover.cubes_of(Kind.SAFE)]
 
     def nearest(axis: int) -> Interval | None:
         value = setting[axis - 1]
