@@ -11,14 +11,14 @@ from conclave.base.deadline import Cause
 from conclave.base.exact import exact
 from conclave.base.text import Text
 from conclave.checking.asking.search import Check
-from conclave.checking.evidence import Answer, Assumed, Carries, Doubt, Evidence, if_cut_short
+from conclave.checking.evidence import Answer, Assumed, Carries, Doubt, Evidence, Weaker, if_cut_short
 from conclave.language.timeouts.expansion import with_endless_ties
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.outage import TIME_LIMIT, WITHOUT_TIES, Failover
 from conclave.semantics.results.safeguards import Safeguard
-from conclave.semantics.results.verdict import Run, Stop
+from conclave.semantics.results.verdict import Outcome, Run, Stop
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 
 _NO_TIE = Assumption(AssumptionKind.UNTIED_OUTAGES, condition="no tie during an outage")
@@ -26,8 +26,11 @@ _NO_TIE = Assumption(AssumptionKind.UNTIED_OUTAGES, condition="no tie during an 
 
 def tied_outages(check: Check) -> Iterator[Evidence]:
     timing = timing_of(check.request.model)
+    if timing.leader_within is None or not timing.random_timeouts(check.result.model.rules):
+        return
     proof = next((proof for proof in check.proofs if proof.property == TIME_LIMIT), None)
-    if proof is None or timing.leader_within is None or not timing.random_timeouts(check.result.model.rules):
+    if proof is None:
+        yield from _qualified_depth(check.result)
         return
 
     result = check.result
@@ -56,6 +59,13 @@ def tied_outages(check: Check) -> Iterator[Evidence]:
         yield from if_cut_short(found)
     elif figure.excludes_ties:
         yield Assumed(TIME_LIMIT, [_NO_TIE])
+
+
+def _qualified_depth(result: Run) -> Iterator[Weaker]:
+    """Yield the reason of a bounded search, with what its depth leaves out."""
+    for verdict in result.verdicts:
+        if verdict.property == TIME_LIMIT and verdict.outcome is Outcome.UNKNOWN and verdict.depth:
+            yield Weaker(TIME_LIMIT, verdict.weaker, Text(verdict.reason, "; outages with a tie are not searched"))
 
 
 def known_figure(result: Run) -> Failover | None:
