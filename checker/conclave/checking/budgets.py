@@ -165,8 +165,8 @@ FIRST_ZONES_WORK = 4.0
 """If zones need more, short proofs in ticks get a turn. The search of zones then begins again."""
 SHORT_PROOFS_WORK = 3.0
 """For those proofs. With a long latency, compiling the ticks alone may take minutes."""
-UNNAMED_LIVENESS_WORK = 1.0
-"""For temporal properties with such a latency, unless the user names them. Few of these proofs succeed."""
+UNNAMED_LIVENESS_WORK = 0.3
+"""For temporal properties with such a latency, unless the user names them. It suffices to compile a small model."""
 
 # By the clock: when side searches begin, and when their answers end a check.
 
