@@ -16,6 +16,7 @@ from conclave import (
     find_settings,
     receive,
     restart_timer,
+    rule,
     timeout,
     when,
 )
@@ -118,3 +119,35 @@ def test_a_time_without_a_leader_is_never_negative() -> None:
     found = find_settings(Yielding, slow_links=0, rest=10, latency=(1, 80), seconds=600)
     assert found.failover is not None
     assert found.failover.text == "max(2 × latency - 90, 0)"
+
+
+class Spinning(Polling):
+    """After a miss, urgent retries keep the second one from ever coming."""
+
+    is_odd = Var(bool)
+
+    @rule(prompt=True)
+    def retry(self) -> None:
+        when(self.misses == 1)
+        self.is_odd = not self.is_odd
+
+
+def test_a_standstill_far_from_the_own_setting_gets_no_proof() -> None:
+    found = find_settings(Spinning, slow_links=0, latency=5, rest=(10, 300))
+    result = check(Spinning, properties=["uniqueness"], slow_links=0, latency=5, rest=150)
+    assert found.outcome_at(rest=150) is result.verdict("uniqueness").outcome is Outcome.UNKNOWN
+    assert "time can stop" in found.reason
+
+
+class Hurrying(Polling):
+    hurry = Param(60)
+
+    @timeout(i=Node, after=lambda m, i: m.wait - m.misses * m.hurry)
+    def miss(self, i: int) -> None:
+        when(i == 1 and self.misses < 2)
+        self.misses += 1
+
+
+def test_a_moved_setting_is_round() -> None:
+    found = find_settings(Hurrying, slow_links=0, rest=10, wait=(50, 200))
+    assert found.own["wait"] % 1 == 0

@@ -18,7 +18,7 @@ from conclave.checking.settings.replaying import Replay, ReplayingOracle
 from conclave.checking.settings.result import Bug, Clause, FailoverFormula, SafeSettings, shares_text
 from conclave.checking.settings.scope import assumed_in_box, covered_runs, cutoffs_in_box
 from conclave.checking.settings.spot_checks import SpotChecks
-from conclave.checking.settings.standstills import faces_against_standstills
+from conclave.checking.settings.standstills import faces_against_standstills, may_stop_anywhere, standstill_in_tiles
 from conclave.engines.settings.cover import Cover
 from conclave.engines.settings.failover import Failover, longest_failover
 from conclave.engines.settings.formula import Condition, Cube
@@ -128,6 +128,8 @@ class _Answer:
         checks = SpotChecks(self._question, self._oracle.parametric, _with_grace(self._deadline))
         self._cut_off_standstills(summary.safe, checks)
         safe = summary.safe.restricted(self._time_passes)
+        if may_stop_anywhere(self._oracle.parametric) and (stop := standstill_in_tiles(self._cover, safe, checks)):
+            raise GaveUp(f"time can stop, which may hide a bug: {self._question.command_at(stop)}")
         if summary.is_exact:
             try:
                 self._add_bugs(summary, checks.confirm_borders(replace(summary, safe=safe)))

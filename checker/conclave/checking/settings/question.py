@@ -103,7 +103,8 @@ def open_question(request: Request, box: Box) -> Question:
     precisions = [Fraction(1)] if has_phases(model) else [step / factor for factor in _REFINEMENTS]
     steps = [[precision] * len(names) for precision in precisions]
     if point_of(own) not in parametric.domain:
-        own = round_setting(parametric.domain, steps[-1], own) or setting_of(parametric.domain.corners[0])
+        valid = [round_setting(parametric.domain, precision, own) for precision in steps]
+        own = next(filter(None, valid), setting_of(parametric.domain.corners[0]))
     moved = tuple(name for name, value, default in zip(names, own, wanted, strict=True) if value != default)
 
     fixed = {name: text for name, text in shown_parameters(model).items() if name not in names}

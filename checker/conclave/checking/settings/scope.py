@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from conclave.base.text import Context, render
 from conclave.checking.cutoffs import cutoffs_of
+from conclave.checking.settings.standstills import may_stop_anywhere
 from conclave.checking.timing.assumptions import assumption_on_outages, assumptions_on_links
 from conclave.engines.settings.notation import form_text
 from conclave.engines.settings.parametric import ParametricAutomaton
@@ -43,3 +44,5 @@ def assumed_in_box(parametric: ParametricAutomaton, proved: Run) -> Iterator[str
             yield assumption_on_outages(proved.model, names).text
         elif assumption.phrase:
             yield str(render(assumption.phrase, Context.TERMINAL))
+    if may_stop_anywhere(parametric):
+        yield "no loop of steps stops time (only spot checks ask that)"

@@ -51,11 +51,11 @@ class SpotChecks:
             raise GaveUp("the safe region is too thin for a check in whole ticks")
         return found
 
-    def setting_within(self, region: Condition) -> Setting | None:
-        """Look for a round setting near the model's own. Avoid the value 0, which would hide a term."""
+    def setting_within(self, region: Condition, wanted: Setting | None = None) -> Setting | None:
+        """Look for a round setting near ``wanted``, or the model's own. Avoid the value 0, which would hide a term."""
         question = self._question
         pieces = sorted(region.pieces(self._parametric.domain), key=lambda piece: point_of(question.own) not in piece)
-        near = tuple(value or step for value, step in zip(question.own, question.steps[0], strict=True))
+        near = tuple(value or step for value, step in zip(wanted or question.own, question.steps[0], strict=True))
         settings = (round_setting(piece, steps, near) for steps, piece in product(question.steps, pieces))
         return next(filter(None, settings), None)
 

@@ -1,4 +1,4 @@
-"""Finds the safe settings at which time stops because some durations are 0.
+"""Finds the safe settings at which time stops, because some steps are urgent or some durations are 0.
 
 Steps can then follow each other forever in one instant (a Zeno run). The model lacks what a timeout would do later, so
 the ordinary check gives no ✓ there, and a formula must not either.
@@ -9,11 +9,32 @@ from fractions import Fraction
 
 from conclave.base.open_time import LinearForm, value_at
 from conclave.checking.settings.spot_checks import SpotChecks
+from conclave.checking.timing.urgency import prompt_rules
+from conclave.engines.settings.cover import Cover
 from conclave.engines.settings.formula import Condition
+from conclave.engines.settings.oracle import Kind
 from conclave.engines.settings.parametric import ParametricAutomaton
-from conclave.engines.settings.polytope import Face, setting_of
+from conclave.engines.settings.polytope import Face, Setting, setting_of
+from conclave.engines.settings.shares import spread
 
 Deadlines = frozenset[LinearForm]
+
+_CHECKED_TILES = 3
+
+
+def may_stop_anywhere(parametric: ParametricAutomaton) -> bool:
+    """Return whether some steps are due at once whatever the setting, so that any tile may have a loop of them."""
+    return parametric.has_zero_deadline or bool(prompt_rules(parametric.model))
+
+
+def standstill_in_tiles(cover: Cover, safe: Condition, checks: SpotChecks) -> Setting | None:
+    """Look for a setting at which time stops, in the largest tiles."""
+    tiles = sorted(cover.of_kind(Kind.SAFE), key=lambda tile: -spread(tile.region))
+    for tile in tiles[:_CHECKED_TILES]:
+        setting = checks.setting_within(safe.restricted(cover.cubes[tile]), setting_of(tile.point))
+        if setting is not None and checks.stops_time(setting):
+            return setting
+    return None
 
 
 def faces_against_standstills(parametric: ParametricAutomaton, safe: Condition, checks: SpotChecks) -> list[Face]:

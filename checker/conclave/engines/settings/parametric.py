@@ -106,6 +106,12 @@ class ParametricAutomaton:
         forms = dict.fromkeys(self.forms[duration.longest] for duration in self._durations)
         return [form for form in forms if self._box.names_in(form)]
 
+    @property
+    def has_zero_deadline(self) -> bool:
+        """Whether some timer or message is due at once at every setting."""
+        is_delivered_at_once = bool(self._clock.links) and not self._clock.latency
+        return is_delivered_at_once or any(not duration.longest for duration in self._durations)
+
     def parameters_at(self, setting: Sequence[Fraction]) -> dict[str, Any]:
         """Return the parameters with which the model has the runs of this automaton at a setting."""
         values = dict(zip(self.names, setting, strict=True))
