@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from fractions import Fraction
-from math import inf
+from math import isfinite
 from numbers import Number, Real
 from typing import Any, NoReturn
 
@@ -19,8 +19,6 @@ from conclave.base.exact import OpenNumber, as_fraction, exact
 LinearForm = tuple[Fraction, ...]
 """A constant, followed by a factor for each open parameter."""
 Ranges = Mapping[str, tuple[Fraction, Fraction]]
-
-_TOO_WIDE = "narrow the ranges to one side of that"
 
 
 class CannotOpen(UsageError):
@@ -32,13 +30,12 @@ class CannotOpen(UsageError):
         self.problem = problem
         self.position = position
 
-    @property
-    def is_too_wide(self) -> bool:
-        """Whether narrower ranges may do."""
-        return self.problem.endswith(_TOO_WIDE)
-
     def __reduce__(self) -> tuple[Any, ...]:
-        return CannotOpen, (self.names, self.problem, self.position)
+        return type(self), (self.names, self.problem, self.position)
+
+
+class TooWide(CannotOpen):
+    """Narrower ranges may do."""
 
 
 class NeedsValue(BaseException):
@@ -51,6 +48,10 @@ class NeedsValue(BaseException):
         self.position = position
         self.timeout = ""
         """The rule whose duration was being computed, if any."""
+
+
+class ChangesInBox(NeedsValue):
+    """A comparison has both results in the box."""
 
 
 class OpenBox:
@@ -97,8 +98,9 @@ class OpenBox:
         if least > 0 or greatest <= 0:
             return least > 0
         if not self._is_validating:
-            use = f"it changes where {self.text_of(first)} = {self.text_of(second)}; {_TOO_WIDE}"
-            raise NeedsValue(self.names_in(excess), use)
+            border = f"{self.text_of(first)} = {self.text_of(second)}"
+            use = f"it changes where {border}; narrow the ranges to one side of that"
+            raise ChangesInBox(self.names_in(excess), use)
         is_above = value_at(excess, self.valid) > 0
         self.assumptions.append((excess if is_above else difference(second, first), is_above))
         return is_above
@@ -140,6 +142,8 @@ def value_at(form: LinearForm, setting: Sequence[Fraction]) -> Fraction:
 @Number.register
 class OpenTime(OpenNumber):
     """A linear form with at least one factor that is not 0."""
+
+    box: OpenBox
 
     def __init__(self, box: OpenBox, form: LinearForm) -> None:
         self.box = box
@@ -213,7 +217,7 @@ class OpenTime(OpenNumber):
         raise NeedsValue(self.box.names_in(self.form), use)
 
     def _operand(self, other: Any) -> LinearForm:
-        if not isinstance(other, OpenTime) and not (isinstance(other, Real) and abs(other) < inf):
+        if not isinstance(other, OpenTime) and not (isinstance(other, Real) and isfinite(other)):
             self.refuse("an operand is no finite number")
         return self.box.form_of(other)
 

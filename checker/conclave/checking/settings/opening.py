@@ -9,7 +9,7 @@ from math import ceil, floor
 from conclave.base.deadline import GaveUp
 from conclave.base.errors import ModelMistake
 from conclave.base.exact import as_fraction
-from conclave.base.open_time import CannotOpen, Ranges
+from conclave.base.open_time import CannotOpen, Ranges, TooWide
 from conclave.checking.adapters.explorer.dropping import find_obsolete
 from conclave.checking.adapters.explorer.zones.check import require_exact_stalls
 from conclave.checking.sizes.sizing import reject_open_iteration, with_guessed_sizes, with_room_after
@@ -49,7 +49,7 @@ def open_around(request: Request) -> tuple[ParametricAutomaton, dict[str, Cannot
             if not names:
                 raise
             narrow = {name: _range_around(model, name, _NARROW) for name in names}
-            if refusal.is_too_wide and not narrow.items() <= ranges.items():
+            if isinstance(refusal, TooWide) and not narrow.items() <= ranges.items():
                 ranges |= narrow
             else:
                 closed = _least_worth(request, names)
@@ -118,8 +118,8 @@ def _range_around(model: Model, name: str, factors: tuple[Fraction, Fraction]) -
     low, high = (value * factor for factor in factors)
     if value.denominator == 1 and (value - low >= 1 or has_phases(model)):
         low = Fraction(ceil(low))
-        high = Fraction(max(floor(high), value + 1))
-    return Fraction(max(low, declared.least or 0)), Fraction(min(high, declared.most or high))
+        high = max(Fraction(floor(high)), value + 1)
+    return max(low, Fraction(declared.least or 0)), min(high, Fraction(declared.most or high))
 
 
 def _least_worth(request: Request, names: Sequence[str]) -> str:

@@ -10,7 +10,7 @@ from typing import Any
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import as_fraction, exact
-from conclave.base.open_time import CannotOpen
+from conclave.base.open_time import CannotOpen, TooWide
 from conclave.checking.settings.opening import open_around, open_model
 from conclave.checking.settings.ranges import Box, Commands
 from conclave.engines.settings.parametric import ParametricAutomaton
@@ -137,7 +137,7 @@ def _remedy(request: Request, box: Box, refusal: CannotOpen) -> str:
     grid = Commands(request.name, shown_parameters(request.model)).grid(box, request.properties)
     if not box:
         return f"for a grid, add ranges such as name=100..400:50 to: {grid}"
-    if refusal.names and box.keys() - refusal.names:
+    if refusal.names and box.keys() - refusal.names and not isinstance(refusal, TooWide):
         return f"give {' or '.join(refusal.names)} one value, or check a grid: {grid}"
     return f"check a grid instead: {grid}"
 

@@ -5,7 +5,7 @@ A picture shows two parameters. Any others keep the model's own values, so it is
 
 from collections.abc import Iterable, Iterator, Sequence
 from fractions import Fraction
-from itertools import combinations
+from itertools import combinations, islice
 from math import ceil, floor, log10
 
 from conclave.base.exact import as_fraction, exact
@@ -39,7 +39,7 @@ def settings_report(result: SafeSettings) -> str:
         join([element("a", bug.text, href=f"#{bug_id}"), ": ", element("code", bug.command)])
         for bug_id, bug in bugs.items()
     ]
-    blocks = {**result.details(), "unsafe": links, **result.remarks()}
+    blocks: dict[str, Sequence[str]] = {**result.details(), "unsafe": links, **result.remarks()}
     rows = (_row(label, lines) for label, lines in blocks.items() if any(lines))
     names = element("strong", f"{result.sign_of(result.outcome)} {', '.join(result.properties)} ")
     body = element(
@@ -82,7 +82,7 @@ def _pictured_axes(result: SafeSettings) -> list[tuple[int, ...]]:
     named = [axis for axis in axes if any(face.form[axis + 1] for faces in conditions for face in faces)]
     if len(named) < 2:
         return [tuple(dict.fromkeys([*named, *axes]))[:2]]
-    return [*combinations(named, 2)][:_MAX_PICTURES]
+    return [*islice(combinations(named, 2), _MAX_PICTURES)]
 
 
 class _Picture:

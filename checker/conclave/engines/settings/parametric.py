@@ -13,7 +13,7 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import as_fraction
-from conclave.base.open_time import CannotOpen, LinearForm, NeedsValue, OpenBox, Ranges, value_at
+from conclave.base.open_time import CannotOpen, ChangesInBox, LinearForm, NeedsValue, OpenBox, Ranges, TooWide, value_at
 from conclave.engines.settings.polytope import Face, Polytope
 from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.space import ZoneSpace
@@ -171,7 +171,8 @@ class ParametricAutomaton:
             yield
         except NeedsValue as need:
             problem = _not_linear(need.timeout, need.names, need.use) if need.timeout else _is_read(reader, need.names)
-            raise CannotOpen(need.names, problem, exception_position(need) or need.position) from None
+            refusal = TooWide if isinstance(need, ChangesInBox) else CannotOpen
+            raise refusal(need.names, problem, exception_position(need) or need.position) from None
         except Undecided as obstacle:
             raise CannotOpen((), str(obstacle)) from None
         except ModelMistake as mistake:

@@ -13,6 +13,8 @@ from conclave.language.timers import TimerLeaf, bound_timers, has_instants
 
 NO_DRIFTING_TICKS = "only zones can give a Timer a drift_rate; drift= works with single ticks"
 NO_TICKS_FOR_INSTANTS = "only zones can search a model with an Instant"
+SHORT_LATENCY = 20
+"""In ticks. A link has a variable for each, so more are slow to compile."""
 
 _TICKS = IntType(1, 1 << 60)
 _MAX_COARSE_TICKS = 20
@@ -31,6 +33,11 @@ def own_timers(model: Any) -> list[TimerLeaf]:
 def has_phases(model: Any) -> bool:
     """Return whether guards and predicates may change as time passes, since they read a ``Timer`` or a clock."""
     return has_instants(model) or bool(own_timers(model))
+
+
+def can_count_ticks(model: Any) -> bool:
+    """Return whether a search of single ticks has the runs of the model."""
+    return not has_instants(model) and not has_drifting_timers(model)
 
 
 def has_drifting_timers(model: Any) -> bool:

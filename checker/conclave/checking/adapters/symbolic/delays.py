@@ -30,8 +30,7 @@ from conclave.language.data.counters import with_dead_counters_of
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timeouts.waits import control_copy, has_drifting_timers, has_fine_ticks, longest_waits
-from conclave.language.timers import has_instants
+from conclave.language.timeouts.waits import SHORT_LATENCY, can_count_ticks, control_copy, has_fine_ticks, longest_waits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method
@@ -42,16 +41,15 @@ from conclave.specs.operation import leader_within
 _FIRST_WORK = 18_000_000
 """In Z3's resource units, about six seconds. That finds the usual races of three nodes."""
 _FEW_TICKS = 2000
-_FEW_TICKS_OF_LATENCY = 20
-"""With a longer duration or latency, a list of states is too long, or the ticks are slow to compile."""
+"""With a longer duration, a list of states is too long."""
 
 
 def check_with_delays(
-    request: Request, depth: int, check_with_ticks: Callable[[Request], Run], tries_proofs: bool
+    request: Request, depth: int, check_with_ticks: Callable[[Request], Run], tries_proofs: bool = False
 ) -> Run:
     """Search all runs of up to ``depth`` steps, with delays or with ``check_with_ticks``."""
     model = request.model
-    has_ticks = not has_instants(model) and not has_drifting_timers(model)
+    has_ticks = can_count_ticks(model)
     properties = [prop for prop in state_properties(request) if not prop.is_about_steps]
     others = request.selection.names - {prop.name for prop in properties}
     if has_ticks and others and properties in ([], [NO_MODEL_ERROR]):
@@ -82,7 +80,7 @@ def check_with_delays(
 
 
 def _has_few_ticks(model: Model) -> bool:
-    return max(longest_waits(model), default=0) <= _FEW_TICKS and timing_of(model).latency <= _FEW_TICKS_OF_LATENCY
+    return max(longest_waits(model), default=0) <= _FEW_TICKS and timing_of(model).latency <= SHORT_LATENCY
 
 
 class _DelayCheck:

@@ -21,8 +21,7 @@ from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.lemmas import has_dedicated_lemma, needs_history
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timeouts.waits import has_drifting_timers, has_fine_ticks
-from conclave.language.timers import has_instants
+from conclave.language.timeouts.waits import SHORT_LATENCY, can_count_ticks, has_fine_ticks
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.results.verdict import Outcome, Run
 
@@ -52,8 +51,6 @@ LEMMAS = Option[Path | None](
 )
 """For ``every-n``, which shares ``CERTIFICATE``. Each check imports both, and few the code that writes their files."""
 
-_SHORT_LATENCY = 20
-"""In ticks. A link has a variable for each."""
 
 FIRST_DEPTHS = (3, 6)
 """All properties are searched to these depths before any is searched deeper.
@@ -144,7 +141,7 @@ class ProvingEngine(SymbolicEngine):
 
         certificate = request.option(CERTIFICATE)
         by_zones = partial(prove_with_zones, engine=self.name, certificate=certificate, check_with_ticks=super().check)
-        if not _has_ticks(request):
+        if not can_count_ticks(request.model):
             return by_zones(request)
         stages = [Stage(self.name, replace(_full_effort(request), is_quick=True))]
         by_short_proofs = partial(check_in_stages, engine=self, stages=stages, certificate=certificate)
@@ -180,7 +177,7 @@ class InductionEngine(ProvingEngine):
                 return self._prove_from_lemmas(request)
             if request.option(NO_LEMMAS) or not provable_formulas(request.selection):
                 return super().check(request)
-            if self.uses_zones(request) and not _has_ticks(request):
+            if self.uses_zones(request) and not can_count_ticks(request.model):
                 return super().check(request)
             certificate = request.option(CERTIFICATE)
             has_invariants = bool(request.selection.states) and certificate is None
@@ -216,15 +213,11 @@ class InductionEngine(ProvingEngine):
         return super().check(replace(request, properties=names, options=options))
 
 
-def _has_ticks(request: Request) -> bool:
-    return not has_instants(request.model) and not has_drifting_timers(request.model)
-
-
 def _may_count_ticks(request: Request) -> bool:
     """Return whether liveness gets any amount of work. If ticks are slow to compile, the user has to ask for that."""
     model = request.model
     is_wanted = bool(request.properties or model.lemma_names) or not request.is_single
-    return is_wanted or timing_of(model).latency <= _SHORT_LATENCY
+    return is_wanted or timing_of(model).latency <= SHORT_LATENCY
 
 
 def cores_for_proofs(request: Request) -> int:

@@ -52,6 +52,7 @@ from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.waits import (
     NO_DRIFTING_TICKS,
     NO_TICKS_FOR_INSTANTS,
+    can_count_ticks,
     control_copy,
     has_drifting_timers,
     has_phases,
@@ -114,7 +115,7 @@ def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run
     except GaveUp as problem:
         return all_unknown(request, EXPLORER, stop_with_remedy(problem.cause, problem))
     names = [*check.undecided, *_at_horizon_for_good(request, result)]
-    lacks_ticks = has_drifting_timers(request.model) or has_instants(request.model)
+    lacks_ticks = not can_count_ticks(request.model)
     if not names or result.interrupted or result.lacked_resources or lacks_ticks:
         return result
 
