@@ -93,6 +93,8 @@ class _Presentation:
         self._temporal = {
             prop.name: (prop, resolve_atoms(result.model, formula)) for prop, formula in self._selection.temporal
         }
+        self._targets: dict[str, Property | Formula] = {prop.name: prop for prop in self._selection.states}
+        self._targets |= {name: formula for name, (_, formula) in self._temporal.items()}
         self._limit = _time_limit(result, deadline)
 
     def prepare(self) -> Run:
@@ -106,6 +108,7 @@ class _Presentation:
         if not self._limit.is_interrupted:  # false parts take little time, and explanations may have used up all
             self._limit = _time_limit(result, self._deadline)
         verdicts = [self._in_time(partial(_add_false_parts, self._selection.states), verdict) for verdict in verdicts]
+        verdicts = [self._in_time(self._sliced, verdict) for verdict in verdicts]
         return replace(result, verdicts=tuple(verdicts), interrupted=result.interrupted or self._limit.is_interrupted)
 
     def _in_time(self, change: Callable[[Verdict], Verdict], verdict: Verdict) -> Verdict:
@@ -148,9 +151,7 @@ class _Presentation:
         return verdict
 
     def _explained(self, verdict: Verdict) -> Verdict:
-        targets: dict[str, Property | Formula] = {prop.name: prop for prop in self._selection.states}
-        targets |= {name: formula for name, (_, formula) in self._temporal.items()}
-        target = targets.get(verdict.property) if verdict.outcome is Outcome.VIOLATED else None
+        target = self._targets.get(verdict.property) if verdict.outcome is Outcome.VIOLATED else None
         if verdict.trace is not None and verdict.trace.fault is not None and not verdict.overflow:
             target = Property(verdict.property, Scope.ALWAYS, lambda _: True)  # a trial fails on a model error
         if verdict.trace is None or target is None:
@@ -180,6 +181,13 @@ class _Presentation:
         explanation, trace = explain_violation(trials)
         sentences = (explanation, timers) if trace.loop_start is None else (timers, explanation)
         return replace(verdict, why=" ".join(filter(None, sentences)), trace=trace)
+
+    def _sliced(self, verdict: Verdict) -> Verdict:
+        if verdict.property not in self._to_explain or verdict.outcome not in (Outcome.VIOLATED, Outcome.MODEL_ERROR):
+            return verdict
+        from conclave.checking.shrinking.deciding_lines import with_deciding_lines
+
+        return with_deciding_lines(verdict, self._targets.get(verdict.property))
 
     def _with_diagnosis(self, verdict: Verdict) -> Verdict:
         diagnosis = self._diagnoses.get(verdict.property)

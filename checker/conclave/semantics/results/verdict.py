@@ -44,6 +44,7 @@ from conclave.semantics.traces.trace import Trace, with_waits
 
 if TYPE_CHECKING:
     from conclave.semantics.results.condition import Condition
+    from conclave.semantics.results.deciding_lines import Finding
     from conclave.semantics.results.failed_proof import FailedProof
     from conclave.semantics.results.outage import Failover, Outage
     from conclave.semantics.results.probabilistic_results import Chances
@@ -174,6 +175,8 @@ class Verdict:
 
     # Programs for version 0.10.0 may read these. There, too, None says that nothing has looked.
     outrun = stall_test = variety = None
+    deciding_lines: tuple[Finding, ...] = ()
+    """The lines of the source that decide the violation, grouped by the fact of the run that they explain."""
 
     def __post_init__(self) -> None:
         cause = None
@@ -303,6 +306,7 @@ class Verdict:
             certificate=None,
             why="",
             false_parts=(),
+            deciding_lines=(),
             overflow=None,
             assumptions=(),
             failover=None,

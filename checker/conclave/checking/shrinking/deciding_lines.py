@@ -1,0 +1,26 @@
+"""Adds the deciding lines to a verdict, from the slice that fits its kind of property."""
+
+import io
+from contextlib import redirect_stdout, suppress
+from dataclasses import replace
+
+from conclave.language.formulas.formula import Formula
+from conclave.language.properties import Property
+from conclave.semantics.results.deciding_lines import Finding
+from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.traces.trace import Trace
+
+
+def with_deciding_lines(verdict: Verdict, target: Property | Formula | None) -> Verdict:
+    """Add the slice of a counterexample or a model error. The trace must have its final order."""
+    if verdict.trace is None or verdict.outcome not in (Outcome.VIOLATED, Outcome.MODEL_ERROR):
+        return verdict
+    # The author's code may raise anything here, which must cost no more than this explanation.
+    with suppress(Exception), redirect_stdout(io.StringIO()):
+        return replace(verdict, deciding_lines=find_deciding_lines(verdict, verdict.trace, target))
+    return verdict
+
+
+def find_deciding_lines(verdict: Verdict, trace: Trace, target: Property | Formula | None) -> tuple[Finding, ...]:
+    """Slice the run backwards from a state property, a formula with resolved atoms, or the error that ends it."""
+    return ()

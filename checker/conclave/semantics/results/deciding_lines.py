@@ -1,0 +1,60 @@
+"""The lines of the author's source that decide a violation, with their values and last writers.
+
+All texts name a step as "step 12", with the number that the printed trace gives it. Reports link these words.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from conclave.base.errors import Position
+
+
+@dataclass(frozen=True)
+class Reading:
+    """A value that a line has read, such as ``is_leased = False since step 15, expire``.
+
+    origin: the words after the value, which say where it comes from.
+    step, position: the step and the line that wrote it last, if any.
+    """
+
+    name: str
+    value: str
+    origin: str = ""
+    step: int | None = None
+    position: Position | None = None
+
+    def __str__(self) -> str:
+        return f"{self.name} = {self.value} {self.origin}".rstrip()
+
+
+@dataclass(frozen=True)
+class DecidingLine:
+    """One execution of a condition, a write, a send or a restart of a timer.
+
+    result: the value of a condition; None for a statement.
+    step: the step that executed the line; None if the run has no such step, as with a guard that is false.
+    note: a further fact about the line.
+    is_detail: whether brief output leaves the line out.
+    """
+
+    position: Position
+    source: str
+    result: bool | None = None
+    readings: tuple[Reading, ...] = ()
+    step: int | None = None
+    note: str = ""
+    is_detail: bool = False
+
+
+@dataclass(frozen=True)
+class Finding:
+    """A fact of the run, such as "node 1 leads since step 19", with the lines that decide it.
+
+    text: has no final punctuation.
+    is_detail: whether brief output leaves the finding out.
+    """
+
+    text: str
+    lines: tuple[DecidingLine, ...] = ()
+    is_detail: bool = False
