@@ -38,7 +38,7 @@ DEFAULT_SECONDS = 60.0
 _REPORT_SECONDS = 0.5
 _SHARE_OF_COVER = 0.85
 """Of the time. The rest is for the ordinary checks."""
-_SHARE_OF_FAILOVER = 1 / 15
+_SHARE_OF_FAILOVER = 1 / 20
 _GRACE_SECONDS = 15.0
 _LONGEST_FAILOVER = 16
 """Times the longest duration. A longer outage most likely has no end."""
