@@ -83,7 +83,7 @@ def _of_early_timeouts(model: Model, proof: Verdict) -> Iterator[Cutoff]:
 
 
 def _of_ticks(model: Model, proof: Verdict) -> Iterator[Cutoff]:
-    """Whole ticks lose no run, except with drift and with timers that nearly tie; see ``docs/time.md``."""
+    """Whole ticks lose no run, except with drift and timers that nearly tie; see ``docs/time-reference.md``."""
     timing = timing_of(model)
     has_drift = timing.has_durations and has_drift_steps(model)
     if proof.skips_near_ties or (has_drift and model.parameters[RESOLUTION] == AUTOMATIC):

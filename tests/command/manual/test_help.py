@@ -96,7 +96,7 @@ def test_other_spellings_find_the_same_definition() -> None:
         ("@rule", 'language.md, "Rules and guards"'),
         ("set", 'language.md, "Types and variables"'),
         ("Counter", 'bounds.md, "Unbounded counters"'),
-        ("timer", 'services.md, "Timers"'),
+        ("timer", 'time-reference.md, "Timers"'),
         ("Instant", 'services.md, "Leases"'),
         ("skew", 'services.md, "Clocks and their faults"'),
         ("Fifo", 'language.md, "Types and variables"'),
@@ -107,7 +107,7 @@ def test_other_spellings_find_the_same_definition() -> None:
         ("termination", 'verdicts.md, "The properties of an election"'),
         ("uniqueness", 'verdicts.md, "The properties of an election"'),
         ("no_dead_end", 'verdicts.md, "The properties of an election"'),
-        ("resolution", 'time.md, "The clock"'),
+        ("resolution", 'time-reference.md, "Ticks and zones"'),
         ("watch", 'output.md, "Output: options, JSON and pictures"'),
         ("crashes", 'faults.md, "The parameters of faults"'),
         ("horizon", 'bounds.md, "Bounds"'),
@@ -249,6 +249,13 @@ def test_released_pages_stay_topics() -> None:
     kept += "limits logs output programs proofs quantities reference stores suites tutorial verdicts"
     for name in kept.split():
         assert find_topic(name).sections == [pages()[name]]
+
+
+@pytest.mark.parametrize(
+    ("topic", "heading"), [("time ticks-and-zones", "Ticks and zones"), ("docs/services.md#timers", "Timers")]
+)
+def test_released_sections_stay_topics(topic: str, heading: str) -> None:
+    assert [section.heading for section in places(topic)] == [heading]
 
 
 def messages() -> Iterator[str]:

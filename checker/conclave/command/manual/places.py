@@ -54,6 +54,9 @@ _REMEDIES = {
 
 PLACES = _FORMER_PAGES | _ENGINES | _REMEDIES
 
+_CONTINUED_ON = {"services": "time-reference", "time": "time-reference"}
+"""Where to look for a heading that a page lacks, so that a released topic such as "services timers" stays one."""
+
 
 def places(topic: str) -> list[Section]:
     """Return what ``topic`` names as a page, as one of the ``PLACES``, or as a page followed by a heading."""
@@ -72,4 +75,6 @@ def linked(link: str) -> list[Section]:
     parts = [section for section in sections() if section.page == page]
     if heading:
         parts = [section for section in parts if anchor(section.heading) == anchor(heading)]
+    if not parts and page in _CONTINUED_ON:
+        return linked(f"{_CONTINUED_ON[page]}#{heading}")
     return parts[:1]

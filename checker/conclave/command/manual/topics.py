@@ -94,7 +94,7 @@ def _first_cell(topic: str) -> Answer:
 def _step_of_timeout(topic: str) -> Answer:
     """Explain "stand_early" and "stand_together", whatever the model calls its timeout."""
     if topic.endswith(("_early", "_together", "_at_once")):
-        return Answer(sections=places("time#ways-to-expire"))
+        return Answer(sections=places("time-reference#ways-to-expire"))
     return Answer()
 
 
