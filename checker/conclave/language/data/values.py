@@ -89,6 +89,16 @@ def make_live(value: Any) -> Any:
     return value
 
 
+def location_of(value: Any) -> tuple[str, tuple[int, ...]] | None:
+    """Return the variable that a view writes to, and the indices into it; None if the value is no part of the state."""
+    slot = value._slot if isinstance(value, View) else None
+    path: tuple[int, ...] = ()
+    while isinstance(slot, PartSlot):
+        path = (slot.k, *path)
+        slot = slot.whole
+    return (slot.name, path) if slot is not None and slot.name else None
+
+
 def to_plain(typ: Type, value: Any, is_compared: bool = False) -> Plain:
     """Convert a view or Python object to a plain value of ``typ``; raise ``ModelFault`` if it is not one.
 

@@ -41,7 +41,7 @@ CODE_LOCK = threading.RLock()
 
 _SET_UPDATES = ("update", "intersection_update", "difference_update", "symmetric_difference_update")
 _LIST_UPDATES = ("append", "appendleft", "extend", "insert", "popleft", "sort", "reverse")
-_MUTATING_METHODS = frozenset(("add", "discard", "remove", "pop", "clear", *_SET_UPDATES, *_LIST_UPDATES))
+MUTATING_METHODS = frozenset(("add", "discard", "remove", "pop", "clear", *_SET_UPDATES, *_LIST_UPDATES))
 
 
 @dataclass(eq=False)
@@ -137,7 +137,7 @@ def mutated_names(nodes: Iterable[ast.AST]) -> frozenset[str]:
     names = set()
     for node in nodes:
         callee = node.func if isinstance(node, ast.Call) else None
-        if isinstance(callee, ast.Attribute) and callee.attr in _MUTATING_METHODS:
+        if isinstance(callee, ast.Attribute) and callee.attr in MUTATING_METHODS:
             node = callee
         elif not isinstance(node, ast.Attribute | ast.Subscript) or isinstance(node.ctx, ast.Load):
             continue
