@@ -23,6 +23,8 @@ class Context(Enum):
     """A second proof has lifted the horizon."""
     STALL_STATED = auto()
     """The verdict's own line has the length of a stall."""
+    WITH_LINES = auto()
+    """The deciding lines stand beside the text."""
 
 
 class Phrase(str):

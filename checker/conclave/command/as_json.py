@@ -22,6 +22,7 @@ from conclave.semantics.traces.trace import Trace
 
 if TYPE_CHECKING:
     from conclave.semantics.results.condition import Condition
+    from conclave.semantics.results.deciding_lines import DecidingLine, Finding, Reading
     from conclave.semantics.results.failed_proof import FailedProof
     from conclave.semantics.results.probabilistic_results import Chances, Value
 
@@ -149,6 +150,8 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
         data["false_parts"] = list(map(_condition_as_dict, verdict.false_parts))
     if verdict.why:
         data["why"] = verdict.why
+    if verdict.deciding_lines:
+        data["deciding_lines"] = list(map(_finding_as_dict, verdict.deciding_lines))
     if verdict.is_almost_sure:
         data["with_probability_1"] = True
     if verdict.vacuous:
@@ -179,6 +182,32 @@ def _condition_as_dict(condition: Condition) -> dict[str, Any]:
         "values": dict(condition.values),
         "parts": list(map(_condition_as_dict, condition.parts)),
         "omitted": condition.omitted,
+    }
+
+
+def _finding_as_dict(finding: Finding) -> dict[str, Any]:
+    return {"text": finding.text, "lines": list(map(_line_as_dict, finding.lines)), "is_detail": finding.is_detail}
+
+
+def _line_as_dict(line: DecidingLine) -> dict[str, Any]:
+    return {
+        "position": position_as_dict(line.position),
+        "source": line.source,
+        "result": line.result,
+        "values": list(map(_reading_as_dict, line.readings)),
+        "step": line.step,
+        "note": line.note,
+        "is_detail": line.is_detail,
+    }
+
+
+def _reading_as_dict(reading: Reading) -> dict[str, Any]:
+    return {
+        "name": reading.name,
+        "value": reading.value,
+        "origin": reading.origin,
+        "step": reading.step,
+        "position": None if reading.position is None else position_as_dict(reading.position),
     }
 
 

@@ -95,8 +95,11 @@ class _LogDisplay(ProgressDisplay):
 class _TerminalDisplay(ProgressDisplay):
     """Keeps one status line up to date, and prints counterexamples above it."""
 
-    def __init__(self, everything: bool, diagram: bool, choice: VariableChoice = ALL_VARIABLES) -> None:
+    def __init__(
+        self, everything: bool, diagram: bool, choice: VariableChoice = ALL_VARIABLES, verbose: bool = False
+    ) -> None:
         super().__init__()
+        self._verbose = verbose
         self._everything = everything
         self._diagram = diagram
         self._choice = choice
@@ -129,7 +132,7 @@ class _TerminalDisplay(ProgressDisplay):
                 is_timed_run = verdict.engine == SIMULATE and has_fine_ticks(verdict.trace.model)
                 result = simplify_traces(Run(verdict.trace.model, "", {}, (verdict,)), may_search=not is_timed_run)
                 shown = with_choice(result, self._choice).verdicts
-                print(f"{violations_text(shown, self._everything, self._diagram)}\n", flush=True)
+                print(f"{violations_text(shown, self._everything, self._diagram, self._verbose)}\n", flush=True)
                 print("The search goes on; Ctrl-C ends it.\n", flush=True)
                 self.printed.append(verdict.property)
                 if result.interrupted:  # a search with fewer faults has caught what is meant for this one
@@ -143,13 +146,17 @@ class _TerminalDisplay(ProgressDisplay):
 
 @contextmanager
 def progress_display(
-    quiet: bool = False, everything: bool = False, diagram: bool = False, choice: VariableChoice = ALL_VARIABLES
+    quiet: bool = False,
+    everything: bool = False,
+    diagram: bool = False,
+    choice: VariableChoice = ALL_VARIABLES,
+    verbose: bool = False,
 ) -> Iterator[ProgressDisplay]:
-    """Provide the display that suits the output. ``everything`` and ``diagram`` are as for ``show_run``."""
+    """Provide the display that suits the output. For ``everything``, ``diagram`` and ``verbose``, see ``show_run``."""
     if quiet:
         display = ProgressDisplay()
     elif _can_overwrite():
-        display = _TerminalDisplay(everything, diagram, choice)
+        display = _TerminalDisplay(everything, diagram, choice, verbose)
     else:
         display = _LogDisplay()
 

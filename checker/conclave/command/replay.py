@@ -30,7 +30,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.checking.saved.fitting import MISFIT, why_misfit
     from conclave.checking.saved.replaying import replay_saved
     from conclave.checking.saved.saved_run import read_saved_run
-    from conclave.checking.shrinking.simplification import simplify_traces
+    from conclave.checking.shrinking.simplification import simplify_traces, sliced
     from conclave.command.as_json import verdict_as_dict
     from conclave.command.show import violations_text
     from conclave.command.show_verdicts import mark
@@ -50,6 +50,8 @@ def run(args: argparse.Namespace) -> int:
     found = () if replayed.verdict is None else (replayed.verdict,)
     result = Run(model if not found else replayed.followed.trace.model, name, shown_parameters(model), found)
     verdict = next(iter(simplify_traces(result, explain=()).verdicts), None)
+    if verdict is not None:
+        verdict = sliced(result, verdict)
     misfit = why_misfit(saved, replayed)
     reason = misfit or replayed.reason
     if misfit:

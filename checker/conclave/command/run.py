@@ -183,7 +183,9 @@ def _check(args: argparse.Namespace) -> int:
     with deadline.paused(), activity("loading"):
         load_kernels(quiet=args.json)
 
-    with progress_display(quiet=args.json, everything=args.all, diagram=args.diagram, choice=choice) as display:
+    with progress_display(
+        quiet=args.json, everything=args.all, diagram=args.diagram, choice=choice, verbose=args.verbose
+    ) as display:
         request = Request(
             model=bound,
             name=args.model,

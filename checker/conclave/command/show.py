@@ -30,6 +30,7 @@ if TYPE_CHECKING:
     from conclave.semantics.traces.timeline import Timeline
 
 PARAGRAPH = "\n\n"
+_SLICE_INDENT = "    "
 
 _MAX_LISTED_LINES = 40
 """A longer list of steps gives way to the diagram."""
@@ -52,7 +53,7 @@ def show_run(
     diagram: draw a sequence diagram even if the steps are listed.
     printed: the properties whose counterexamples were already printed during the search.
     asked: the properties that the user has named.
-    verbose: print all verdicts, sizes and statistics.
+    verbose: print all verdicts, deciding lines, sizes and statistics.
     """
     verbose = verbose or everything
     listed = shown_verdicts(result, asked, verbose)
@@ -73,7 +74,7 @@ def show_run(
     parts = [
         result.title,
         verdicts_text(result, asked, verbose),
-        violations_text([*drawn, *reached], everything, diagram),
+        violations_text([*drawn, *reached], everything, diagram, verbose),
         *map(_failed_proof_text, result.verdicts),
         _outage_text(result, diagram) if everything else "",
         _failover_text(result, everything),
@@ -167,8 +168,15 @@ def _explanatory_order(verdict: Verdict) -> tuple[int, ...]:
     return outcome, 1, not verdict.why, goes_on, is_minor
 
 
-def violations_text(verdicts: Sequence[Verdict], everything: bool = False, diagram: bool = False) -> str:
+def violations_text(
+    verdicts: Sequence[Verdict], everything: bool = False, diagram: bool = False, verbose: bool = False
+) -> str:
     """Format the counterexamples of ``verdicts``. A trace that refutes several properties appears once."""
+    if not verdicts:
+        return ""
+    from conclave.command.reports.why_text import SliceLayout, sentences_of
+
+    layout = SliceLayout(terminal_width() - len(_SLICE_INDENT), verbose or everything)
     first_use: dict[Hashable, str] = {}
     blocks = []
     for verdict in verdicts:
@@ -177,7 +185,9 @@ def violations_text(verdicts: Sequence[Verdict], everything: bool = False, diagr
             # A lasso with an empty loop has the same steps as the finite trace.
             loop_start = trace.loop_start if trace.loop_start != len(trace) else None
             same = first_use.setdefault((trace.initial, *trace.names, loop_start), verdict.property)
-            heading = _heading(verdict, everything)
+            sentences = "" if verdict.property == NO_MODEL_ERROR.name else sentences_of(verdict)
+            why = _why_lines(sentences, layout.rows(verdict, same))
+            heading = "\n".join([_heading(verdict, everything), *why])
             if same != verdict.property:
                 blocks.append(f"{heading}\n  (the same run as for {same})")
             else:
@@ -197,9 +207,13 @@ def _heading(verdict: Verdict, everything: bool) -> str:
     if verdict.reason:
         lines.append(wrap_text(verdict.reason, "  "))
     lines += _false_part_lines(verdict, everything)
-    if verdict.why:
-        lines.append(wrap_text(verdict.why, "  Why: "))
     return "\n".join(lines)
+
+
+def _why_lines(sentences: str, slice_rows: Sequence[str]) -> list[str]:
+    if not sentences and not slice_rows:
+        return []
+    return [wrap_text(sentences, "  Why: ").rstrip(), *(_SLICE_INDENT + row for row in slice_rows)]
 
 
 def _false_part_lines(verdict: Verdict, everything: bool) -> list[str]:

@@ -17,7 +17,7 @@ from typing import Any, NamedTuple
 from conclave.base.numerals import format_count, plural
 from conclave.base.text import join_clauses
 from conclave.checking.saved.saved_run import has_counterexample
-from conclave.checking.shrinking.simplification import simplify_traces
+from conclave.checking.shrinking.simplification import simplify_traces, sliced
 from conclave.command.as_json import run_as_dict, verdict_as_dict
 from conclave.command.show import violations_text
 from conclave.command.show_verdicts import mark, warning_text
@@ -161,7 +161,7 @@ def _show_new_counterexample(checked: SuiteResult) -> None:
             assert verdict.trace is not None
             model = result.model if verdict.beyond else verdict.trace.model
             shown = simplify_traces(replace(result, model=model, verdicts=(verdict,)), explain=())
-            print(f"\n{title_of(result.name, model)}\n{violations_text(shown.verdicts)}\n")
+            print(f"\n{title_of(result.name, model)}\n{violations_text([sliced(shown, shown.verdicts[0])])}\n")
             return
 
 

@@ -10,10 +10,12 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import replace
 from functools import partial
+from time import thread_time
 from typing import TYPE_CHECKING
 
-from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interruptible
+from conclave.base.deadline import Deadline, GaveUp, check_deadlines, deadline_scope, interruptible
 from conclave.base.errors import ConclaveError
+from conclave.base.text import Context, Phrase, Text
 from conclave.checking.shrinking.diagnosis import Diagnosis, keeps_its_length
 from conclave.engines.counterexamples.reordering import reorder_trace
 from conclave.engines.liveness.resolve import resolve_atoms
@@ -44,6 +46,12 @@ _GRACE_SECONDS = 0.5
 """Time allowed for simplification after the deadline or Ctrl-C. With more, ``--seconds`` is overrun by more."""
 _EXPLANATION_SECONDS = 1.5
 """The same for all explanations together. With less, a check that runs out of time more often lacks its *Why*."""
+_WHY_SECONDS = 2.0
+"""The processor time for the *Why* of one verdict. Unlike real time, it does not depend on the load."""
+_SLICE_SECONDS = 1.5
+"""The part of it that the deciding lines may take. The sentences get what is left."""
+_WORDING_SECONDS = 0.3
+"""No trial begins in this last part, so that the results of earlier trials are not lost."""
 
 
 def simplify_traces(
@@ -66,6 +74,15 @@ def simplify_traces(
 
     result, diagnoses = _shrink_all(result, explain, deadline, may_search)
     return _Presentation(result, diagnoses, explain, deadline).prepare()
+
+
+def sliced(result: Run, verdict: Verdict) -> Verdict:
+    """Return a verdict of ``result`` with its deciding lines. Its trace stays as it is."""
+    if verdict.trace is None:
+        return verdict
+    model = result.in_other_instances.get(verdict.property, result.model)
+    alone = replace(result, model=model, verdicts=(verdict,))
+    return _Presentation(alone, {}, None, None).sliced(verdict)
 
 
 class _Presentation:
@@ -108,7 +125,6 @@ class _Presentation:
         if not self._limit.is_interrupted:  # false parts take little time, and explanations may have used up all
             self._limit = _time_limit(result, self._deadline)
         verdicts = [self._in_time(partial(_add_false_parts, self._selection.states), verdict) for verdict in verdicts]
-        verdicts = [self._in_time(self._sliced, verdict) for verdict in verdicts]
         return replace(result, verdicts=tuple(verdicts), interrupted=result.interrupted or self._limit.is_interrupted)
 
     def _in_time(self, change: Callable[[Verdict], Verdict], verdict: Verdict) -> Verdict:
@@ -131,7 +147,12 @@ class _Presentation:
 
     def _described(self, verdict: Verdict) -> Verdict:
         if verdict.property in self._to_explain:
-            verdict = self._with_diagnosis(self._in_time(self._explained, verdict))
+            until = thread_time() + _WHY_SECONDS
+            verdict = self._in_time(self.sliced, verdict)
+            explained = self._in_time(partial(self._explained, until=until), verdict)
+            verdict = self._with_diagnosis(explained)
+            if not explained.why:
+                verdict = _with_findings_in_words(verdict)
         return self._with_shown_reason(verdict)
 
     def _with_shown_reason(self, verdict: Verdict) -> Verdict:
@@ -150,7 +171,7 @@ class _Presentation:
             return replace(verdict, reason=describe_violation(trace, *self._temporal[verdict.property], steps))
         return verdict
 
-    def _explained(self, verdict: Verdict) -> Verdict:
+    def _explained(self, verdict: Verdict, until: float) -> Verdict:
         target = self._targets.get(verdict.property) if verdict.outcome is Outcome.VIOLATED else None
         if verdict.trace is not None and verdict.trace.fault is not None and not verdict.overflow:
             target = Property(verdict.property, Scope.ALWAYS, lambda _: True)  # a trial fails on a model error
@@ -165,33 +186,51 @@ class _Presentation:
             model = _with_runs_of(verdict.trace.model, model)
         check_deadlines()
 
-        from conclave.engines.counterexamples.counterfactual import MAX_SECONDS, Counterfactual
+        from conclave.engines.counterexamples.counterfactual import Counterfactual
         from conclave.engines.counterexamples.why_violated import explain_violation
 
         # No trial applies to a loop that needs a proof of its own, or that fails with any random outcomes.
         is_proved = verdict.beyond and verdict.trace.loop_start is not None
-        seconds = 0 if is_proved or (verdict.is_almost_sure and random_rules_in_loop(verdict.trace)) else MAX_SECONDS
+        has_trials = not is_proved and not (verdict.is_almost_sure and random_rules_in_loop(verdict.trace))
+        seconds = until - _WORDING_SECONDS - thread_time() if has_trials else 0
         trials = Counterfactual(verdict.trace, target, model, seconds)
-        timers = _describe_timers(verdict, trials, diagnosis)
-        if trials.is_invariant and isinstance(target, Property) and verdict.trace.fault is None:
-            own = Narrator.of(verdict.trace.model).explain_invariant(verdict.trace, target)
-            if own is not None:
-                return replace(verdict, why=f"{own} {timers}".strip())
+        timers = ""
+        with _best_effort(self._result.model, until):
+            timers = _describe_timers(verdict, trials, diagnosis)
 
-        explanation, trace = explain_violation(trials)
-        sentences = (explanation, timers) if trace.loop_start is None else (timers, explanation)
-        return replace(verdict, why=" ".join(filter(None, sentences)), trace=trace)
+        with _best_effort(self._result.model, until):
+            if trials.is_invariant and isinstance(target, Property) and verdict.trace.fault is None:
+                own = Narrator.of(verdict.trace.model).explain_invariant(verdict.trace, target)
+                if own is not None:
+                    return replace(verdict, why=f"{own} {timers}".strip())
 
-    def _sliced(self, verdict: Verdict) -> Verdict:
+            explanation, trace = explain_violation(trials)
+            sentences = (explanation, timers) if trace.loop_start is None else (timers, explanation)
+            return replace(verdict, why=" ".join(filter(None, sentences)), trace=trace)
+        return replace(verdict, why=timers)
+
+    def sliced(self, verdict: Verdict) -> Verdict:
         if verdict.property not in self._to_explain or verdict.outcome not in (Outcome.VIOLATED, Outcome.MODEL_ERROR):
             return verdict
         from conclave.checking.shrinking.deciding_lines import with_deciding_lines
 
-        return with_deciding_lines(verdict, self._targets.get(verdict.property))
+        with _best_effort(self._result.model, thread_time() + _SLICE_SECONDS):
+            return with_deciding_lines(verdict, self._targets.get(verdict.property))
+        return verdict
 
     def _with_diagnosis(self, verdict: Verdict) -> Verdict:
         diagnosis = self._diagnoses.get(verdict.property)
         return verdict if diagnosis is None else replace(verdict, why=diagnosis.complete(verdict))
+
+
+def _with_findings_in_words(verdict: Verdict) -> Verdict:
+    """Add the facts of the slice to ``why``, for a caller who reads only that text."""
+    facts = [finding.text for finding in verdict.deciding_lines if not finding.is_detail]
+    if not facts:
+        return verdict
+    gap = " " if verdict.why else ""
+    summary = Phrase(f"{gap}In this run, {'; '.join(facts)}.", {Context.WITH_LINES: ""})
+    return replace(verdict, why=Text(verdict.why, summary))
 
 
 def _describe_timers(verdict: Verdict, trials: Counterfactual, diagnosis: Diagnosis) -> str:
@@ -267,6 +306,17 @@ def _attempt(model: Model, limit: Deadline | None) -> Iterator[None]:
         if limit is not None:
             stack.enter_context(suppress(GaveUp))
             stack.enter_context(interruptible(limit))
+        yield
+
+
+@contextmanager
+def _best_effort(model: Model, until: float) -> Iterator[None]:
+    """Abandon a part of an explanation at a processor time, or if it fails.
+
+    It runs the author's code in states that no run reaches, where that may raise anything.
+    """
+    limit = Deadline(is_needless=lambda: thread_time() > until)
+    with suppress(Exception), Replayer.of(model).speculation(), deadline_scope(limit):
         yield
 
 

@@ -1,6 +1,7 @@
 """Renders verdicts and traces as text, HTML, JSON and diagrams. It reads results, whichever engine made them.
 
 * Text: start with ``text.py``, which lists the steps of a trace.
+* *Why*, with the deciding lines: ``why_text.py``, and ``why_markup.py`` with ``excerpts.py`` for pages.
 * ``folding.py`` chooses the routine steps that a long run folds.
 * Diagrams: ``flow.py`` extracts what ``sequence/`` draws. Programs have a ``timeline/`` instead, and ``graphs/`` draws
   whole state graphs.

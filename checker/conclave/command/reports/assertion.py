@@ -3,12 +3,13 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from conclave.checking.shrinking.simplification import simplify_traces
+from conclave.checking.shrinking.simplification import simplify_traces, sliced
 from conclave.command.reports.failed_proof import failed_proof_text
 from conclave.command.reports.false_parts import false_part_lines
 from conclave.command.reports.sequence.text import diagram_text
 from conclave.command.reports.text import trace_text
 from conclave.command.reports.timeline.text import timeline_text
+from conclave.command.reports.why_text import SliceLayout, sentences_of
 from conclave.regression.suites.result import SuiteResult
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
@@ -38,6 +39,11 @@ def difference_text(checked: SuiteResult) -> str:
     return "\n\n".join([lines, *_describe_verdicts(explained.verdicts)])
 
 
+def deciding_text(run: Run, verdict: Verdict) -> str:
+    """Find and format the deciding lines of a counterexample as its engine has reported it."""
+    return "\n".join(SliceLayout(WIDTH).rows(sliced(run, verdict)))
+
+
 def _picture(trace: Trace) -> str:
     if timeline := Narrator.of(trace.model).timeline(trace):
         return timeline_text(timeline, WIDTH)
@@ -47,11 +53,16 @@ def _picture(trace: Trace) -> str:
 
 def _describe_verdicts(verdicts: Iterable[Verdict]) -> Iterator[str]:
     seen: dict[tuple[str, ...], str] = {}  # for each run, the first property that it violates
+    layout = SliceLayout(WIDTH)
     for verdict in verdicts:
+        owner = verdict.property
+        if verdict.trace is not None:
+            owner = seen.setdefault((str(verdict.trace.initial), *verdict.trace.names), owner)
+
         heading = f"{verdict.property}: {verdict.outcome.value}"
-        yield "\n".join([heading, verdict.reason, *false_part_lines(verdict.false_parts), verdict.why]).rstrip()
+        why = [sentences_of(verdict), *layout.rows(verdict, owner)]
+        yield "\n".join(filter(None, [heading, verdict.reason, *false_part_lines(verdict.false_parts), *why]))
         if verdict.failed_proof is not None:
             yield failed_proof_text(verdict.failed_proof, WIDTH)
         if verdict.trace is not None:
-            owner = seen.setdefault((str(verdict.trace.initial), *verdict.trace.names), verdict.property)
             yield _picture(verdict.trace) if owner == verdict.property else f"(the same run as for {owner})"

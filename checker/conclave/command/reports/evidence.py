@@ -22,6 +22,7 @@ from conclave.command.reports.standalone.standalone_page import EmbeddedExplorer
 from conclave.command.reports.text import probability_rows, trace_text
 from conclave.command.reports.timeline.page import timeline_player
 from conclave.command.reports.trace_data import trace_data
+from conclave.command.reports.why_markup import deciding_source, why_markup
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.probabilistic_results import Chances, Distribution, format_percent, format_rounded
 from conclave.semantics.results.verdict import Outcome, Verdict
@@ -30,8 +31,8 @@ from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import describe_irrelevant_steps, describe_loop, doc_summary, format_position
 
-UNKNOWN_ID = "\0id\0"
-"""Stands for the id of a section, which the process of a row of faults does not know."""
+UNKNOWN_ID = "«section-id»"
+"""Stands for the id of a section, which the process of a row of faults does not know. Escaping keeps it."""
 _MIN_FOLDED_STEPS = 2
 _AUTO_FOLD_STEPS = 16
 """Longer traces start out folded if they have irrelevant steps."""
@@ -113,18 +114,20 @@ def evidence_body(
     section_id: str,
     explorer: EmbeddedExplorer | None = None,
     extra: Markup = EMPTY,
-    same_run: Markup = EMPTY,
+    same_run: tuple[str, str] | None = None,
 ) -> Markup:
     """Return the body of a verdict's section.
 
     explorer: lets the reader branch off from the trace.
     extra: markup to insert after the reason.
-    same_run: a link to a section that already draws this trace.
+    same_run: the id and the property of a section that already draws this trace.
     """
     position = element("code", format_position(verdict.position)) if verdict.position else None
     trace_view: Markup = EMPTY
+    player_id = section_id
     if same_run:
-        trace_view = element("p", "The run is the same as for ", same_run, ".")
+        player_id, owner = same_run
+        trace_view = element("p", "The run is the same as for ", element("a", owner, href=f"#{player_id}"), ".")
     elif verdict.trace is not None:
         trace_view = trace_player(verdict.trace, f"{section_id}-data", trace_caption(verdict), explorer)
     elif verdict.failed_proof is not None:
@@ -135,12 +138,13 @@ def evidence_body(
             paragraph(doc_summary(verdict.doc), "muted"),
             paragraph(verdict.reason, "reason"),
             false_parts_markup(verdict.false_parts),
-            element("p", element("strong", "Why: "), verdict.why, class_="why") if verdict.why else "",
+            why_markup(verdict, player_id),
             extra,
             element("p", position, class_="muted") if position and verdict.trace is None else "",
             paragraph(f"It holds vacuously: {verdict.vacuous}" if verdict.vacuous else ""),
             paragraph(f"Certificate: {verdict.certificate}" if verdict.certificate else ""),
             trace_view,
+            deciding_source(verdict),
             paragraph(f"Checked: {verdict.scope} ({verdict.engine})" if verdict.scope else "", "muted"),
         ]
     )

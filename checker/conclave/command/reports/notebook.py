@@ -13,6 +13,7 @@ from conclave.command.reports.markup import EMPTY, Markup, element, join, resour
 from conclave.command.reports.page import paragraph, warning_boxes
 from conclave.command.reports.sequence.svg import sequence_svg
 from conclave.command.reports.text import trace_text
+from conclave.command.reports.why_markup import why_markup
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.semantics.traces.clock_rates import footnote
 from conclave.semantics.traces.display_hooks import picture_renderers, text_renderers
@@ -56,7 +57,7 @@ def _verdict_markup(verdict: Verdict) -> Markup:
             element("p", outcome_badge(verdict), " ", name, " ", verdict.doc.replace("``", "")),
             paragraph(verdict.reason),
             false_parts_markup(verdict.false_parts),
-            paragraph(f"Why: {verdict.why}" if verdict.why else ""),
+            why_markup(verdict),
             diagram,
             paragraph(f"It holds vacuously: {verdict.vacuous}" if verdict.vacuous else ""),
             paragraph(f"Checked: {verdict.scope} ({verdict.engine})"),

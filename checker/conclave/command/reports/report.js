@@ -85,7 +85,7 @@ function choose(id, step, scroll) {
   const show = () => {
     const player = playerOf(chosen);
     if (player && current === chosen) player.show(step === null ? player.end : step);
-    if (scroll) chosen.scrollIntoView();
+    if (scroll) (step !== null && chosen.querySelector(".player") || chosen).scrollIntoView();
     document.documentElement.dataset.ready = "yes";
   };
   if (chosen.dataset.bundle) unpack(chosen).then(show);
@@ -98,6 +98,10 @@ function follow(scroll) {
 }
 
 window.addEventListener("hashchange", () => follow(true));
+/* A link to the step that is already selected does not change the URL. */
+document.addEventListener("click", (event) => {
+  if (event.target.closest(".deciding-lines a")?.hash === location.hash) follow(true);
+});
 document.addEventListener("keydown", (event) => {
   const player = current && playerOf(current);
   if (player) player.key(event);

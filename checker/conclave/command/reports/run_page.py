@@ -6,9 +6,7 @@ telling. A page is one file that loads nothing. To keep that of a suite small, i
 trace is drawn once in each row, and only a few unexpected rows embed their model for the explorer.
 """
 
-import linecache
 from collections.abc import Sequence
-from itertools import groupby
 
 from conclave.base.errors import Position
 from conclave.base.numerals import format_count, plural
@@ -21,6 +19,7 @@ from conclave.command.reports.evidence import (
     probability_section,
     property_chip,
 )
+from conclave.command.reports.excerpts import source_excerpts
 from conclave.command.reports.markup import EMPTY, Markup, element, join
 from conclave.command.reports.output import SuiteRow, group_by_model, property_names, suite_summary, suite_warnings
 from conclave.command.reports.page import paragraph, slug, warning_boxes
@@ -36,10 +35,6 @@ from conclave.semantics.traces.trace_text import doc_summary, format_position
 
 _MAX_EMBEDDED_MODELS = 10
 """Each embedded explorer adds about 50 KB."""
-
-_CONTEXT_BEFORE = 3
-_CONTEXT_AFTER = 1
-"""How many lines an excerpt shows around a line that was not reached."""
 
 _TITLE = "What is claimed, and what was found"
 
@@ -124,32 +119,10 @@ def _scope_disclaimer(run: Run) -> str:
 
 def _unreached_source(unreached: Sequence[UnreachedLines]) -> Markup:
     """Return source excerpts that highlight the lines that no reachable step executed."""
-    excerpts = []
-    for file, ranges in groupby(unreached, key=lambda lines: lines.file):
-        marked = {number for lines in ranges for number in range(lines.first, lines.last + 1)}
-        shown: set[int] = set()
-        for number in marked:
-            shown.update(range(max(1, number - _CONTEXT_BEFORE), number + _CONTEXT_AFTER + 1))
-
-        # Consecutive numbers have the same distance from their index.
-        for _, consecutive in groupby(enumerate(sorted(shown)), key=lambda pair: pair[1] - pair[0]):
-            excerpts.append(_excerpt(file, [number for _, number in consecutive], marked))
-
-    if not excerpts:
+    places = [(lines.file, number) for lines in unreached for number in range(lines.first, lines.last + 1)]
+    if not places:
         return EMPTY
-    return join([element("h3", "Lines that no reachable step ran"), *excerpts])
-
-
-def _excerpt(file: str, numbers: list[int], marked: set[int]) -> Markup:
-    rows = []
-    for number in numbers:
-        code = linecache.getline(file, number).rstrip()
-        style = "code-line unreached" if number in marked else "code-line"
-        rows.append(element("span", element("span", str(number), class_="number"), code, class_=style))
-
-    first_marked = Position(file, min(marked.intersection(numbers)), 1)
-    location = paragraph(format_position(first_marked), "muted")
-    return element("div", location, element("pre", *rows), class_="source")
+    return join([element("h3", "Lines that no reachable step ran"), source_excerpts(places, "unreached")])
 
 
 def _cost_section(run: Run) -> Markup:
@@ -312,13 +285,13 @@ def _matrix_legend(rows: Sequence[SuiteRow]) -> Markup:
 def _contents(row: SuiteRow, ids: list[str], explorer: EmbeddedExplorer | None) -> dict[str, tuple[Markup, Markup]]:
     """Return the heading and body of each cell's section. A trace that several share is drawn once and linked."""
     contents = {}
-    drawn: dict[tuple[object, ...], Markup] = {}  # for each trace, a link to the section that draws it
+    drawn: dict[tuple[object, ...], tuple[str, str]] = {}  # for each trace, the section that draws it
     for verdict, section_id in zip(row.verdicts, ids, strict=True):
-        same_run = EMPTY
+        same_run = None
         if verdict.trace is not None:
             key = (verdict.trace.initial, *verdict.trace.names, verdict.trace.loop_start)
-            same_run = drawn.get(key, EMPTY)
-            drawn.setdefault(key, element("a", verdict.property, href=f"#{section_id}"))
+            same_run = drawn.get(key)
+            drawn.setdefault(key, (section_id, verdict.property))
 
         badge = outcome_badge(verdict, expected=not row.differences_of(verdict.property))
         heading = element("h2", f"{row.title}: {verdict.property} ", badge)

@@ -78,6 +78,7 @@ def _add_case(suite: ElementTree.Element, row: SuiteRow, name: str, seconds: flo
 
 
 def _failure_details(row: SuiteRow, verdict: Verdict) -> str:
+    from conclave.command.reports.assertion import deciding_text
     from conclave.command.reports.text import trace_text  # deferred, because every start loads this module
 
     assert row.run is not None
@@ -88,6 +89,7 @@ def _failure_details(row: SuiteRow, verdict: Verdict) -> str:
         verdict.reason,
         verdict.scope,
         f"at {position}" if position else "",
+        deciding_text(row.run, verdict),
         f"\n{trace_text(verdict.trace, None)}" if verdict.trace is not None else "",
     ]
     return "\n".join(line for line in lines if line)

@@ -14,7 +14,7 @@ from conclave.command.reports.output import (
     suite_summary,
     suite_warnings,
 )
-from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import printable
 
@@ -56,8 +56,15 @@ def _differences(rows: Sequence[SuiteRow]) -> list[str]:
 
             if verdict.trace is not None and trace_count < _MAX_TRACES:
                 trace_count += 1
-                parts.append(_collapsed_trace(verdict.trace))
+                parts += [*_deciding_lines(row.run, verdict), _collapsed_trace(verdict.trace)]
     return parts
+
+
+def _deciding_lines(run: Run, verdict: Verdict) -> list[str]:
+    from conclave.command.reports.assertion import deciding_text  # deferred, because every start loads this module
+
+    text = deciding_text(run, verdict)
+    return [code_block(text)] if text else []
 
 
 def _collapsed_trace(trace: Trace) -> str:
