@@ -40,7 +40,7 @@ class Server(Actor):
     # Handlers
 
     def on_data(self, connection: Connection, data: bytes) -> None:
-        """Called with all that a client has written in one step."""
+        """Called with all that a client has written in one step, which may be a part of a request, or several."""
 
     def on_close(self, connection: Connection) -> None:
         """Called when a client has closed its connection, has crashed, or is cut off."""
@@ -50,10 +50,13 @@ class Server(Actor):
         return ()
 
     def on_elapsed(self, milliseconds: int) -> None:
-        """Called first in a step with the time since the last one, which is exact up to the last deadline."""
+        """Called first in a step with the time since the last one, which is exact up to the last deadline.
+
+        It must subtract that time from each deadline, but not go below 0.
+        """
 
     def on_deadline(self) -> None:
-        """Called as a step of its own while a deadline is 0."""
+        """Called as a step of its own while a deadline is 0. It must remove what has expired."""
 
     # Actions
 
