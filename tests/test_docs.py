@@ -50,6 +50,9 @@ _BLOCK = re.compile(
     re.S | re.M,
 )
 _SENTENCE = re.compile(r"add `--[^`]+`(?: to `conclave run`)?|`conclave [^`]+`|Run the command that it prints")
+_GENERATED = re.compile(r"<!-- (?:measured:|\S+ writes this part).*?<!-- end", re.S)
+_QUOTED = re.compile(r'`[^`]*`|"[^"]*"|\[[^]]*\]')
+_SENTENCE_BREAK = re.compile(r"[A-Za-z].*[\w)*%][.?!][)*]* +[A-Z*]")
 _FILE = re.compile(r"# (\S+\.(?:py|toml))\n")
 
 
@@ -221,6 +224,19 @@ def test_links_lead_somewhere(page: Path) -> None:
         if section:
             titles = re.findall(r"^#+ (.*)$", target.read_text(), re.M)
             assert section in {re.sub(r"[^\w -]", "", title).lower().replace(" ", "-") for title in titles}, link
+
+
+@pytest.mark.quick
+def test_no_line_has_two_sentences() -> None:
+    pages = {*PAGES, *TOP.glob("*.md"), TOP / "benchmarks" / "README.md"}
+    pages.remove(TOP / "docs" / "reference.md")  # generated
+    crowded = []
+    for page in sorted(pages):
+        prose = _GENERATED.sub("", _BLOCK.sub("", page.read_text()))
+        for line in prose.splitlines():
+            if not line.startswith(("|", "#")) and _SENTENCE_BREAK.search(_QUOTED.sub("Quoted", line)):
+                crowded.append(f"{page.relative_to(TOP)}: {line}")
+    assert crowded == []
 
 
 def test_the_picture_is_what_is_drawn() -> None:
