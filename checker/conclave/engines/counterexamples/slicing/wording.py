@@ -1,0 +1,166 @@
+"""Words recorded conditions and effects as lines with their values and last writers."""
+
+import ast
+from collections.abc import Iterable
+from pathlib import Path
+
+from conclave.engines.counterexamples.blame import FaultEvents
+from conclave.engines.counterexamples.slicing.cells import cell_name, show_cell
+from conclave.engines.counterexamples.slicing.events import (
+    Branch,
+    BranchKind,
+    Cell,
+    Effect,
+    Site,
+    Value,
+    ValueKind,
+    inputs_of,
+)
+from conclave.engines.counterexamples.slicing.history import History, TimerStart, Writer
+from conclave.language.classes.bound_rules import Expiry
+from conclave.language.rules import Pace
+from conclave.semantics.results.deciding_lines import DecidingLine, Reading
+
+_TRUTH_VALUES = ("True", "False")
+
+
+class Wording:
+    """Describes the parts of one run. ``at`` is an index into its states, and ``number`` is that of a step."""
+
+    def __init__(self, history: History) -> None:
+        self.history = history
+        self.trace = history.trace
+        self.model = history.model
+        self.events = FaultEvents(history.trace)
+
+    def condition(self, branch: Branch, at: int, step: int | None = None, note: str = "") -> DecidingLine:
+        """Describe a condition with the values that decide it. A trivial one is a detail."""
+        site = branch.site
+        readings = self.readings(branch.deciding_values, at, site)
+        result = None if branch.kind is BranchKind.LOOP else branch.result
+        return DecidingLine(site.position, site.text, result, readings, step, note, is_detail=is_trivial(branch))
+
+    def effect(self, effect: Effect, number: int, note: str = "") -> DecidingLine:
+        """Describe a write, a send or a restart with the values that it is computed from."""
+        site = effect.site
+        return DecidingLine(
+            site.position, site.text, None, self.readings(effect.sources, number - 1, site), number, note
+        )
+
+    def readings(self, values: Iterable[Value], at: int, reader: Site | None = None) -> tuple[Reading, ...]:
+        """Describe the values, and the state that they come from through locals and helpers."""
+        direct = list(values)
+        readings = []
+        inputs = list(inputs_of(direct))
+        cells = {value.cell for value in inputs if value.cell is not None}
+        for value in inputs:
+            if value.cell is not None and any(_is_part(value.cell, whole) for whole in cells):
+                continue
+            if value.write is not None:
+                site = value.write.site
+                readings.append(Reading(value.name, value.shown, f"from {_place(site, reader)}", None, site.position))
+            elif value.cell is not None:
+                readings.append(self._with_writer(value.name, value.shown, value.cell, at, reader))
+            elif _is_informative(value, is_direct=value in direct):
+                readings.append(Reading(value.name, value.shown))
+        return tuple(dict.fromkeys(readings))
+
+    def cell(self, cell: Cell, at: int) -> Reading:
+        shown = show_cell(self.model, cell, self.trace.states[at])
+        return self._with_writer(cell_name(self.model, cell), shown, cell, at, None)
+
+    def writer(self, cell: Cell, at: int) -> Writer:
+        """Return the step that has given a cell its value. For a running ``Timer``, that is the step that set it."""
+        if self.counts_down(cell, at):
+            return self.history.last_assignment(cell, at)
+        return self.history.last_change(cell, at)
+
+    def counts_down(self, cell: Cell, at: int) -> bool:
+        """Return whether the passing of time has made the last change to a cell."""
+        number, write = self.history.last_change(cell, at)
+        return number > 0 and write is None and self.trace[number - 1].rule.timing is Pace.TICK
+
+    def _with_writer(self, name: str, shown: str, cell: Cell, at: int, reader: Site | None) -> Reading:
+        number, write = self.writer(cell, at)
+        origin = "from the start"
+        if number:
+            line = f", {_place(write.site, reader)}" if write else ""
+            origin = f"since step {number} ({self.trace[number - 1].rule.method}{line})"
+        if self.counts_down(cell, at):
+            start = show_cell(self.model, cell, self.trace.states[number])
+            origin = f"down from {start} {origin if number else 'at the start'}"
+        return Reading(name, shown, origin, number or None, write.site.position if write else None)
+
+    def trigger(self, number: int) -> str:
+        """Say what starts a step, as in "on ok from store, sent in step 18"."""
+        step = self.trace[number - 1]
+        party = self.events.crashed_or_restarted(step)
+        if party is not None and step.received is None and step.rule.expiry is None:
+            verb = "crashes" if self.events.is_down(step.state, party) else "restarts"
+            return f"when {self.events.name(party)} {'starts' if step.rule.is_start else verb}"
+        if step.received is not None and not step.is_fault_of_environment:
+            sender = self.history.sender(number)
+            sent = f", sent in step {sender.number}" if sender and sender.number else ""
+            return f"on {self.events.describe_receipt(step.received)}{sent}"
+        if step.rule.expiry is not None:
+            early = " early" if step.rule.expiry is Expiry.EARLY else ""
+            return f"when {step.rule.method} expires{early}{self._since_start(number)}"
+        return "as time passes" if step.rule.timing is Pace.TICK else f"through {step.step}"
+
+    def timer_start(self, number: int) -> TimerStart | None:
+        """Return the start of the timer that expires in a step, if any."""
+        timer = self.history.timer_of(self.trace[number - 1].step)
+        return None if timer is None else self.history.timer_start(timer, number - 1)
+
+    def _since_start(self, number: int) -> str:
+        start = self.timer_start(number)
+        if start is None:
+            return ""
+        since = f"step {start.number}" if start.number else "the start"
+        return f" (timer ran {start.waited} from {since})"
+
+
+def reads_state(branch: Branch) -> bool:
+    return any(value.kind in (ValueKind.CELL, ValueKind.CLOCK) for value in inputs_of(branch.deciding_values))
+
+
+def is_trivial(branch: Branch) -> bool:
+    """Return whether a condition is a bound, or only dispatches, as on a message's kind or by ``j != i``."""
+    if branch.kind is BranchKind.BOUND:
+        return True
+    if reads_state(branch):
+        return False
+    return branch.kind is BranchKind.LOOP or all(_is_dispatch(test.site.node) for test in branch.operands or [branch])
+
+
+def _is_dispatch(test: ast.AST) -> bool:
+    match test:
+        case ast.UnaryOp(ast.Not(), operand):
+            return _is_dispatch(operand)
+        case ast.Compare(ops=[ast.Eq() | ast.NotEq() | ast.Is() | ast.IsNot() | ast.In() | ast.NotIn()]):
+            return not any(isinstance(part, ast.Call) for part in ast.walk(test))
+        case ast.pattern() | ast.Call(ast.Name("isinstance")):
+            return True
+    return False
+
+
+def _is_informative(value: Value, is_direct: bool) -> bool:
+    """Return whether a value says more than the step, the condition's result and the other values do."""
+    if value.kind is ValueKind.ARGUMENT or not value.shown:
+        return False
+    if value.kind is ValueKind.MESSAGE:
+        return not value.name.isidentifier() or value.shown.isdigit()
+    if value.kind is ValueKind.LOCAL and any(source.cell and source.shown == value.shown for source in value.sources):
+        return False
+    if value.kind in (ValueKind.CALL, ValueKind.LOCAL):
+        return is_direct and value.shown not in _TRUTH_VALUES
+    return True
+
+
+def _is_part(cell: Cell, whole: Cell) -> bool:
+    return len(cell.path) > len(whole.path) and cell.overlaps(whole)
+
+
+def _place(site: Site, reader: Site | None) -> str:
+    is_same_file = reader is not None and reader.file == site.file
+    return f"line {site.line}" if is_same_file else f"{Path(site.file).name}:{site.line}"
