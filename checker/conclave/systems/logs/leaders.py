@@ -153,7 +153,10 @@ def _gap_and_cause(
         return gap, f"{old.node} was down, until {previous_end.line.clock[:8]}"
     if previous_end is not None and previous_end.why and previous_end.line.time <= fact.line.time:
         return gap, f"{old.node} {previous_end.why}"
-    return gap, f"{candidacy.node if candidacy else fact.node} heard nothing from {old.node}"
+    candidate = candidacy.node if candidacy else fact.node
+    if candidate == old.node:  # no line says why it has stopped leading, or that it has
+        return gap if candidacy or not old.is_implied else None, ""
+    return gap, f"{candidate} heard nothing from {old.node}"
 
 
 def leaders_named_by_followers(evidence: Evidence, facts: Sequence[Fact]) -> list[Fact]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import tarfile
 from pathlib import Path
 
 import pytest
@@ -74,3 +75,11 @@ def test_the_reason_for_a_demotion_is_quoted_although_no_election_follows(tmp_pa
     lines = [f"2026-01-01 10:00:0{k},000 INFO: {message}\n" for k, message in enumerate(messages)]
     (tmp_path / "patroni.log").write_text("".join(lines))
     assert explained(tmp_path).logs.notes == (f'db says "{reason}" ({tmp_path}/patroni.log:2)',)
+
+
+def test_a_leader_without_a_log_does_not_miss_itself(tmp_path: Path) -> None:
+    with tarfile.open(LOGS.parent / "archives" / "healthy.tar.xz") as archive:
+        (name,) = [name for name in archive.getnames() if name.endswith("patroni-3-leader-paused/pg1.log")]
+        (tmp_path / "pg1.log").write_bytes(archive.extractfile(name).read())
+    last = explained(tmp_path).leads[-1]
+    assert (last.gap, last.why) == (None, "")
