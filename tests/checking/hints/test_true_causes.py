@@ -102,6 +102,6 @@ STANDBY = """
 def test_a_stall_gets_one_neutral_line_whether_or_not_the_split_brain_lasts(stays):
     run = check(load_class(HEAD + STANDBY.format(stays=stays)), engine="explorer")
     assert [note for note in run.notes if "slow_links=0" in note] == [
-        "the run that violates uniqueness has a stalled link; slow_links=0 checks the algorithm on a network that is "
-        "never late"
+        "the run that violates uniqueness has a stalled link; slow_links=0 is no fix: it assumes that fault away, "
+        "and checks a network that is never late"
     ]

@@ -19,8 +19,8 @@ from conclave.semantics.traces.trace_text import join_with_and
 def name_stall(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
     if verdict.outcome is Outcome.VIOLATED and timing_of(trace.model).has_durations and count_faults(trace)[SLOW_LINKS]:
         yield Suggestion(
-            f"the run that violates {verdict.property} has a stalled link; {SLOW_LINKS}=0 checks the algorithm on a "
-            "network that is never late"
+            f"the run that violates {verdict.property} has a stalled link; {SLOW_LINKS}=0 is no fix: it assumes "
+            "that fault away, and checks a network that is never late"
         )
 
 

@@ -2,6 +2,7 @@
 
 Each public function reads one counterexample for a symptom. A remedy that only changes a decorator has a trial. One
 that adds a timeout, a duration or a call of ``restart_timer`` has none, since only the author knows what to write.
+A replay stands in for the trial of a restart, and of a message that is sent again.
 """
 
 from collections.abc import Iterator, Mapping
@@ -16,17 +17,27 @@ from conclave.checking.timing.races import TimedRun
 from conclave.checking.timing.unordered import find_overtaking, is_heartbeat, is_users
 from conclave.checking.timing.urgency import has_clock
 from conclave.checking.timing.without_durations import declared_timeouts
+from conclave.engines.counterexamples.blame import FaultEvents
+from conclave.engines.counterexamples.causality import with_values
+from conclave.engines.counterexamples.counterfactual import Counterfactual, cells_in_transit
+from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.classes.marks import mark_value
 from conclave.language.classes.referenced_names import names_in_user_code
+from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
+from conclave.language.properties import Property
 from conclave.language.rules import Fairness, Pace, RuleKind
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timers import has_instants
+from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.arrows import MessageOutcome
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
 
 _PROGRESS = ("agreement", "no stuck state", "termination", "recovery", "no dead end")
+_REPLAY_SECONDS = 0.5
 _SPLIT_VOTE = "in the loop, nodes time out together again and again, as in a split vote"
 _HEARTBEATS = (
     "let the leader send heartbeats from a @timeout(after=...), keep a longer one running at each follower, and call "
@@ -37,6 +48,15 @@ _HEARTBEATS = (
 def _redecorated(model: Model, changes: Mapping[str, Mapping[str, Any]]) -> Change:
     marks = ((name, replace(mark_value(type(model), name), **fields)) for name, fields in changes.items())
     return Change(marks=tuple(marks))
+
+
+def _counterfactual(verdict: Verdict, trace: Trace) -> Counterfactual | None:
+    selection = select_properties(trace.model, [verdict.property])
+    targets: dict[str, Property | Formula] = {prop.name: prop for prop in selection.states}
+    targets |= {prop.name: resolve_atoms(trace.model, formula) for prop, formula in selection.temporal}
+    if verdict.property not in targets:
+        return None
+    return Counterfactual(trace, targets[verdict.property], seconds=_REPLAY_SECONDS)
 
 
 def break_ties(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
@@ -87,7 +107,8 @@ def restart_timers(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugg
         return
     if count_faults(trace).keys() - {"crashes"}:  # the node may have had a reason
         return
-    if desertion := next(TimedRun(trace).desertions(), None):
+    trials = _counterfactual(verdict, trace)
+    if trials and (desertion := next(TimedRun(trace).harmful_desertions(trials), None)):
         rule = desertion[1].timeout.rule
         keys = [parameter.name for parameter in rule.parameters if not parameter.is_random]
         yield Suggestion(
@@ -105,13 +126,33 @@ def add_timeout(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggest
     last = trace.states[-1]
     live = live_nodes(trace, last)
     followed = {view(trace, state, "leader_of", i) for state in lasting_states(trace) for i in live}
-    if live and followed <= {*trace.nodes} - {*live}:
+    names = names_in_user_code(type(result.model))
+    may_have_heartbeats = "restart_timer" in names or has_instants(trace.model)
+    if not may_have_heartbeats and live and followed <= {*trace.nodes} - {*live}:
         yield Suggestion(f"all live nodes follow a leader that is down. To notice that, {_HEARTBEATS}")
-    elif followed & {*live} and "suspects" in names_in_user_code(type(result.model)):
+    elif not may_have_heartbeats and followed & {*live} and "suspects" in names:
         problem = "a node follows one that is up but no longer leads, for which suspects is false"
         yield Suggestion(f"{problem}. To notice that, {_HEARTBEATS}")
-    elif trace.loop_start == len(trace) and any(step.sent for step in trace) and view(trace, last, "majority_is_up"):
+    elif trace.loop_start == len(trace) and (message := _describe_missing_message(verdict, trace)):
         yield Suggestion(
-            "the nodes wait forever. Add a @timeout(after=...) that starts the election again while a node waits, and "
-            "lasts longer than an election"
+            f"the nodes wait forever, but this run recovers if {message} is sent again. Add a @timeout(after=...) "
+            "that tries again while a node waits"
         )
+
+
+def _describe_missing_message(verdict: Verdict, trace: Trace) -> str:
+    """Name a lost message between live processes that leads from the last state to the goal, or return ""."""
+    trials = _counterfactual(verdict, trace)
+    if trials is None:
+        return ""
+    faults = FaultEvents(trace)
+    last = trace.states[-1]
+    for arrow in faults.arrows:
+        message = arrow.message
+        ends = (message.source, message.target)
+        is_cut = faults.is_unreachable(last, *ends) or any(faults.is_down(last, end) for end in ends)
+        if is_cut or arrow.outcome in (MessageOutcome.RECEIVED, MessageOutcome.UNDERWAY):
+            continue
+        if trials.is_prevented_from(with_values(last, cells_in_transit(trace.model, message)), len(trace)):
+            return faults.describe_message(message)
+    return ""

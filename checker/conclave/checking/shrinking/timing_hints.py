@@ -38,4 +38,7 @@ def _describe_need(trace: Trace, name: str, search: VariantSearch, budget: str) 
     if fewer is None or fewer.outcome is not Outcome.HOLDS:
         return ""
     faults = plural(needed, "slow link" if budget == SLOW_LINKS else "early timeout")
-    return f"The violation needs {faults}; the property holds{fewer.limit_qualifier} with {budget}={needed - 1}."
+    return (
+        f"The violation needs {faults}; the property holds{fewer.limit_qualifier} with {budget}={needed - 1}, "
+        f"which assumes {'that fault' if needed == 1 else 'one of them'} away."
+    )

@@ -71,14 +71,13 @@ class TimedRun:
 
     def describe_desertion(self, trials: Counterfactual) -> str:
         """Name an expiry without which the violation does not occur, and that a live leader has not prevented."""
-        for step, timer, followed in self.desertions():
-            if trials.is_prevented_from(set_back(self._interpreter, step.before, timer), step.number):
-                name = Step(timer.timeout.rule.name, timer.arguments)
-                waited = self._moment(step.before).waited(timer) * self._clock.resolution
-                return (
-                    f"In step {step.number}, {name} expires after {waited}: {node_name(self._model, followed)} leads, "
-                    "but has not restarted it in that time."
-                )
+        for step, timer, followed in self.harmful_desertions(trials):
+            name = Step(timer.timeout.rule.name, timer.arguments)
+            waited = self._moment(step.before).waited(timer) * self._clock.resolution
+            return (
+                f"In step {step.number}, {name} expires after {waited}: {node_name(self._model, followed)} leads, "
+                "but has not restarted it in that time."
+            )
         return ""
 
     def _leaders(self, state: State) -> list[Plain]:
@@ -88,8 +87,8 @@ class TimedRun:
             self._interpreter.evaluate(lambda m: [i for i in m.Node if m.is_alive(i) and m.is_leader(i)], state)
         )
 
-    def desertions(self) -> Iterator[tuple[TraceStep, RuleTimer, Plain]]:
-        """Yield the expiries by which a node gives up a live leader, each with that leader."""
+    def harmful_desertions(self, trials: Counterfactual) -> Iterator[tuple[TraceStep, RuleTimer, Plain]]:
+        """Yield the expiries by which a node gives up a live leader, with that leader, if a restart would help."""
         if getattr(type(self._model), "leader_of", None) is Election.leader_of:
             return
         for step, timer in self._expiries:
@@ -97,7 +96,8 @@ class TimedRun:
             if not leaders or timer.node is None or step.state is None:
                 continue
             before, after = (self._followed(state, step.actor) for state in (step.before, step.state))
-            if before in leaders and after != before:
+            restarted = set_back(self._interpreter, step.before, timer)
+            if before in leaders and after != before and trials.is_prevented_from(restarted, step.number):
                 yield step, timer, before
 
     def _followed(self, state: State, node: Plain) -> Plain:

@@ -31,6 +31,7 @@ from conclave.semantics.traces.trace import Trace, TraceStep
 LATENCY = "latency"
 LATE_MESSAGE = "late message"
 REST = "rest of"
+DELAY = "delay of"
 
 _MAX_FURTHER_STEPS = 120
 """Bounds the time of an explanation. An event that comes later gets no sum."""
@@ -133,7 +134,7 @@ class Chains:
         if self.times[step.number] > self.times[step.number - 1]:
             return self._start_of_lease(step, earlier)
         enabling = (one.number for one in earlier if self._interpreter.perform(one.before, step.step) is None)
-        return next(enabling, 0), f"delay of {step.rule.name}", None
+        return next(enabling, 0), f"{DELAY} {step.rule.name}", None
 
     def _starts(self, step: TraceStep, timer: RuleTimer) -> bool:
         assert step.state is not None
@@ -147,7 +148,8 @@ class Chains:
 
             if origin := origin_of_passed_instant(self._interpreter, self._trace, tick):
                 return *origin, None
-        ended = {change.place: change.variable for change in tick.changes if change.after == "0"}
+        changes = (change for change in tick.changes if change.variable not in self._timing.variables)
+        ended = {change.place: change.variable for change in changes if change.after == "0"}
         for step in earlier:
             for change in step.changes if step.rule.timing is not tick.rule.timing else ():
                 if change.place in ended:
@@ -155,7 +157,9 @@ class Chains:
         return 0, next(iter(ended.values()), "waiting"), None
 
 
-def continued(trace: Trace, is_goal: Callable[[State], bool], held: RuleTimer | None = None) -> Trace | None:
+def continued(
+    trace: Trace, is_goal: Callable[[State], bool], held: RuleTimer | None = None, max_steps: int = _MAX_FURTHER_STEPS
+) -> Trace | None:
     """Go on to a goal, without a fault, and with each step as late as it may be.
 
     held: a timer that is set back to one tick before each step. The result is then no run of the model.
@@ -173,7 +177,7 @@ def continued(trace: Trace, is_goal: Callable[[State], bool], held: RuleTimer | 
         state = state if held is None else set_back(interpreter, state, held, ticks=1)
         outcomes = (interpreter.perform(state, step) for step in _latest_steps(interpreter, state, held))
         options = {one.state: one for one in outcomes if one is not None and one.state is not None}
-        if not options or len(steps) == len(trace) + _MAX_FURTHER_STEPS:
+        if not options or len(steps) == len(trace) + max_steps:
             return None
         after = max(options, key=is_goal)
         steps.append(trace_step(trace.model, rules[options[after].step.rule], len(steps) + 1, state, options[after]))

@@ -6,7 +6,8 @@ the most specific one that ``counterfactual.py`` confirms is reported. Start wit
 """
 
 import re
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from dataclasses import replace
 from functools import cache
 from itertools import combinations, islice, product
 from operator import attrgetter
@@ -41,7 +42,7 @@ MAX_JOINT_FAULTS = 4
 """Number of faults that may be blamed jointly if no single fault is a cause."""
 
 MAX_MESSAGES = 4
-"""Number of lost messages to test one by one."""
+"""Number of lost messages, or of links with some, to test one by one."""
 
 
 class FaultEvents:
@@ -124,8 +125,9 @@ class FaultEvents:
 
         return f"{self.describe_message(arrow.message)} is lost {self.wording.during(arrow.end)}{cause}"
 
-    def describe_losses(self, fault: TraceStep, event: TraceStep) -> str:
-        """Say what a crash or a partition loses up to ``event``, on one link, preferably of the event's node."""
+    def lost_by(self, fault: TraceStep) -> list[Arrow]:
+        """Return the messages that a crash or a partition loses."""
+        end = len(self.trace) + 1
 
         def is_cut(state: State | None, ends: tuple[Plain, ...]) -> bool:
             return self.is_down(state, ends[1]) or self.is_unreachable(state, *ends)
@@ -133,18 +135,18 @@ class FaultEvents:
         @cache
         def cut_until(*ends: Plain) -> int:
             """Return the number of the first step after which the fault does not cut a link."""
-            later = () if is_cut(fault.before, ends) else self.trace[fault.number - 1 : event.number]
-            return next((step.number for step in later if not is_cut(step.state, ends)), event.number if later else 0)
+            later = () if is_cut(fault.before, ends) else self.trace[fault.number - 1 :]
+            return next((step.number for step in later if not is_cut(step.state, ends)), end if later else 0)
 
         gone = (arrow for arrow in self.arrows if arrow.outcome in (MessageOutcome.DROPPED, MessageOutcome.VANISHED))
-        lost = [a.message for a in gone if fault.number <= (a.end or 0) < cut_until(a.message.source, a.message.target)]
-        if not lost:
-            return ""
-        last = max(reversed(lost), key=lambda message: (message.target == event.actor, message.source == event.actor))
-        count = sum(link_of(self.model, message) == link_of(self.model, last) for message in lost)
-        if count == 1:
-            return f", so {self.describe_message(last)} is lost"
-        return f", so {count} messages from {self.name(last.source)} to {self.name(last.target)} are lost"
+        return [a for a in gone if fault.number <= (a.end or 0) < cut_until(a.message.source, a.message.target)]
+
+    def describe_losses(self, arrows: Sequence[Arrow]) -> str:
+        """Say that some messages of one link are lost."""
+        first = arrows[0].message
+        if len(arrows) == 1:
+            return f"{self.describe_message(first)} is lost"
+        return f"{len(arrows)} messages from {self.name(first.source)} to {self.name(first.target)} are lost"
 
     def describe_reordering(self, arrow: Arrow) -> str:
         """Describe that a message is duplicated or overtakes another, or return "" if neither is the case."""
@@ -269,8 +271,8 @@ class BlameAnalysis:
 
     def explanations(self) -> list[str]:
         """Return the confirmed explanations, most informative first."""
-        causes = [[hypothesis] for hypothesis in self._link_hypotheses()]
-        causes += [list(self.fault_hypotheses(step)) for step in self.fault_steps()]
+        causes: list[Iterable[Hypothesis]] = [[hypothesis] for hypothesis in self._link_hypotheses()]
+        causes += map(self.fault_hypotheses, self.fault_steps())
         for arrow in filter(self.faults.overtaken, self.faults.arrows):
             in_order = deliver_in_order(self.faults, arrow)
             causes.append([Hypothesis(self.faults.describe_reordering(arrow), (in_order,))])
@@ -300,9 +302,9 @@ class BlameAnalysis:
     def remaining_faults(self, reported: Collection[int]) -> list[str]:
         """Explain the faults that are not in ``reported``."""
         remaining = [step for step in self.fault_steps() if step.number not in reported]
-        return self._confirmed([list(self.fault_hypotheses(step)) for step in remaining])
+        return self._confirmed(map(self.fault_hypotheses, remaining))
 
-    def _confirmed(self, causes: Sequence[Sequence[Hypothesis]]) -> list[str]:
+    def _confirmed(self, causes: Iterable[Iterable[Hypothesis]]) -> list[str]:
         """Return the first confirmed explanation of each cause, dropping those that another one contains."""
         prevents = self.counterfactual.is_prevented_by
         firsts = (next((text for text, tests in cause if prevents(*tests)), "") for cause in causes)
@@ -326,7 +328,6 @@ class BlameAnalysis:
         faults = self.faults
         number = step.number
         without = Intervention(without=frozenset({number}))
-        losses = faults.describe_losses(step, event or self.trace[-1])
 
         lost = [a for a in faults.arrows if a.outcome not in (MessageOutcome.RECEIVED, MessageOutcome.UNDERWAY)]
         action = (step.rule.at_head or step.rule).action
@@ -344,15 +345,18 @@ class BlameAnalysis:
             yield from self._erasures(step, party)
             if not self.counterfactual.is_invariant:
                 yield from self._crash_hypotheses(step, party, lost)
-            if faults.is_down(self.trace.states[-1], party):
-                losses = ""  # it could not have acted on them anyway
-            yield Hypothesis(faults.describe_downtime(party, number) + losses, (without,))
+            downtime = faults.describe_downtime(party, number)
+            if not faults.is_down(self.trace.states[-1], party):  # else it could not have acted on a message anyway
+                yield from self._loss_hypotheses(step, downtime, event)
+            yield Hypothesis(downtime, (without,))
         elif party is not None:
             yield Hypothesis(f"{faults.name(party)} restarts {faults.wording.during(number)}", (without,))
         elif step.actor is not None and faults.is_paused(step.state, step.actor):
             yield Hypothesis(faults.describe_pause(step.actor, number), (without,))
 
-        yield from (Hypothesis(text + losses, (without,)) for text in faults.describe_new_faults(step, step.before))
+        for text in faults.describe_new_faults(step, step.before):
+            yield from self._loss_hypotheses(step, text, event)
+            yield Hypothesis(text, (without,))
         if step.rule.expiry in (Expiry.EARLY, Expiry.TOGETHER) and step.actor is not None:
             how = "early" if step.rule.expiry is Expiry.EARLY else "together with another"
             text = f"{faults.name(step.actor)} times out {how} {faults.wording.during(number)}"
@@ -368,6 +372,29 @@ class BlameAnalysis:
             summary = (step.rule.function.__doc__ or "").strip().partition("\n")[0].partition(". ")[0].rstrip(".")
             meaning = f' ("{summary}")' if summary else ""
             yield Hypothesis(f"the fault {step.step} happens {faults.wording.during(number)}{meaning}", (without,))
+
+    def _loss_hypotheses(self, fault: TraceStep, text: str, event: TraceStep | None) -> Iterator[Hypothesis]:
+        """Yield the fault with the losses on one link, if delivering only those messages prevents the violation.
+
+        A node that is down cannot receive, so each test omits the fault and loses the other messages anyway.
+        """
+        without = Intervention(without=frozenset({fault.number}))
+        lost = self.faults.lost_by(fault)
+        if not lost or not self.counterfactual.is_prevented_by(without):
+            return
+        if not self.counterfactual.persists_with(replace(without, lost=tuple(lost))):
+            return  # the fault does its harm in another way
+
+        event = event or self.trace[-1]
+        by_link: dict[StatePath, list[Arrow]] = {}
+        for arrow in lost:
+            if arrow.sent < event.number:
+                by_link.setdefault(link_of(self.trace.model, arrow.message), []).append(arrow)
+        groups = sorted(by_link.values(), key=lambda arrows: arrows[0].message.target != event.actor)
+        for arrows in groups[:MAX_MESSAGES]:
+            delivered = replace(without, lost=tuple(arrow for arrow in lost if arrow not in arrows))
+            if self.counterfactual.is_prevented_by(delivered):
+                yield Hypothesis(f"{text}, so {self.faults.describe_losses(arrows)}", (without, delivered))
 
     def _erasures(self, crash: TraceStep, party: Plain) -> Iterator[Hypothesis]:
         """Yield the variables that a party has lost when it is up again: those that matter alone, or else all."""
@@ -412,16 +439,13 @@ class BlameAnalysis:
             elif self._is_loss_sufficient(crash, party, arrow):
                 yield Hypothesis(faults.describe_loss(arrow), (without,))
 
-    def _lost_anyway(self, crash: int, arrow: Arrow) -> Intervention:
-        """Return an intervention that removes the crash but still loses the message."""
-        return Intervention(frozenset({crash}), frozen={arrow.sent: (link_of(self.trace.model, arrow.message),)})
-
     def _is_loss_sufficient(self, crash: TraceStep, party: Plain, arrow: Arrow) -> bool:
         """Return whether the party stays down until the message is lost, and that loss alone causes the violation."""
         assert arrow.end is not None
         states = self.trace.states[crash.number : arrow.end + 1]
         is_still_down = crash.number < arrow.end and all(self.faults.is_down(state, party) for state in states)
-        return is_still_down and not self.counterfactual.is_prevented_by(self._lost_anyway(crash.number, arrow))
+        lost_anyway = Intervention(without=frozenset({crash.number}), lost=(arrow,))
+        return is_still_down and self.counterfactual.persists_with(lost_anyway)
 
     def _link_hypotheses(self) -> Iterator[Hypothesis]:
         """Yield a hypothesis for each pair of nodes that is never connected but could have been."""

@@ -15,16 +15,19 @@ from time import thread_time
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError
-from conclave.engines.counterexamples.causality import StatePath
+from conclave.engines.counterexamples.causality import StatePath, link_of
 from conclave.engines.counterexamples.continuation import Goal, Schedule, attains, eager_schedule, loop_schedule
 from conclave.engines.counterexamples.rerun import Rerun, RunPoint
 from conclave.language.data.counters import normal_form, reset_dead_counters
+from conclave.language.data.types import Plain
 from conclave.language.formulas.formula import Always, Formula, is_ctl, is_propositional
 from conclave.language.model import Model, State
 from conclave.language.properties import Property, Scope
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.interpreter import Interpreter, Message
 from conclave.semantics.interpreter.swarm import run_without_faults
 from conclave.semantics.results.refutation import holds_at_end
+from conclave.semantics.traces.arrows import Arrow
 from conclave.semantics.traces.replay import ReplayError, replay
 from conclave.semantics.traces.step_properties import EveryStep
 from conclave.semantics.traces.trace import Trace
@@ -43,6 +46,7 @@ class Intervention:
     deliver_before: by step number, a message to deliver before that step.
     frozen: by step number, the locations that the step must leave unchanged.
     initial: a replacement for the initial state, or for the state after the ``skipped`` first steps.
+    lost: the messages that stay lost, although the fault that loses them is omitted.
     """
 
     without: frozenset[int] = frozenset()
@@ -50,12 +54,24 @@ class Intervention:
     frozen: Mapping[int, tuple[StatePath, ...]] = field(default_factory=dict)
     initial: State | None = None
     skipped: int = 0
+    lost: tuple[Arrow, ...] = ()
 
     def unchanged_steps(self, length: int) -> int:
         """Return how many steps at the beginning of a trace of this length stay as they are."""
         if self.initial is not None:
             return self.skipped
-        return max(min((*self.without, *self.deliver_before, *self.frozen), default=length + 1) - 1, 0)
+        changed = (*self.without, *self.deliver_before, *self.frozen, *(arrow.sent for arrow in self.lost))
+        return max(min(changed, default=length + 1) - 1, 0)
+
+
+def cells_in_transit(model: Model, message: Message) -> dict[StatePath, Plain]:
+    """Return the cells that sending a message on an empty link changes, with their new values."""
+    link = link_of(model, message)
+    cells: dict[StatePath, Plain] = {link: (message.content,)}
+    timed = timing_of(model).links.get(message.network)
+    if timed is not None and timed.ages:
+        cells[list(model.variables).index(timed.ages), *link[1:]] = (0,)
+    return cells
 
 
 class Counterfactual:
@@ -75,6 +91,7 @@ class Counterfactual:
         self._interpreter = Interpreter(trace.model)
         self.until = thread_time() + seconds
         self._replays: dict[str, list[RunPoint] | None] = {}
+        self._outcomes: dict[str, bool | None] = {}
 
     @property
     def is_invariant(self) -> bool:
@@ -121,9 +138,20 @@ class Counterfactual:
 
     def is_prevented_by(self, *interventions: Intervention) -> bool:
         """Return whether each of the interventions prevents the violation."""
-        with suppress(ConclaveError, ReplayError):
-            return bool(interventions) and all(self._satisfies(self.replay_with(i)) for i in interventions)
-        return False
+        return bool(interventions) and all(map(self._prevents, interventions))
+
+    def persists_with(self, intervention: Intervention) -> bool:
+        """Return whether the changed run violates the property, too."""
+        return self._prevents(intervention) is False
+
+    def _prevents(self, intervention: Intervention) -> bool | None:
+        """Return whether the changed run satisfies the property, or None if the test is inconclusive."""
+        if (key := repr(intervention)) not in self._outcomes:
+            self._outcomes[key] = None
+            with suppress(ConclaveError, ReplayError):
+                if run := self.replay_with(intervention):
+                    self._outcomes[key] = self._satisfies(run)
+        return self._outcomes[key]
 
     def is_prevented_from(self, state: State, number: int) -> bool:
         """Return whether the violation, or the setback of this round, is avoided if a step leads to ``state``."""
@@ -163,7 +191,9 @@ class Counterfactual:
                 if early := intervention.deliver_before.get(step.number):
                     run.take(s for s in run.deliveries(early) if s.arguments[2].value == early.content)
                 if step.number not in intervention.without:
-                    run.repeat(step, intervention.frozen.get(step.number, ()))
+                    lost = (arrow.message for arrow in intervention.lost if arrow.sent == step.number)
+                    links = [cell for message in lost for cell in cells_in_transit(self.trace.model, message)]
+                    run.repeat(step, (*intervention.frozen.get(step.number, ()), *links))
             while self.is_invariant and run.take(run.due_steps()):
                 pass  # The violation may come later in the same instant.
             return run.points
@@ -176,9 +206,7 @@ class Counterfactual:
             raise ReplayError("the time for trials is over")
         return self._normalize(state, reset_dead_counters)
 
-    def _satisfies(self, run: list[RunPoint] | None) -> bool:
-        if run is None:
-            return False
+    def _satisfies(self, run: list[RunPoint]) -> bool:
         if self.is_invariant:
             return len(self.trace) > 0 and not any(self.is_bad(new.state, old.state) for old, new in pairwise(run))
 

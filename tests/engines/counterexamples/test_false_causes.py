@@ -1,0 +1,177 @@
+"""*Why* and the advice name no message, race or timeout that is beside the point by construction."""
+
+import pytest
+
+from conclave import Election, Map, Network, Optional, Param, Var, check, receive, rule, timeout, when
+
+Node = Election.Node
+
+
+class Flags(Election):
+    latency = Param(5)
+    slow_links = Param(0)
+    leads = Map(Node, bool)
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+
+def why(model, **parameters):
+    return check(model, properties="uniqueness", engine="explorer", **parameters).verdict("uniqueness").why
+
+
+class Deputy(Flags):
+    """Nodes 0 and 2 greet node 1, which heeds only the chief."""
+
+    chief = Param(0)
+    has_greeted = Map(Node, bool)
+    is_beaten = Var(bool)
+    net = Network(Node, carries=None)
+
+    @rule(i=Node, prompt=True)
+    def greet(self, i):
+        when(i != 1 and not self.has_greeted[i])
+        self.has_greeted[i] = True
+        self.leads[i] = i == self.chief
+        self.net.send(i, 1, None)
+
+    @receive(net)
+    def on_greeting(self, i, sender, message):
+        if sender == self.chief:
+            self.is_beaten = True
+
+    @timeout(i=Node, after=100)
+    def win(self, i):
+        when(i == 1 and all(self.has_greeted[j] for j in (0, 2)) and not self.is_beaten)
+        self.leads[i] = True
+
+
+@pytest.mark.parametrize("chief", [0, 2])
+@pytest.mark.parametrize(
+    "faults", [{"crashes": 1, "restarts": 1}, {"partitions": 1}, {"partitions": 1, "order": "any"}], ids=str
+)
+def test_the_lost_message_is_the_one_that_would_be_heeded(chief, faults):
+    assert f"so the message from node {chief} to node 1 is lost" in why(Deputy, chief=chief, **faults)
+
+
+class Rivals(Flags):
+    """Each node leads after its patience, unless the other has announced itself."""
+
+    n = Param(2)
+    stagger = Param(0)
+    is_beaten = Map(Node, bool)
+    net = Network(Node, carries=None)
+
+    @timeout(i=Node, after=lambda m, i: 100 + i * m.stagger)
+    def win(self, i):
+        when(not self.leads[i] and not self.is_beaten[i])
+        self.leads[i] = True
+        self.net.send(i, 1 - i, None)
+
+    @receive(net)
+    def on_claim(self, i, sender, message):
+        self.is_beaten[i] = True
+
+
+def test_one_duration_does_not_race_against_itself():
+    assert "can take" not in why(Rivals)
+    assert "can take 105 (win 100 + latency 5)" in why(Rivals, stagger=3)
+
+
+class Collector(Deputy):
+    @timeout(i=Node, after=3)
+    def win(self, i):
+        when(i == 1)
+        self.leads[i] = not self.is_beaten
+
+
+def test_a_timer_races_against_a_message_that_does_not_stop_it():
+    assert "after 3 (win), but the message from node 0, which would make that harmless, can take 5" in why(Collector)
+
+
+class Thief(Flags):
+    """Node 1 takes the lock without a look, and node 0 resigns periodically, only to lead again at once."""
+
+    n = Param(2)
+    is_final = Param(False)
+    has_resigned = Var(bool)
+
+    @rule(prompt=True)
+    def lead(self):
+        when(not self.leads[0] and not (self.is_final and self.has_resigned))
+        self.leads[0] = True
+
+    @timeout(after=50)
+    def resign(self):
+        self.has_resigned = True
+        self.leads[0] = False
+
+    @timeout(after=30)
+    def steal(self):
+        self.leads[1] = True
+
+
+@pytest.mark.parametrize("is_final", [False, True])
+def test_the_end_of_a_violation_is_a_race_only_if_waiting_for_it_helps(is_final):
+    assert ("can take 50 (resign)" in why(Thief, is_final=is_final)) == is_final
+
+
+class Asker(Flags):
+    """Node 0 asks once, and leads on the answer. If it is impatient, it ignores a late one."""
+
+    n = Param(2)
+    is_impatient = Param(False)
+    is_waiting = Var(Optional(bool))
+    net = Network(Node, carries=None)
+
+    @rule(prompt=True)
+    def ask(self):
+        when(self.is_waiting is None)
+        self.is_waiting = True
+        self.net.send(0, 1, None)
+
+    @timeout(after=20)
+    def give_up(self):
+        when(self.is_impatient and self.is_waiting is True)
+        self.is_waiting = False
+
+    @receive(net)
+    def on_message(self, i, sender, message):
+        if i == 1:
+            self.net.send(1, 0, None)
+        elif self.is_waiting is True:
+            self.leads[0] = True
+
+
+@pytest.mark.parametrize(("fault", "is_impatient"), [("slow_links", True), ("losses", True), ("losses", False)])
+def test_another_timeout_is_advised_only_if_sending_again_helps(fault, is_impatient):
+    result = check(Asker, properties="termination", engine="explorer", is_impatient=is_impatient, **{fault: 1})
+    assert any("Add a @timeout" in note for note in result.notes) != is_impatient
+    assert ("assumes that fault away" in result.violated["termination"].why) == (fault == "slow_links")
+
+
+class Unhurried(Flags):
+    """Node 0 may take over at any time, so no patience of node 1 outlasts its announcement."""
+
+    n = Param(2)
+    is_beaten = Var(bool)
+    net = Network(Node, carries=None)
+
+    @rule
+    def take_over(self):
+        when(not self.leads[0] and not self.leads[1])
+        self.leads[0] = True
+        self.net.send(0, 1, None)
+
+    @receive(net)
+    def on_claim(self, i, sender, message):
+        self.is_beaten = True
+
+    @timeout(after=100)
+    def win(self):
+        when(not self.is_beaten)
+        self.leads[1] = True
+
+
+def test_no_timer_races_against_a_step_without_a_deadline():
+    assert "can take" not in why(Unhurried)
