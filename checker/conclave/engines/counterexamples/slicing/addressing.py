@@ -1,0 +1,193 @@
+"""Reads from the source which steps and messages can lead to a line that the run has not executed.
+
+The answers only choose what to look at. If the source leaves a question open, every step or message fits.
+"""
+
+import ast
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from typing import Any
+
+from conclave.base.errors import ModelMistake
+from conclave.engines.counterexamples.slicing.events import Effect, Site
+from conclave.engines.counterexamples.slicing.possible_effects import EffectKind, PossibleEffect
+from conclave.engines.counterexamples.slicing.rewriting import is_authored
+from conclave.language.data.data_types import UnionType
+from conclave.language.data.types import Plain
+from conclave.language.model import Model
+from conclave.semantics.frontend.source import FunctionSource, source_of
+from conclave.semantics.interpreter.instrumented import user_functions
+
+ANY = object()
+"""A key whose value does not matter."""
+
+_KindTest = tuple[set[str], bool]
+"""Some kinds of messages, and whether a message has to be of one of them or of none."""
+
+
+class Addressing:
+    def __init__(self, model: Model) -> None:
+        self._model = model
+        self._sources: list[FunctionSource] = []
+        for function in filter(is_authored, user_functions(type(model))):
+            with suppress(ModelMistake):  # a function without source has no lines
+                self._sources.append(source_of(function))
+        self._state_names = {name for source in self._sources for name in _names_of_state(source.tree)}
+        carried = (links.carries for links in model.networks.values())
+        self._classes = {
+            one.cls.__name__ for union in carried if isinstance(union, UnionType) for one in union.variants
+        }
+
+    def arguments(self, line: PossibleEffect, keys: Sequence[Plain]) -> dict[str, Plain] | None:
+        """Return the arguments with which a rule's line has these keys, or None if it always has others.
+
+        The keys are the indices of a write, the ends of a send, or the arguments of a timer.
+        """
+        names = {*line.rule.message_names[:2], *(parameter.name for parameter in line.rule.parameters)}
+        arguments: dict[str, Plain] = {}
+        for expression, key in zip(_keys_of(line), keys, strict=False):
+            if key is ANY:
+                continue
+            match self._passed(expression, (*line.callers, line.site)):
+                case ast.Name(name) if name in names and arguments.setdefault(name, key) != key:
+                    return None
+                case ast.Constant(value) if value != key:
+                    return None
+                case ast.Attribute(ast.Name("self"), name) if name not in self._model.variables:
+                    if getattr(self._model, name, key) != key:
+                        return None
+        return arguments
+
+    def can_trigger(self, send: PossibleEffect | Effect, line: PossibleEffect) -> bool:
+        """Return whether the kind of message that ``send`` sends can lead a handler to ``line``."""
+        content = _call_arguments(send.site.node)[2:]
+        kinds = {kind for part in content for kind in self._kinds_sent(part, (*send.callers, send.site))}
+        if not kinds:
+            return True
+        tests = list(self._kind_tests(line))
+        kinds = kinds.difference(*(tested for tested, is_required in tests if not is_required))
+        return bool(kinds) and all(kinds & tested for tested, is_required in tests if is_required)
+
+    def awaited(self, line: PossibleEffect) -> set[str]:
+        """Return the kinds of messages for which a handler has this line."""
+        required = (tested for tested, is_required in self._kind_tests(line) if is_required)
+        return min(required, key=len, default=set())
+
+    def is_dispatch(self, test: ast.AST) -> bool:
+        """Return whether a condition only tells kinds of messages apart."""
+        return any(self._tests_in(test, True)) and any(self._tests_in(test, False))
+
+    def _reads_model(self, expression: ast.AST) -> bool:
+        return not self._state_names.isdisjoint(_names_in(expression))
+
+    def _function_around(self, site: Site) -> FunctionSource | None:
+        return next((one for one in self._sources if one.file == site.file and _spans(one.tree, site.line)), None)
+
+    def _passed(self, expression: ast.AST, stack: Sequence[Site]) -> ast.AST | None:
+        """Follow a parameter of the innermost helper to the expression that is passed for it."""
+        if not isinstance(expression, ast.Name) or len(stack) == 1 or expression.id.isupper():
+            return expression
+        argument = self._argument(expression.id, stack)
+        return None if argument is None else self._passed(argument, stack[:-1])
+
+    def _argument(self, name: str, stack: Sequence[Site]) -> ast.AST | None:
+        function = self._function_around(stack[-1])
+        if function is None or len(stack) == 1 or not isinstance(call := stack[-2].node, ast.Call):
+            return None
+        is_method = isinstance(call.func, ast.Attribute)
+        given = dict(zip(function.parameters[is_method:], call.args, strict=False))
+        return next((keyword.value for keyword in call.keywords if keyword.arg == name), given.get(name))
+
+    def _kinds_sent(self, content: ast.AST, stack: Sequence[Site]) -> Iterator[str]:
+        yield from self._kinds_in(content)
+        for node in ast.walk(content):
+            if isinstance(node, ast.Name) and (argument := self._argument(node.id, stack)):
+                yield from self._kinds_sent(argument, stack[:-1])
+
+    def _kinds_in(self, node: ast.AST) -> set[str]:
+        """Return the strings, named constants and classes of messages of which a value is made."""
+        match node:
+            case ast.Constant(str(kind)):
+                return {kind}
+            case ast.Name(name) | ast.Attribute(attr=name) if name.isupper() or name in self._classes:
+                return {name}
+            case ast.Compare():
+                return set()
+        return {kind for child in ast.iter_child_nodes(node) for kind in self._kinds_in(child)}
+
+    def _kind_tests(self, line: PossibleEffect) -> Iterator[_KindTest]:
+        for site in (*line.callers, line.site):
+            function = self._function_around(site)
+            if function is not None and isinstance(function.tree, ast.FunctionDef):
+                yield from self._tests_before(function.tree.body, site.line)
+
+    def _tests_before(self, block: Sequence[ast.stmt], line: int) -> Iterator[_KindTest]:
+        """Yield the tests that a message passes on its way through a block to a line."""
+        for statement in (statement for statement in block if statement.lineno <= line):
+            match statement:
+                case ast.If(test, body, orelse) if _spans(statement, line):
+                    is_in_body = any(_spans(inner, line) for inner in body)
+                    yield from self._tests_in(test, is_in_body)
+                    yield from self._tests_before(body if is_in_body else orelse, line)
+                case ast.If(test, [*_, ast.Return()]):
+                    yield from self._tests_in(test, False)
+                case ast.Expr(ast.Call(ast.Name("when"), [test])):
+                    yield from self._tests_in(test, True)
+                case ast.Match(subject, cases):
+                    for case in (case for case in cases if any(_spans(inner, line) for inner in case.body)):
+                        yield from () if self._reads_model(subject) else self._tests_in(case.pattern, True)
+                        yield from self._tests_before(case.body, line)
+
+    def _tests_in(self, test: ast.AST, result: bool) -> Iterator[_KindTest]:
+        """Yield what the result of a condition implies about the kind of the message."""
+        match test:
+            case ast.BoolOp(operator, operands) if isinstance(operator, ast.And) == result:
+                for operand in operands:
+                    yield from self._tests_in(operand, result)
+            case ast.UnaryOp(ast.Not(), operand):
+                yield from self._tests_in(operand, not result)
+            case ast.Compare(left, [operator], [right]) if not self._reads_model(left) and (
+                kinds := self._kinds_in(right)
+            ):
+                if isinstance(operator, ast.Eq | ast.Is | ast.In):
+                    yield kinds, result
+                elif isinstance(operator, ast.NotEq | ast.IsNot | ast.NotIn):
+                    yield kinds, not result
+            case ast.Call(ast.Name("isinstance")) | ast.pattern() if kinds := self._kinds_in(test):
+                yield kinds, result
+
+
+def _keys_of(line: PossibleEffect) -> list[ast.expr]:
+    if line.kind is EffectKind.SEND:
+        return _call_arguments(line.site.node)[:2]
+    if line.kind is EffectKind.RESTART:
+        return _call_arguments(line.site.node)[1:]
+    for node in ast.walk(line.site.node):  # the targets of an assignment come first
+        keys: list[ast.expr] = []
+        while isinstance(node, ast.Subscript):
+            keys.insert(0, node.slice)
+            node = node.value
+        if isinstance(node, ast.Attribute) and node.attr == line.name:
+            return keys
+    return []
+
+
+def _call_arguments(statement: ast.AST) -> list[ast.expr]:
+    return next((node.args for node in ast.walk(statement) if isinstance(node, ast.Call)), [])
+
+
+def _spans(node: Any, line: int) -> bool:
+    return bool(node.lineno <= line <= node.end_lineno)
+
+
+def _names_in(code: ast.AST) -> list[ast.Name]:
+    return [node for node in ast.walk(code) if isinstance(node, ast.Name)]
+
+
+def _names_of_state(function: ast.AST) -> list[ast.Name]:
+    """Return the uses of ``self``, and of the local variables that are computed from it."""
+    derived = {"self"}
+    for node in ast.walk(function):
+        if isinstance(node, ast.Assign) and any(name.id in derived for name in _names_in(node.value)):
+            derived.update(name.id for name in _names_in(node) if isinstance(name.ctx, ast.Store))
+    return [name for name in _names_in(function) if name.id in derived]

@@ -1,0 +1,84 @@
+"""Aims: the writes, sends and restarts of timers that a run lacks."""
+
+from collections.abc import Callable, Hashable, Iterable, Iterator
+from dataclasses import dataclass, field, replace
+from functools import partial
+
+from conclave.base.errors import ConclaveError
+from conclave.engines.counterexamples.causality import with_values
+from conclave.engines.counterexamples.slicing.cells import cell_keys, cell_name, cell_type, cell_value
+from conclave.engines.counterexamples.slicing.events import Cell, Effect, Restart, Send, Value, Write, inputs_of
+from conclave.engines.counterexamples.slicing.possible_effects import UNKNOWN, EffectKind, PossibleEffect
+from conclave.language.data.types import Plain
+from conclave.language.data.values import to_plain
+from conclave.language.model import Model, State
+
+
+@dataclass(frozen=True)
+class Aim:
+    """An effect on the variable, network or timeout ``name``, with the keys that ``Addressing`` describes.
+
+    action: its words, such as "change leads[1]".
+    reader: for a write, the condition or function that needs it.
+    handler: for a send, the line to which the message has to lead.
+    is_wanted: for a write, whether a value of the cell is of use.
+    """
+
+    kind: EffectKind
+    name: str
+    keys: tuple[Plain, ...]
+    action: str
+    cell: Cell | None = None
+    reader: Hashable = None
+    handler: PossibleEffect | None = field(default=None, compare=False)
+    is_wanted: Callable[[Plain], bool] = field(default=lambda _: True, compare=False)
+
+    def is_target_of(self, effect: Effect) -> bool:
+        if isinstance(effect, Restart):
+            keys = tuple(argument.value for argument in effect.timer.arguments)
+            return (effect.timer.timeout.rule.method, keys) == (self.name, self.keys)
+        if isinstance(effect, Send):
+            return effect.message.network == self.name and bool(effect.message.target == self.keys[1])
+        return isinstance(effect, Write) and self.cell is not None and effect.cell.overlaps(self.cell)
+
+    def at_line(self, model: Model, line: PossibleEffect) -> "Aim | None":
+        """Return the aim worded for one line, or None if that line cannot serve it."""
+        if (line.kind, line.name) != (self.kind, self.name):
+            return None
+        if self.cell is None or line.constant is UNKNOWN:
+            return self
+        value_type = cell_type(model, self.cell)
+        try:
+            value = to_plain(value_type, line.constant)
+        except ConclaveError:  # the line writes more or less than the cell
+            return self
+        action = f"set {cell_name(model, self.cell)} to {value_type.show(value)}"
+        return replace(self, action=action) if self.is_wanted(value) else None
+
+
+def change_of(model: Model, cell: Cell, is_wanted: Callable[[Plain], bool], reader: Hashable = None) -> Aim:
+    action = f"change {cell_name(model, cell)}"
+    return Aim(
+        EffectKind.WRITE, cell.variable, tuple(cell_keys(model, cell)), action, cell, reader, is_wanted=is_wanted
+    )
+
+
+def changes_of(
+    model: Model,
+    values: Iterable[Value],
+    state: State,
+    helps: Callable[[State], bool] = lambda _: True,
+    reader: Hashable = None,
+) -> Iterator[Aim]:
+    """Yield an aim for each cell that the values come from. ``helps`` judges the state with that cell changed."""
+
+    def is_wanted(cell: Cell, value: Plain) -> bool:
+        if value == cell_value(model, cell, state):
+            return False
+        path = list(model.variables).index(cell.variable), *cell.path
+        # One flag may be too few, as among votes.
+        return isinstance(value, bool) or helps(with_values(state, {path: value}))
+
+    for cell in dict.fromkeys(value.cell for value in inputs_of(values) if value.cell is not None):
+        if cell.variable not in model.networks:
+            yield change_of(model, cell, partial(is_wanted, cell), reader)

@@ -1,0 +1,460 @@
+"""Finds what stops each step that could make a write, and then what keeps it stopped.
+
+The *period* is the end of the run in which the write is missing: the loop of a lasso, or the last states. An *obstacle*
+is a fact about one line and one step, such as a false guard or a lost message. It leads to further aims (``aims.py``):
+another value for a cell that the guard reads, or a send of the message that a handler waits for.
+"""
+
+import linecache
+import re
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import replace
+from itertools import chain, islice
+
+from conclave.engines.counterexamples.slicing.addressing import ANY, Addressing
+from conclave.engines.counterexamples.slicing.aims import Aim, change_of, changes_of
+from conclave.engines.counterexamples.slicing.cells import cell_name, cell_value, show_cell
+from conclave.engines.counterexamples.slicing.chains import CONDITION, EVENT, PAST, REMOTE, Obstacle, follow_chains
+from conclave.engines.counterexamples.slicing.events import (
+    Branch,
+    BranchKind,
+    Cell,
+    Effect,
+    Recording,
+    Send,
+    Site,
+    Value,
+    ValueKind,
+    Write,
+    inputs_of,
+)
+from conclave.engines.counterexamples.slicing.history import StartCause
+from conclave.engines.counterexamples.slicing.possible_effects import EffectKind, PossibleEffect, possible_effects
+from conclave.engines.counterexamples.slicing.selection import Entry
+from conclave.engines.counterexamples.slicing.wording import Wording, is_trivial
+from conclave.language.data.types import Plain
+from conclave.language.model import Rule, RuleAction, State
+from conclave.language.rules import RuleKind
+from conclave.language.steps import Step
+from conclave.language.timeouts.clock import RuleTimer
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.results.deciding_lines import DecidingLine
+from conclave.semantics.traces.arrows import Arrow, MessageOutcome
+from conclave.semantics.traces.trace import TraceStep
+
+_MAX_INSTANCES = 32
+"""The steps of one rule that are tried for an aim."""
+_MAX_EVENTS = 6
+"""The latest executions of a step, or messages to a handler, that are looked at."""
+
+_SILENT_KINDS = (BranchKind.BOUND, BranchKind.LOOP, BranchKind.ASSERTION)
+
+
+class Obstacles:
+    def __init__(self, wording: Wording, first: int) -> None:
+        """The period consists of the states from number ``first`` on."""
+        self._history = wording.history
+        self._trace = wording.trace
+        self._model = wording.model
+        self._period = range(first, len(self._trace.states))
+        self._wording = wording
+        self._events = self._wording.events
+        self._interpreter = Interpreter(self._model)
+        self._addressing = Addressing(self._model)
+        self._lines = [line for line in possible_effects(self._model) if _is_own_rule(line.rule)]
+
+        self._during = "at the end"
+        if len(self._period) > 1:
+            self._during = "in the loop" if first == self._trace.loop_start else f"from step {first + 1} on"
+
+    def to_change(
+        self, cell: Cell, is_wanted: Callable[[Plain], bool] | None = None, depth: int = 1, parent: Entry | None = None
+    ) -> list[Entry]:
+        """Return what stops each step that could give a cell another value, up to ``depth`` links away."""
+        last = cell_value(self._model, cell, self._trace.states[-1])
+        return self.follow([change_of(self._model, cell, is_wanted or (lambda value: value != last))], depth, parent)
+
+    def follow(self, starts: Iterable[Aim | Obstacle], depth: int, parent: Entry | None = None) -> list[Entry]:
+        return follow_chains(starts, self._to_aim, depth, parent)
+
+    def of_ignored_messages(self) -> Iterator[Obstacle]:
+        """Yield the branches by which handlers do nothing. The line that is missing may belong there."""
+        receipts = {step.step: step for step in self._trace if step.received and _is_own_rule(step.rule)}
+        for step in sorted(receipts.values(), key=lambda step: -step.number)[:_MAX_INSTANCES]:
+            recording = self._history.recording(step.number)
+            if _is_idle(recording) and not self._stays_down(step.actor):
+                tests = [one for one in recording.branches if one.kind not in _SILENT_KINDS]
+                tests = [one for one in tests if not self._is_for_others(one)] or tests
+                lines = [self._condition(one, step.number - 1, step.number) for one in tests[-1:]]
+                distance = CONDITION if step.number > self._period.start else REMOTE
+                yield Obstacle(f"{self._event(step)} without effect", lines, step.actor, distance)
+
+    def of_disabled(self, is_wanted: Callable[[Step], bool]) -> Iterator[Obstacle]:
+        """Yield the guards that disable some steps in the last state."""
+        state = self._trace.states[-1]
+        for rule in filter(_is_own_rule, self._model.rules):
+            for step in islice(filter(is_wanted, self._interpreter.steps(state, [rule])), _MAX_INSTANCES):
+                if (guard := self._history.recorder.step(state, step).false_guard) is not None:
+                    obstacle = self._stopped(f"{step} is disabled at the end", guard, step, self._period[-1])
+                    yield replace(obstacle, node=_actor(rule, step))
+
+    def last_change(self, cell: Cell, at: int, distance: float = PAST) -> Iterator[Obstacle]:
+        """Yield the author's write that has given a cell its value, if any."""
+        number, write = self._history.last_change(cell, at)
+        if write is not None and not self._trace[number - 1].is_fault_of_environment:
+            step = self._trace[number - 1]
+            change = f"{cell_name(self._model, cell)} becomes {show_cell(self._model, cell, self._trace.states[at])}"
+            text = f"{change} in step {number}, {self._wording.trigger(number)}"
+            yield Obstacle(text, self._lines_of(write, number), step.actor, distance, self._occasion(step, write))
+
+    def _occasion(self, step: TraceStep, effect: Effect) -> Iterator[Aim | Obstacle]:
+        """Yield what has led to an unwanted effect: a message, a timer that nothing restarts, or earlier writes."""
+        yield from self._sending(step)
+        if step.number > self._period.start:
+            if (timer := self._history.timer_of(step.step)) is not None:
+                keys = tuple(argument.value for argument in timer.arguments)
+                yield Aim(EffectKind.RESTART, step.rule.method, keys, f"restart {_name(step.rule, step.step)}")
+            yield from self._premises(effect, step.number)
+
+    def _premises(self, effect: Effect, number: int) -> Iterator[Aim | Obstacle]:
+        """Yield the changes to the values and conditions that an effect comes from."""
+        tested = (value for branch in effect.controls[-2:] for value in branch.deciding_values)
+        yield from self._changes([*effect.sources, *tested], number - 1)
+
+    def _sending(self, receipt: TraceStep, distance: float = CONDITION) -> Iterator[Obstacle]:
+        sender = self._history.sender(receipt.number) if receipt.received else None
+        if sender is not None and sender.send is not None:
+            yield self._sent(sender.send, self._trace[sender.number - 1], distance)
+
+    def _sent(self, send: Send, step: TraceStep, distance: float) -> Obstacle:
+        text = (
+            f"{_name(step.rule, step.step)} sends {self._events.describe_content(send.message)} in step {step.number}"
+        )
+        return Obstacle(
+            text, self._lines_of(send, step.number), step.actor, distance, self._premises(send, step.number)
+        )
+
+    def _lines_of(self, effect: Effect, number: int) -> list[DecidingLine]:
+        """Return an effect after the conditions that it depends on. All but the nearest two are details."""
+        branches = [*effect.controls, *_branches_behind(effect.sources)]
+        telling = [one for one in branches if one.kind not in _SILENT_KINDS and not self._is_for_others(one)]
+        telling = [one for one in telling if one.site.line != effect.site.line]
+        calls = [DecidingLine(call.position, call.text, step=number) for call in effect.callers[-1:]]
+        lines = (self._condition(branch, number - 1, number, branch in telling[-2:]) for branch in branches)
+        return _without_repeats([*lines, *calls, self._wording.effect(effect, number)])
+
+    def _condition(self, branch: Branch, at: int, number: int | None, is_shown: bool = True) -> DecidingLine:
+        return replace(self._wording.condition(branch, at, number), is_detail=not is_shown)
+
+    def _to_aim(self, aim: Aim) -> Iterator[Obstacle]:
+        candidates = [(of_line, line) for line in self._lines if (of_line := aim.at_line(self._model, line))]
+        for of_line, line in candidates:
+            yield from self._of_line(of_line, line)
+        if aim.cell is not None and not aim.is_wanted(cell_value(self._model, aim.cell, self._trace.states[-1])):
+            # If no line can replace a value, its write is all there is to see.
+            yield from self.last_change(aim.cell, self._period[-1], PAST if candidates else EVENT)
+
+    def _of_line(self, aim: Aim, line: PossibleEffect) -> Iterator[Obstacle]:
+        arguments = self._addressing.arguments(line, aim.keys)
+        if arguments is None or (aim.handler and not self._addressing.can_trigger(line, aim.handler)):
+            return
+        if line.rule.network is not None:
+            yield from self._of_handler(aim, line, arguments)
+            return
+        steps = self._interpreter.steps(self._trace.initial, [line.rule])
+        fitting = (s for s in steps if all(arguments.get(a.name, a.value) == a.value for a in s.arguments))
+        for step in islice(fitting, _MAX_INSTANCES):
+            if not _is_to_itself(aim, _actor(line.rule, step), arguments):
+                yield from self._of_step(aim, line, step)
+
+    def _changes(
+        self,
+        values: Iterable[Value],
+        at: int,
+        helps: Callable[[State], bool] = lambda _: True,
+        reader: Site | None = None,
+    ) -> Iterator[Aim | Obstacle]:
+        """Yield an aim for each cell that is read in a state, or only its writer if the value is gone by the period."""
+        state = self._trace.states[at]
+        later = self._trace.states[max(at, self._period.start)]
+        for aim in changes_of(self._model, values, state, helps, reader):
+            assert aim.cell is not None
+            is_kept = cell_value(self._model, aim.cell, state) == cell_value(self._model, aim.cell, later)
+            yield from [aim] if is_kept else self.last_change(aim.cell, at)
+
+    # Steps that are taken.
+
+    def _of_execution(self, aim: Aim, line: PossibleEffect, step: TraceStep) -> Iterator[Obstacle]:
+        """Yield the branch that skips a line, or else what makes its write useless."""
+        number = step.number
+        recording = self._history.recording(number)
+        effects = list(filter(aim.is_target_of, line.effects_in(recording)))
+        event = self._event(step)
+        distance = EVENT if number > self._period.start else CONDITION if step.received else PAST
+
+        if not effects:
+            branch = line.stopped_by(recording)
+            if branch is not None and not self._is_for_others(branch):
+                omission = _omission(aim, line, recording)
+                text = f"{event} without effect, and {omission}" if _is_idle(recording) else f"{event}, but {omission}"
+                obstacle = self._stopped(text, branch, step.step, number - 1, number)
+                further = chain(self._content_origin(step, branch.deciding_values), obstacle.further)
+                is_ignored = step.received is not None and _is_idle(recording)
+                yield replace(obstacle, node=step.actor, distance=distance, further=further, is_notable=is_ignored)
+        elif aim.cell is not None and isinstance(effects[-1], Write):
+            yield from self._of_write(aim, aim.cell, effects[-1], step, distance)
+        elif aim.handler is not None and isinstance(send := effects[-1], Send):
+            arrows = (arrow for arrow in self._history.arrows if (arrow.sent, arrow.message) == (number, send.message))
+            if not any(self._can_lead_to(aim.handler, arrow, *aim.keys) for arrow in arrows):
+                yield self._sent(send, step, distance)
+
+    def _of_write(self, aim: Aim, cell: Cell, write: Write, step: TraceStep, distance: float) -> Iterator[Obstacle]:
+        """Yield a write if its value is of no use, or else the writes that replace it."""
+        number = step.number
+        after = self._trace.states[number]
+        if not aim.is_wanted(cell_value(self._model, cell, after)):
+            change = f"{cell_name(self._model, cell)} to {show_cell(self._model, cell, after)}"
+            last = next(filter(aim.is_target_of, reversed(self._history.recording(number).writes)), write)
+            further = chain(self._content_origin(step, last.sources), self._premises(last, number))
+            text = f"{self._event(step)}, and sets {change}"
+            yield Obstacle(text, self._lines_of(last, number), step.actor, distance, further)
+        elif number > self._period.start:
+            yield from self._undoing(aim, cell)
+
+    def _event(self, step: TraceStep) -> str:
+        action = f"gets {self._events.describe_receipt(step.received)}" if step.received else "runs"
+        return f"{_name(step.rule, step.step)} {action} in step {step.number}"
+
+    def _undoing(self, aim: Aim, cell: Cell) -> Iterator[Obstacle]:
+        """Yield the writes of the period that take a wanted value away."""
+        is_wanted = {at: aim.is_wanted(cell_value(self._model, cell, self._trace.states[at])) for at in self._period}
+        for at in self._period[1:]:
+            if is_wanted[at - 1] and not is_wanted[at]:
+                yield from self.last_change(cell, at, EVENT)
+
+    def _content_origin(self, step: TraceStep, values: Iterable[Value]) -> Iterator[Obstacle]:
+        if any(value.kind is ValueKind.MESSAGE for value in inputs_of(values)):
+            yield from self._sending(step, EVENT)
+
+    def _is_for_others(self, branch: Branch) -> bool:
+        """Return whether a condition only reserves a line for another kind of message."""
+        reads_state = any(value.cell is not None for value in inputs_of(branch.deciding_values))
+        tests = (operand.site.node for operand in branch.operands or [branch])
+        return not reads_state and all(map(self._addressing.is_dispatch, tests))
+
+    def _stopped(self, text: str, branch: Branch, step: Step, at: int, number: int | None = None) -> Obstacle:
+        """Return a condition as an obstacle, with the aim of changing each cell that decides it."""
+
+        def helps(state: State) -> bool:
+            return _decision(branch) not in map(_decision, self._history.recorder.step(state, step).branches)
+
+        inner = sorted(_branches_behind(branch.deciding_values), key=lambda one: one.result != branch.result)
+        lines = [self._condition(branch, at, number), *(self._wording.condition(one, at, number) for one in inner)]
+        further = self._changes(branch.deciding_values, at, helps, branch.site)
+        return Obstacle(text, _without_repeats(lines), further=further, starts_with_main=True)
+
+    # Rules and timeouts.
+
+    def _of_step(self, aim: Aim, line: PossibleEffect, step: Step) -> Iterator[Obstacle]:
+        instance = line.rule.method, step.arguments
+        taken = [one for one in self._trace if one.state and (one.rule.method, one.step.arguments) == instance]
+        repeated = [one for one in taken if one.number > self._period.start]
+        if not repeated:
+            yield from self._of_absent_step(aim, line, step)
+        if not self._stays_down(_actor(line.rule, step)):
+            for execution in reversed(repeated[-_MAX_EVENTS:] or taken[-1:]):
+                yield from self._of_execution(aim, line, execution)
+
+    def _of_absent_step(self, aim: Aim, line: PossibleEffect, step: Step) -> Iterator[Obstacle]:
+        actor = _actor(line.rule, step)
+        could = f"{step} could {aim.action}, but"
+        if self._stays_down(actor):
+            yield Obstacle(f"{could} {self._events.name(actor)} is down", node=actor, distance=REMOTE)
+            return
+
+        recordings = {at: self._history.recorder.step(self._trace.states[at], step) for at in self._period}
+        guards = {at: recording.false_guard for at, recording in recordings.items() if recording.false_guard}
+        enabled = [at for at, recording in recordings.items() if recording.obstacle is None]
+        if enabled:
+            timer = self._history.timer_of(step)
+            if timer is not None:
+                yield from self._of_timer(could, timer, actor)
+            elif not guards:
+                fairness = "" if line.rule.is_fair else ", and has no fairness"
+                yield Obstacle(f"{could} is not taken {self._during}{fairness}", [_unexecuted(line)], actor)
+            if (branch := line.stopped_by(recordings[enabled[-1]])) is not None:
+                text = (
+                    f"if {step} runs {describe_state(enabled[-1])}, it {_omission(aim, line, recordings[enabled[-1]])}"
+                )
+                yield replace(self._stopped(text, branch, step, enabled[-1]), node=actor, distance=PAST)
+        elif not guards:
+            is_paused = self._events.is_paused(self._trace.states[-1], actor)
+            reason = f"{self._events.name(actor)} is paused" if is_paused else "cannot be taken"
+            yield Obstacle(f"{could} {reason} at the end", [_unexecuted(line)], actor, PAST)
+
+        latest = {_decision(guard): at for at, guard in guards.items()}
+        for at in latest.values():
+            when = describe_state(at) if enabled or len(latest) > 1 else self._during
+            obstacle = self._stopped(f"{could} is disabled {when}", guards[at], step, at)
+            yield replace(obstacle, node=actor, distance=REMOTE if is_trivial(guards[at]) else CONDITION)
+
+    def _of_timer(self, could: str, timer: RuleTimer, actor: Plain) -> Iterator[Obstacle]:
+        """Yield the lines that restart a timer in the period, or else the time that it has left."""
+        starts = [start for at in self._period if (start := self._history.timer_start(timer, at))]
+        if not starts:
+            return
+        oldest = max(starts, key=lambda start: start.waited)
+        needed = str(oldest.longest) if oldest.shortest == oldest.longest else f"{oldest.shortest} to {oldest.longest}"
+        again = [one for one in starts if one.number > self._period.start and one.cause is not StartCause.EXPIRY]
+        restarts = {one.effect.site: (one.number, one.effect) for one in again if one.effect is not None}
+        progress = f"{could} its timer gets only to {oldest.waited} of {needed}"
+        for number, effect in restarts.values():
+            step = self._trace[number - 1]
+            receipt = f", on {self._events.describe_receipt(step.received)}" if step.received else ""
+            text = f"{progress}: {step.rule.method} restarts it in step {number}{receipt}"
+            further = chain(self._sending(step), self._premises(effect, number))
+            yield Obstacle(text, self._lines_of(effect, number), actor, EVENT, further, is_notable=True)
+        if not restarts:
+            since = f"step {oldest.number}" if oldest.number else "the start"
+            lines = self._duration(timer, oldest.number)
+            lines += [] if oldest.effect is None else [self._wording.effect(oldest.effect, oldest.number)]
+            text = f"{could} its timer has run for {oldest.waited} of {needed} since {since}"
+            yield Obstacle(text, lines, actor, starts_with_main=True, is_notable=True)
+
+    def _duration(self, timer: RuleTimer, at: int) -> list[DecidingLine]:
+        """Return the declaration of a timeout, with the values from which a function computes its duration."""
+        position = timer.timeout.rule.position
+        if position is None:
+            return []
+        values: Sequence[Value] = ()
+        if (function := timer.timeout.function) is not None:
+            keys = (argument.value for argument in timer.arguments)
+            values = self._history.recorder.call(function, self._trace.states[at], *keys).values
+        source = linecache.getline(position.file, position.line).strip()
+        return [DecidingLine(position, source, readings=self._wording.readings(values, at))]
+
+    def _stays_down(self, party: Plain) -> bool:
+        return party is not None and all(self._events.is_down(self._trace.states[at], party) for at in self._period)
+
+    # Handlers.
+
+    def _of_handler(self, aim: Aim, line: PossibleEffect, arguments: dict[str, Plain]) -> Iterator[Obstacle]:
+        rule = line.rule
+        network = str(rule.network)
+        source = arguments.get(rule.message_names[1], ANY)
+        for target in self._model.networks[network].type.keys:
+            is_receiver = rule.receivers is None or target in rule.receivers
+            if not is_receiver or arguments.get(rule.message_names[0], target) != target:
+                continue
+            if _is_to_itself(aim, target, arguments) or target == source or self._stays_down(target):
+                continue
+
+            arrows = [arrow for arrow in self._history.arrows if self._can_lead_to(line, arrow, source, target)]
+            latest = {(arrow.message, arrow.outcome): arrow for arrow in arrows}
+            for arrow in sorted(latest.values(), key=lambda arrow: -arrow.sent)[:_MAX_EVENTS]:
+                yield from self._of_message(aim, line, arrow)
+
+            receipts = [arrow.end or 0 for arrow in arrows if arrow.outcome is MessageOutcome.RECEIVED]
+            if max(receipts, default=0) <= self._period.start:
+                kind = " or ".join(sorted(self._addressing.awaited(line)))
+                name = self._events.name(target)
+                send = Aim(EffectKind.SEND, network, (source, target), f"send {kind + ' ' if kind else ''}to {name}")
+                origin = "" if source is ANY else f" from {self._events.name(source)}"
+                since = f" after step {max(receipts)}" if receipts else ""
+                awaited = kind or f"message that leads to line {line.site.line}"
+                text = f"{rule.method} could {aim.action}, but {name} gets no {awaited}{origin}{since}"
+                lines = [replace(_unexecuted(line), is_detail=True)]
+                yield Obstacle(text, lines, target, PAST if receipts else EVENT, [replace(send, handler=line)])
+
+    def _can_lead_to(self, line: PossibleEffect, arrow: Arrow, source: Plain, target: Plain) -> bool:
+        message = arrow.message
+        if (message.network, message.target) != (line.rule.network, target) or source not in (ANY, message.source):
+            return False
+        if arrow.outcome is MessageOutcome.RECEIVED and arrow.end is not None:
+            if self._trace[arrow.end - 1].rule.method != line.rule.method:
+                return False
+            recording = self._history.recording(arrow.end)
+            if line.effects_in(recording):
+                return True
+            if (branch := line.stopped_by(recording)) and self._is_for_others(branch):
+                return False
+        words = re.findall(r"\w+", self._events.describe_content(message))
+        if self._addressing.awaited(line).intersection(words):
+            return True
+        send = self._history.send_of(arrow)
+        return send is None or self._addressing.can_trigger(send, line)
+
+    def _of_message(self, aim: Aim, line: PossibleEffect, arrow: Arrow) -> Iterator[Obstacle]:
+        if arrow.end is None:
+            yield from self._of_message_in_transit(line, arrow)
+        elif arrow.outcome is not MessageOutcome.RECEIVED:
+            yield Obstacle(self._events.describe_loss(arrow), node=arrow.message.target, distance=PAST)
+        elif self._trace[arrow.end - 1].state is not None:
+            yield from self._of_execution(aim, line, self._trace[arrow.end - 1])
+
+    def _of_message_in_transit(self, line: PossibleEffect, arrow: Arrow) -> Iterator[Obstacle]:
+        if self._trace.loop_start is not None and arrow.sent > self._trace.loop_start:
+            return  # it may arrive in the next round
+        message = arrow.message
+        state = self._trace.states[-1]
+        obstacle = Obstacle(f"{self._events.describe_message(message)} is still in transit")
+        for step in self._interpreter.steps(state, [line.rule]):
+            is_delivery = [a.value for a in step.arguments[:3]] == [message.target, message.source, message.content]
+            if is_delivery and (guard := self._history.recorder.step(state, step).false_guard):
+                obstacle = self._stopped(obstacle.text, guard, step, self._period[-1])
+        yield replace(obstacle, node=message.target)
+
+
+def _is_own_rule(rule: Rule) -> bool:
+    return rule.kind is not RuleKind.FAULT and rule.action is RuleAction.METHOD and rule.name == rule.method
+
+
+def _is_to_itself(aim: Aim, actor: Plain, arguments: dict[str, Plain]) -> bool:
+    """A send whose target the source leaves open, as in a broadcast, is taken to go to other parties."""
+    return aim.kind is EffectKind.SEND and actor == aim.keys[1] and actor not in arguments.values()
+
+
+def _actor(rule: Rule, step: Step) -> Plain:
+    return None if rule.actor is None else step.arguments[rule.actor].value
+
+
+def _name(rule: Rule, step: Step) -> str:
+    return str(Step(rule.method, step.arguments[:1] if rule.network else step.arguments))
+
+
+def describe_state(at: int) -> str:
+    return f"after step {at}" if at else "at the start"
+
+
+def _decision(branch: Branch) -> object:
+    return branch.site, branch.result, tuple(operand.site for operand in branch.operands)
+
+
+def _branches_behind(values: Iterable[Value]) -> list[Branch]:
+    return [branch for value in inputs_of(values) for branch in value.branches]
+
+
+def _is_idle(recording: Recording) -> bool:
+    return all(isinstance(effect, Write) and effect.before == effect.after for effect in recording.effects)
+
+
+def _omission(aim: Aim, line: PossibleEffect, recording: Recording) -> str:
+    """Say that a step leaves a line out. Another of its lines may have a similar effect."""
+    if any(map(aim.is_target_of, recording.effects)):
+        return f"skips line {line.site.line}, which would {aim.action}"
+    return f"does not {aim.action}"
+
+
+def _without_repeats(lines: Iterable[DecidingLine]) -> list[DecidingLine]:
+    """Make a detail of each line that comes again with the same result, as in a loop."""
+    seen = set()
+    marked = []
+    for line in dict.fromkeys(lines):
+        marked.append(replace(line, is_detail=True) if (line.position, line.result) in seen else line)
+        if not line.is_detail:
+            seen.add((line.position, line.result))
+    return marked
+
+
+def _unexecuted(line: PossibleEffect) -> DecidingLine:
+    return DecidingLine(line.site.position, line.site.text)
