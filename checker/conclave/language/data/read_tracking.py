@@ -1,8 +1,10 @@
 """A state that records which of its variables, and which entries of its maps, a step or a predicate reads."""
 
 from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
 from typing import Any
 
+from conclave.base.errors import Disabled
 from conclave.language.data.types import MapType, Plain, Type
 
 Location = tuple[Any, ...]
@@ -89,3 +91,18 @@ class LazilyTrackedVariables(TrackedVariables):
     def __getitem__(self, name: str) -> Plain:
         self[name] = dict.__getitem__(self, name)
         return super().__getitem__(name)
+
+
+def locations_read(model: Any, state: tuple[Plain, ...], call: Callable[[], object]) -> list[Location]:
+    """Return what a call reads of a state, in the order of the variables. The model keeps its current state."""
+    variables = LazilyTrackedVariables(zip(model.variables, state, strict=True))
+    variables.types = model.variables
+    variables.reads = set()
+    variables.accessed = set()
+    current = model._state
+    vars(model)["_state"] = variables
+    with suppress(Disabled, Exception):  # a call that ends in a model error has still read something
+        call()
+    vars(model)["_state"] = current
+    names = [*model.variables]
+    return sorted(variables.reads, key=lambda location: (names.index(location[0]), location))

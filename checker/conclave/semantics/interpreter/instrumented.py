@@ -230,18 +230,18 @@ def recompile(
     code = compile(ast.fix_missing_locations(wrapper), source.file, "exec", dont_inherit=True)
     for _ in range(2):  # from the module to the wrapper, and from there to the function
         code = [const for const in code.co_consts if isinstance(const, CodeType)][-1]
-    code = _insert_hooks(code, {_HOOKS: _Hooks, **(placeholders or {})})
+    code = insert_hooks(code, {_HOOKS: _Hooks, **(placeholders or {})})
     return code.replace(co_name=original.co_name, co_qualname=original.co_qualname)
 
 
 _cached_recompile = lru_cache(maxsize=1024)(recompile)
 
 
-def _insert_hooks(code: CodeType, hooks: Mapping[str, object]) -> CodeType:
+def insert_hooks(code: CodeType, hooks: Mapping[str, object]) -> CodeType:
     constants = []
     for constant in code.co_consts:
         if isinstance(constant, CodeType):
-            constant = _insert_hooks(constant, hooks)
+            constant = insert_hooks(constant, hooks)
         elif isinstance(constant, str):
             constant = hooks.get(constant, constant)
         constants.append(constant)

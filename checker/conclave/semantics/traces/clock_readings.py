@@ -1,11 +1,9 @@
 """Says what the clocks show in a run of a model with instants, and which instants its steps hold against them."""
 
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import suppress
 from typing import Any
 
-from conclave.base.errors import Disabled
-from conclave.language.data.read_tracking import LazilyTrackedVariables, Location
+from conclave.language.data.read_tracking import Location, locations_read
 from conclave.language.data.types import INSTANT, ORIGIN, MapType, Plain, Type, holds_instants
 from conclave.language.data.values import to_view
 from conclave.language.faults.skew import OFFSET_VARIABLES, skew_of
@@ -62,7 +60,9 @@ def describe_call(
     model: Model, state: State, process: Plain, function: Callable[..., Any], arguments: Sequence[Any]
 ) -> str:
     """Return the instants and the clocks that a process reads in a method; empty if it reads no clock."""
-    reads = _reads(model, state, function, arguments)
+    model.load(state)
+    with instrumentation(type(model)).applied():
+        reads = locations_read(model, state, lambda: function(model, *arguments))
     clocks = [*_clocks(model, state, process, reads)]
     instants = ", ".join(_instants(model, state, reads))
     return printable("; ".join(filter(None, [instants, *clocks]))) if clocks else ""
@@ -72,20 +72,6 @@ def written_instants(model: Model, step: TraceStep) -> list[str]:
     """Return text such as "expires_at → 19000" for each change of a variable with instants."""
     changes = (change for change in step.changes if holds_instants(model.variables[change.variable]))
     return [printable(f"{change.place} → {change.after}") for change in changes]
-
-
-def _reads(model: Model, state: State, function: Callable[..., Any], arguments: Sequence[Any]) -> list[Location]:
-    variables = LazilyTrackedVariables(zip(model.variables, state, strict=True))
-    variables.types = model.variables
-    variables.reads = set()
-    variables.accessed = set()
-    vars(model)["_state"] = variables
-    # A step that ends in a model error has still read something.
-    with suppress(Disabled, Exception), instrumentation(type(model)).applied():
-        function(model, *arguments)
-    model.load(state)
-    names = [*model.variables]
-    return sorted(variables.reads, key=lambda location: (names.index(location[0]), location))
 
 
 def _instants(model: Model, state: State, reads: Sequence[Location]) -> Iterator[str]:

@@ -6,6 +6,7 @@ from enum import Enum
 from typing import Any
 
 from conclave.engines.counterexamples.slicing.events import Cell
+from conclave.language.data.data_types import UnionType
 from conclave.language.data.types import INSTANT, MapType, OptionalType, Plain, RecordType, Type
 from conclave.language.data.values import View, location_of, show
 from conclave.language.instants import is_reading
@@ -24,12 +25,15 @@ def part_of(model: Model, container: Any, key: Any) -> Cell | None:
     if container is model:
         return Cell(key) if key in model.variables and key not in model.networks else None
     whole = cell_of(container)
-    if whole is None:
-        return None
+    return None if whole is None else inner_cell(model, whole, key)
+
+
+def inner_cell(model: Model, whole: Cell, key: Any) -> Cell | None:
+    """Return an entry or a field of a cell. Lists, sets and unions have no cells within."""
     typ = _required(cell_type(model, whole))
     if isinstance(typ, MapType) and key in typ.keys:
         return Cell(whole.variable, (*whole.path, typ.keys.index(key)))
-    if isinstance(typ, RecordType) and key in typ.names:
+    if isinstance(typ, RecordType) and not isinstance(typ, UnionType) and key in typ.names:
         return Cell(whole.variable, (*whole.path, typ.names.index(key)))
     return None
 

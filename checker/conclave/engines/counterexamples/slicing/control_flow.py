@@ -7,6 +7,8 @@ from functools import lru_cache
 Code = tuple[ast.AST, ...]
 Skips = tuple[Code, Code]
 """The code that a condition leaves out if it is false, and if it is true."""
+_Passed = dict[type, Code]
+"""For each kind of jump, the code that it passes over from the end of a block."""
 
 
 @lru_cache(maxsize=4096)
@@ -25,42 +27,48 @@ def skipped_code(function: ast.AST) -> dict[ast.AST, Skips]:
     skips: dict[ast.AST, Skips] = {}
     for node in ast.walk(function):
         if isinstance(node, ast.FunctionDef):
-            _add_block(skips, node.body, (), ())
+            _add_block(skips, node.body, {ast.Return: ()})
         elif isinstance(node, ast.IfExp):
             skips[node.test] = (node.body,), (node.orelse,)
+        elif isinstance(node, ast.BoolOp):
+            for k, operand in enumerate(node.values):
+                later = tuple(node.values[k + 1 :])
+                skips[operand] = (later, ()) if isinstance(node.op, ast.And) else ((), later)
     return skips
 
 
-def _add_block(skips: dict[ast.AST, Skips], block: Sequence[ast.stmt], in_loop: Code, after_loop: Code) -> None:
-    """Add the tests of a block. ``in_loop`` follows the block within the innermost loop, or the function."""
+def _add_block(skips: dict[ast.AST, Skips], block: Sequence[ast.stmt], passed: _Passed) -> None:
     for k, statement in enumerate(block):
-        rest = (*block[k + 1 :], *in_loop)
+        rest = {jump: (*block[k + 1 :], *code) for jump, code in passed.items()}
         match statement:
             case ast.If(test=test, body=body, orelse=orelse):
-                if_false = (*body, *_jumped_over(orelse, rest, after_loop))
-                skips[test] = if_false, (*orelse, *_jumped_over(body, rest, after_loop))
-                _add_block(skips, body, rest, after_loop)
-                _add_block(skips, orelse, rest, after_loop)
+                if_false = (*body, *_jumped_over(orelse, rest))
+                skips[test] = if_false, (*orelse, *_jumped_over(body, rest))
+                _add_block(skips, body, rest)
+                _add_block(skips, orelse, rest)
             case ast.For() | ast.While():
                 if isinstance(statement, ast.While):
                     skips[statement.test] = tuple(statement.body), ()
-                _add_block(skips, statement.body, (), (*rest, *after_loop))
-                _add_block(skips, statement.orelse, rest, after_loop)
+                ending = tuple(statement.orelse)
+                in_loop: _Passed = {ast.Continue: (), ast.Break: ending, ast.Return: (*ending, *rest[ast.Return])}
+                _add_block(skips, statement.body, in_loop)
+                _add_block(skips, statement.orelse, rest)
             case ast.Match(cases=cases):
                 for number, case in enumerate(cases):
                     later = (part for other in cases[number + 1 :] for part in other.body)
-                    if_true = (*later, *_jumped_over(case.body, rest, after_loop))
+                    if_true = (*later, *_jumped_over(case.body, rest))
                     skips[case.pattern] = tuple(case.body), ()
                     skips[case.guard or case.pattern] = tuple(case.body), if_true
-                    _add_block(skips, case.body, rest, after_loop)
+                    _add_block(skips, case.body, rest)
 
 
-def _jumped_over(block: Sequence[ast.stmt], in_loop: Code, after_loop: Code) -> Code:
-    match block:
-        case [*_, ast.Return()]:
-            return (*in_loop, *after_loop)
-        case [*_, ast.Break() | ast.Continue()]:
-            return in_loop
-        case [*_, ast.If(body=body, orelse=orelse)]:
-            return min(_jumped_over(body, in_loop, after_loop), _jumped_over(orelse, in_loop, after_loop), key=len)
+def _jumped_over(block: Sequence[ast.stmt], passed: _Passed) -> Code:
+    """Return the code that every way through a block jumps over."""
+    for statement in block:
+        if type(statement) in passed:
+            return passed[type(statement)]
+        if isinstance(statement, ast.If):
+            both = _jumped_over(statement.body, passed), _jumped_over(statement.orelse, passed)
+            if all(both):
+                return min(both, key=len)
     return ()

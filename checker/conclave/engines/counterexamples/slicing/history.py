@@ -6,12 +6,14 @@ A place in the run, ``at``, is the number of steps taken so far. So step 5 reads
 from collections.abc import Iterator
 from enum import Enum, auto
 from functools import cached_property
+from types import FunctionType
 from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.engines.counterexamples.slicing.cells import cell_value
-from conclave.engines.counterexamples.slicing.events import Cell, Effect, Recording, Send, Write, inputs_of
+from conclave.engines.counterexamples.slicing.events import Cell, Effect, Recording, Send, Value, Write, inputs_of
 from conclave.engines.counterexamples.slicing.recorder import Recorder
+from conclave.language.classes.marks import mark_value
 from conclave.language.rules import Pace
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import RuleTimer
@@ -138,6 +140,14 @@ class History:
         shortest, longest = moment.duration(timer)
         unit = clocked.clock.resolution
         return TimerStart(*self._start(timer, at), shortest * unit, longest * unit, moment.waited(timer) * unit)
+
+    def duration_sources(self, timer: RuleTimer, at: int) -> tuple[Value, ...]:
+        """Return what the function in ``after=`` reads for a timer that starts at ``at``; nothing without one."""
+        function = getattr(mark_value(type(self.model), timer.timeout.rule.method), "after", None)
+        if not isinstance(function, FunctionType):
+            return ()
+        keys = [argument.value for argument in timer.arguments]
+        return self.recorder.call(function, self.trace.states[at], *keys).values
 
     def _start(self, timer: RuleTimer, at: int) -> tuple[int, StartCause, Effect | None]:
         for number in range(at, 0, -1):

@@ -11,7 +11,8 @@ import ast
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
-from types import ModuleType
+from inspect import getattr_static
+from types import MethodType, ModuleType
 from typing import Any, NamedTuple
 
 from conclave.engines.counterexamples.false_parts.scope import stored_names
@@ -19,6 +20,7 @@ from conclave.engines.counterexamples.slicing.cells import (
     cell_name,
     cell_of,
     cell_value,
+    inner_cell,
     part_of,
     show_cell,
     show_value,
@@ -38,10 +40,13 @@ from conclave.engines.counterexamples.slicing.events import (
 )
 from conclave.engines.counterexamples.slicing.rewriting import QUANTIFIERS, assignments_in, callee_name
 from conclave.language.classes.model_state import sent_messages
-from conclave.language.data.values import to_view
+from conclave.language.data.read_tracking import locations_read
+from conclave.language.data.values import View, to_view
 from conclave.language.model import Model, State
+from conclave.language.party import OneParty
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.frontend.source import MUTATING_METHODS
+from conclave.semantics.traces.shown_variables import hidden_names
 
 _CLOCKS = ("now", "monotonic")
 
@@ -70,6 +75,7 @@ class _Start:
     notes: int
     controls: int
     branches: int
+    sent: int
     state: State
     entered: ast.AST | None = None
     """The function, the loop or the case whose body has been reached."""
@@ -87,6 +93,7 @@ class _Frame:
 class Observer:
     def __init__(self, model: Model) -> None:
         self._model = model
+        self._hidden = hidden_names(model).union(model.networks)
         self.start({})
 
     def start(self, arguments: Mapping[str, Value]) -> None:
@@ -96,7 +103,6 @@ class Observer:
         self._notes: list[_Note] = []
         self._controls: list[Branch] = []
         self._frame = _Frame()
-        self._messages_seen = 0
 
     def finish(self) -> Recording:
         recording = self._recording
@@ -233,7 +239,8 @@ class Observer:
             before = cell_value(self._model, cell, start.state)
             after = cell_value(self._model, cell, self._model.dump())
             self._recording.writes.append(Write(*self._effect(start.site, notes), cell, before, after))
-        elif isinstance(container.node, ast.Name):
+            notes = [self._read(cell, self._model.dump())]
+        if isinstance(container.node, ast.Name) and part is None:
             self._extend_local(container.node.id, _values(notes), self._own_controls())
 
     def _effect(
@@ -258,9 +265,8 @@ class Observer:
         # The last operand has the result. If it has cut the evaluation short, no other one has.
         deciding = [operand for operand in operands if operand.result == operands[-1].result]
         innermost = tuple(part for operand in deciding for part in operand.operands or [operand])
-        branch = Branch(
-            kind, site, result, values, innermost, tuple(self._controls), self._frame.callers, skips[result]
-        )
+        skipped = (*skips[result], *(code for operand in operands for code in operand.skipped))
+        branch = Branch(kind, site, result, values, innermost, tuple(self._controls), self._frame.callers, skipped)
         if kind is not BranchKind.OPERAND:
             self._recording.branches.append(branch)
         return branch
@@ -283,8 +289,11 @@ class Observer:
         local = self._frame.locals.get(site.node.id)
         if local is None or local.content is not content:
             return self.argument(site, content)
-        value = local.value
-        if value.kind is ValueKind.LOCAL and value.shown != self._show(content):  # it has been changed in place
+        # The branches that have also led here say nothing about this value in particular.
+        choices = tuple(branch for branch in local.value.branches if branch not in self._controls)
+        value = replace(local.value, branches=choices)
+        may_have_changed = value.kind is ValueKind.LOCAL and isinstance(content, View | list | set | dict)
+        if may_have_changed and value.shown != self._show(content):
             value = replace(value, shown=self._show(content))
         self._notes += [value] if value.shown else value.sources
         return content
@@ -302,6 +311,8 @@ class Observer:
         whole = _only_value(container)
         shown = self._show(content)
         cell = part_of(self._model, container.content, key.content)
+        if cell is None and whole is not None and whole.cell and whole.name == cell_name(self._model, whole.cell):
+            cell = inner_cell(self._model, whole.cell, key.content)  # a frozen record is no view
         if cell is not None and self._is_current(container.content):
             outer_keys = whole.sources if whole is not None and whole.kind is ValueKind.CELL else ()
             notes = [self._read(cell, self._model.dump(), [*outer_keys, key])]
@@ -313,9 +324,14 @@ class Observer:
             suffix = f".{key.content}" if isinstance(site.node, ast.Attribute) else f"[{self._show(key.content)}]"
             notes = [replace(whole, name=whole.name + suffix, shown=shown, sources=_values([*whole.sources, key]))]
         elif container.content is self._model and shown:
-            notes = [Value(ValueKind.PARAMETER, key.content, shown)]
+            notes = [self._class_constant(key.content, content)]
         self._notes += _unwrapped(notes)
         return content
+
+    def _class_constant(self, name: str, content: Any) -> Value:
+        if isinstance(getattr_static(self._model, name, None), OneParty):
+            return Value(ValueKind.ARGUMENT, name, name)
+        return Value(ValueKind.PARAMETER, name, self._show(content))
 
     def _is_current(self, container: Any) -> bool:
         """Return whether a view has the value of its cell. A local name keeps the value that it was bound to."""
@@ -332,8 +348,6 @@ class Observer:
     # Calls.
 
     def calling(self, site: Site) -> _Start:
-        if not self._frame.calls and not self._frame.callers:
-            self._messages_seen = len(sent_messages(self._model))
         self._frame.calls.append(self._start(site))
         return self._frame.calls[-1]
 
@@ -354,20 +368,37 @@ class Observer:
         text = _without_self(site)
         if name in QUANTIFIERS and content is (name == "any"):
             notes = _last_element(notes)
+        is_summary = isinstance(content, int) and name not in ("isinstance", "bool", "int")
         if receiver is not None and receiver.content is self._model:
             kind = ValueKind.CLOCK if name in _CLOCKS else kind
-            text = f"{name}({', '.join(self._show(argument.content) for argument in arguments)})"
-        is_summary = isinstance(content, int) and name not in ("isinstance", "bool", "int")
+            text = f"{name}({', '.join(map(self._shown, arguments))})"
+            cells = [] if name in _CLOCKS else self._cells_behind(call, arguments)
+            notes += [self._read(cell, call.state) for cell in cells]
+            is_summary |= bool(cells and self._show(content))
         if is_summary:
             notes = [Value(kind, text, self._show(content), sources=_values(notes), branches=_branches(notes))]
         self._notes += _unwrapped(notes)
         return content
 
+    def _cells_behind(self, call: _Start, arguments: Sequence[_Held]) -> list[Cell]:
+        """Return what one of Conclave's methods has read, such as ``is_alive``. One without effects is called again."""
+        model = self._model
+        node = call.site.node
+        method = getattr(model, callee_name(node))
+        has_effects = model.dump() != call.state or len(sent_messages(model)) != call.sent
+        if has_effects or not isinstance(method, MethodType) or [held.node for held in arguments] != node.args:
+            return []
+
+        observed = dict(vars(self))
+        self.start({})  # the method may call the author's code
+        locations = locations_read(model, call.state, lambda: method(*(held.content for held in arguments)))
+        vars(self).update(observed)
+        return [Cell(name, tuple(path)) for name, *path in locations if name not in self._hidden]
+
     def _note_effects(self, call: _Start, receiver: _Held | None, arguments: Sequence[_Held]) -> None:
-        sent = sent_messages(self._model)
-        for message in sent[self._messages_seen :]:
-            self._recording.sends.append(Send(*self._effect(call.site, arguments), message))
-        self._messages_seen = len(sent)
+        for message in sent_messages(self._model)[call.sent :]:
+            if not any(send.message is message for send in self._recording.sends):
+                self._recording.sends.append(Send(*self._effect(call.site, arguments), message))
 
         name = callee_name(call.site.node)
         if receiver is not None and name in MUTATING_METHODS:
@@ -387,10 +418,10 @@ class Observer:
 
     def _local(self, name: str, content: Any, site: Site, origin: _Held, controls: Sequence[Branch]) -> Value:
         passed_on = _only_value(origin)
-        if passed_on is not None and passed_on.kind in (ValueKind.ARGUMENT, ValueKind.MESSAGE):
+        if passed_on is not None and not controls and passed_on.kind in (ValueKind.ARGUMENT, ValueKind.MESSAGE):
             return replace(passed_on, name=name)
         branches = (*controls, *_branches([origin]))
-        return Value(ValueKind.LOCAL, name, self._show(content), None, None, site, _values([origin]), branches)
+        return Value(ValueKind.LOCAL, name, self._shown(origin), None, None, site, _values([origin]), branches)
 
     def _extend_local(self, name: str, sources: Sequence[Value], branches: Sequence[Branch]) -> None:
         if name in self._frame.locals:
@@ -402,7 +433,8 @@ class Observer:
         return [branch for branch in self._controls if branch.callers == self._frame.callers]
 
     def _start(self, site: Site) -> _Start:
-        return _Start(site, len(self._notes), len(self._controls), len(self._recording.branches), self._model.dump())
+        heights = len(self._notes), len(self._controls), len(self._recording.branches), len(sent_messages(self._model))
+        return _Start(site, *heights, self._model.dump())
 
     def _take(self, mark: int) -> list[_Note]:
         notes = self._notes[mark:]
@@ -411,6 +443,11 @@ class Observer:
 
     def _is_data(self, content: Any) -> bool:
         return content is not self._model and not isinstance(content, super | type | ModuleType)
+
+    def _shown(self, held: _Held) -> str:
+        """Format an object as its note does, which may know its type."""
+        value = _only_value(held)
+        return self._show(held.content) if value is None else value.shown
 
     def _show(self, content: Any) -> str:
         return "" if content is self._model else show_value(self._model, content)
@@ -427,7 +464,8 @@ def _values(notes: Iterable[_Note]) -> tuple[Value, ...]:
     for note in _unwrapped(notes):
         for value in note.deciding_values if isinstance(note, Branch) else [note]:
             is_derived = value.kind in (ValueKind.LOCAL, ValueKind.CALL)
-            values.setdefault(value if is_derived else (value.name, value.shown, value.write), value)
+            origin = (value.sources, value.branches) if is_derived else value.write
+            values.setdefault((value.name, value.shown, origin), value)
     return tuple(values.values())
 
 

@@ -225,8 +225,11 @@ def _constant(value: Any) -> Any:
 
 
 def _own_nodes(node: ast.AST) -> Iterator[ast.AST]:
-    """Yield the nodes below one in the order of the source, but not those within inner functions."""
-    for child in ast.iter_child_nodes(node):
-        yield child
-        if not isinstance(child, ast.FunctionDef):
-            yield from _own_nodes(child)
+    """Yield the nodes below one in the order of the source, except within inner functions and behind jumps."""
+    for _, field in ast.iter_fields(node):
+        for child in field if isinstance(field, list) else [field]:
+            if isinstance(child, ast.AST):
+                yield child
+                yield from () if isinstance(child, ast.FunctionDef) else _own_nodes(child)
+            if isinstance(child, ast.Return | ast.Break | ast.Continue):
+                break

@@ -6,15 +6,14 @@ from types import CodeType, FunctionType
 from typing import Any
 
 from conclave.base.deadline import check_deadlines
-from conclave.base.errors import Disabled, ModelMistake
+from conclave.base.errors import Disabled, InternalError, ModelMistake
 from conclave.engines.counterexamples.slicing.events import Recording, Value, ValueKind
 from conclave.engines.counterexamples.slicing.observer import Observer
-from conclave.engines.counterexamples.slicing.rewriting import Rewriter, is_authored
+from conclave.engines.counterexamples.slicing.rewriting import is_authored, observed_code
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
 from conclave.language.timeouts.waits import is_wait
-from conclave.semantics.frontend.source import source_of
-from conclave.semantics.interpreter.instrumented import Instrumentation, recompile, user_functions
+from conclave.semantics.interpreter.instrumented import Instrumentation, user_functions
 from conclave.semantics.interpreter.interpreter import Interpreter
 
 _MESSAGE = 2
@@ -75,8 +74,11 @@ class Recorder(Interpreter):
         recording.obstacle = last if isinstance(last, Disabled) else first
         if last is None:
             recording.values = ()
-        elif isinstance(last, AssertionError):  # a later guard may cancel it
-            recording.obstacle = self._untimed_obstacle(start, step)
+        elif not isinstance(last, Disabled):
+            _, unobserved = self._attempt(start, step, self._code)
+            if type(unobserved) is not type(last):
+                raise InternalError(f"recording has changed the step {step}") from last
+            recording.obstacle = self._untimed_obstacle(start, step)  # a later guard cancels a failed assertion
         if recording.obstacle is None:
             recording.state = self.model.dump()
         return recording
@@ -86,5 +88,4 @@ class Recorder(Interpreter):
             if function not in self._known and is_authored(function):
                 self._known.add(function)
                 with suppress(ModelMistake):  # a function without source runs as it is
-                    rewriter = Rewriter(source_of(function), self._observer)
-                    self._codes[function] = recompile(function, is_method, True, rewriter, rewriter.placeholders)
+                    self._codes[function] = observed_code(function, is_method, self._observer)

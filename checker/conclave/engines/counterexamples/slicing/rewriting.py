@@ -8,7 +8,8 @@ mark belongs to ``e``.
 import ast
 import linecache
 from collections.abc import Iterable, Iterator
-from types import FunctionType
+from functools import lru_cache
+from types import CodeType, FunctionType
 from typing import Any
 
 from conclave.engines.counterexamples.false_parts.scope import stored_names, text_of
@@ -16,18 +17,34 @@ from conclave.engines.counterexamples.slicing.control_flow import skipped_code
 from conclave.engines.counterexamples.slicing.events import BranchKind, Site
 from conclave.language.compatibility.shipped_additions import GUARDED_TREE
 from conclave.language.diagnostics.source_positions import is_checker_file, is_environment_file
-from conclave.semantics.frontend.source import FunctionSource
+from conclave.semantics.frontend.source import FunctionSource, source_of
+from conclave.semantics.interpreter.instrumented import insert_hooks, recompile
 
 _OBSERVER = "%observer"
 _TESTING_CALLS = {"when": BranchKind.GUARD, "within": BranchKind.BOUND}
 QUANTIFIERS = ("any", "all")
 
 
-class Rewriter(ast.NodeTransformer):
+def observed_code(function: FunctionType, is_method: bool, observer: object) -> CodeType:
+    """Return code for a function that reports to ``observer``. Raise ``ModelMistake`` if it has no source."""
+    return insert_hooks(_rewritten(function, is_method), {_OBSERVER: observer})
+
+
+@lru_cache(maxsize=1024)
+def _rewritten(function: FunctionType, is_method: bool) -> CodeType:
+    source = source_of(function)
+    attributes = (node.attr for node in source.nodes if isinstance(node, ast.Attribute))
+    if any(name.startswith("__") and not name.endswith("__") for name in attributes):
+        return function.__code__  # outside of its class, Python would not mangle these names
+    rewriter = _Rewriter(source)
+    return recompile(function, is_method, True, rewriter, rewriter.placeholders)
+
+
+class _Rewriter(ast.NodeTransformer):
     """Rewrites a copy of the tree of ``source``. ``placeholders`` has the objects that the new code needs."""
 
-    def __init__(self, source: FunctionSource, observer: object) -> None:
-        self.placeholders: dict[str, object] = {_OBSERVER: observer}
+    def __init__(self, source: FunctionSource) -> None:
+        self.placeholders: dict[str, object] = {}
         self._source = source
         self._skipped = skipped_code(source.tree)
         self._originals: dict[ast.AST, Any] = {}
@@ -245,7 +262,10 @@ def is_authored(function: FunctionType) -> bool:
 
 def source_text(node: Any, source: FunctionSource) -> str:
     """Return a node as the author has written it, on one line. Of a compound statement, return the head."""
+    line = linecache.getline(source.file, node.lineno).encode()
     match node:
+        case ast.If() if line.startswith(b"elif", node.col_offset):
+            return f"elif {source_text(node.test, source)}"
         case ast.If() | ast.While():
             return f"{type(node).__name__.lower()} {source_text(node.test, source)}"
         case ast.For():
@@ -254,7 +274,6 @@ def source_text(node: Any, source: FunctionSource) -> str:
             return f"match {source_text(node.subject, source)}"
     if node.lineno != node.end_lineno or hasattr(source.function, GUARDED_TREE):
         return text_of(node).partition("\n")[0]
-    line = linecache.getline(source.file, node.lineno).encode()
     return line[node.col_offset : node.end_col_offset].decode(errors="replace")
 
 
