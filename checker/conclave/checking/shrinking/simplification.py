@@ -315,7 +315,8 @@ def _best_effort(model: Model, until: float) -> Iterator[None]:
 
     It runs the author's code in states that no run reaches, where that may raise anything.
     """
-    limit = Deadline(is_needless=lambda: thread_time() > until)
+    earliest = Deadline(max(until - thread_time(), 0))  # real time is much cheaper to read
+    limit = Deadline(is_needless=lambda: earliest.is_over and thread_time() > until)
     with suppress(Exception), Replayer.of(model).speculation(), deadline_scope(limit):
         yield
 

@@ -26,7 +26,7 @@ from conclave.language.model import Rule
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.settling import tying_timeouts
 from conclave.language.timeouts.timing import Timing, timing_of
-from conclave.language.timeouts.waits import ticks_of
+from conclave.language.timeouts.waits import has_phases, join_ticks, ticks_of
 from conclave.semantics.interpreter.clocked_steps import is_owed_a_leader
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.interpreter.interpreter import Interpreter
@@ -212,7 +212,10 @@ def _replayed(runs: RunGraph, longest: Extremum, way_to: Callable[[int], Path]) 
     before = way_to(outage.initial)
     steps = (*before.steps, *outage.steps)
     if lasso is None:
-        return replay(runs.exploration.model, *runs.decode_path(before.initial, steps))
+        model = runs.exploration.model
+        initial, decoded = runs.decode_path(before.initial, steps)
+        # With a ``Timer``, an outage may begin within a wait.
+        return replay(model, initial, decoded if has_phases(model) else join_ticks(model, decoded))
     return replay(runs.exploration.model, *runs.lasso(replace(lasso, initial=before.initial, prefix=steps)))
 
 

@@ -20,6 +20,7 @@ from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
 from conclave.language.rules import RuleKind
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import join_ticks
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.engine_names import EXPLORER
@@ -44,7 +45,7 @@ from conclave.semantics.results.verdict import (
     VerdictBuilder,
     never_enabled_rules,
 )
-from conclave.semantics.traces.replay import ReplayError, replay, trace_step
+from conclave.semantics.traces.replay import ReplayError, trace_step
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.transitions.system import LabeledSystem
 
@@ -167,10 +168,12 @@ def violation_verdict(exploration: Exploration, k: int) -> Verdict:
 
 
 def _replay_in_time(exploration: Exploration, number: int) -> Trace:
+    from conclave.semantics.traces.inner_states import replay_in_waits
+
     initial, steps = exploration.path(number)
-    if len(steps) > _MAX_LATE_STEPS and exploration.is_out_of_time:
+    if len(join_ticks(exploration.model, steps)) > _MAX_LATE_STEPS and exploration.is_out_of_time:
         raise OutOfTime(f"out of time before a possible counterexample of {plural(len(steps), 'step')} was replayed")
-    return replay(exploration.model, initial, steps)
+    return replay_in_waits(exploration.model, initial, steps)
 
 
 def stop_reason(exploration: Exploration) -> Stop | None:

@@ -23,6 +23,8 @@ from conclave.engines.counterexamples.confirm import (
     atom_function,
     confirm_dead_end,
     confirm_lasso,
+    counts_steps,
+    predicates_of,
     reachability_goal,
     shortest_bad_prefix,
     shrink_to_bad_prefix,
@@ -319,15 +321,20 @@ def unreached_goal_note(runs: RunGraph, prop: TemporalProperty, formula: Formula
 
 
 def _replay_result(runs: RunGraph, formula: Formula, result: TemporalResult) -> Trace:
-    model = runs.model
+    from conclave.semantics.traces.inner_states import replay_in_waits
+
+    loop_start: int | None = None
     if result.lasso is None:
         assert result.path is not None
-        return replay(model, *runs.decode_path(result.path.initial, result.path.steps))
+        initial, steps = runs.decode_path(result.path.initial, result.path.steps)
+    else:
+        initial, steps, loop_start = runs.lasso(result.lasso)
+        if runs.is_cut_short(result.lasso):  # the model has no such loop, so a finite prefix must refute the formula
+            loop_start = None
 
-    initial, steps, loop_start = runs.lasso(result.lasso)
-    if runs.is_cut_short(result.lasso):  # the model has no such loop, so a finite prefix must refute the formula
-        return replay(model, initial, steps, None)
-    return replay(model, initial, steps, loop_start)
+    if counts_steps(formula):
+        return replay(runs.model, initial, steps, loop_start)
+    return replay_in_waits(runs.model, initial, steps, loop_start, predicates_of(formula))
 
 
 def confirm_violation(

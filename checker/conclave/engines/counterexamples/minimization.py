@@ -14,7 +14,8 @@ from conclave.language.properties import Property
 from conclave.semantics.native.kernels.structs import PER_CHECK
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.verdict import Outcome, Run, Verdict, VerdictBuilder
-from conclave.semantics.traces.replay import ReplayError, replay
+from conclave.semantics.traces.inner_states import replay_in_waits
+from conclave.semantics.traces.replay import ReplayError
 
 MAX_STATES = 500_000
 """With more states up to the violation's depth, minimization is too slow and the first counterexample is kept."""
@@ -82,7 +83,7 @@ class _Minimizer:
             number = target
 
         initial = exploration.system.decode(unpack(search.state(path.initial)))
-        trace = replay(exploration.model, initial, steps)
+        trace = replay_in_waits(exploration.model, initial, steps)
         builder = VerdictBuilder(verdict.engine, trace.model, verdict.extent)
         return confirm_violation(builder, prop, trace)
 

@@ -1,6 +1,8 @@
 """A *wait* is one step that stands for several ticks in a row."""
 
+from collections.abc import Sequence
 from dataclasses import replace
+from itertools import groupby
 from typing import Any
 
 from conclave.language.classes.bound_rules import Rule
@@ -102,3 +104,16 @@ def is_wait(step: Step) -> bool:
 def ticks_of(step: Step) -> int:
     """Return the length of a step that lets time pass, and 1 for any other."""
     return int(step.arguments[0].value) if is_wait(step) else 1
+
+
+def join_ticks(model: Any, steps: Sequence[Step]) -> list[Step]:
+    """Make one wait of the fine ticks in a row, whose replay one by one can take longer than their search."""
+    if not (has_waits(model) and has_fine_ticks(model) and can_count_ticks(model)):
+        return list(steps)
+
+    tick = wait(model, 1)
+    joined: list[Step] = []
+    for step, repeats in groupby(steps):
+        row = list(repeats)
+        joined += [wait(model, len(row))] if step == tick else row
+    return joined
