@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from conclave.language.formulas.formula import Formula
 from conclave.language.properties import Property
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.deciding_lines import Finding
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.trace import Trace
@@ -23,4 +24,14 @@ def with_deciding_lines(verdict: Verdict, target: Property | Formula | None) -> 
 
 def find_deciding_lines(verdict: Verdict, trace: Trace, target: Property | Formula | None) -> tuple[Finding, ...]:
     """Slice the run backwards from a state property, a formula with resolved atoms, or the error that ends it."""
-    return ()
+    if Traits.of(trace.model).holds_objects:  # The rules of actors and programs are not the author's.
+        return ()
+
+    from conclave.engines.counterexamples.slicing.history import History
+    from conclave.engines.counterexamples.slicing.liveness import misses_goal, slice_liveness
+    from conclave.engines.counterexamples.slicing.safety import slice_safety
+    from conclave.engines.counterexamples.slicing.selection import select_findings
+
+    if target is not None and misses_goal(trace, target) and (entries := slice_liveness(History(trace), target)):
+        return select_findings(entries)
+    return slice_safety(trace, target)

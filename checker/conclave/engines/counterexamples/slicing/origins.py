@@ -16,6 +16,7 @@ from conclave.engines.counterexamples.slicing.events import (
     Effect,
     Restart,
     Value,
+    ValueKind,
     Write,
     inputs_of,
 )
@@ -27,29 +28,41 @@ MAX_LINKS = 3
 
 # What a link adds to the rank.
 _MESSAGE = 0.7
-_RESET = 0.5
+_RESET = 0.3
 """A value that a cell has had before, so that something is forgotten."""
-_FLAG_RESET = 1.1
+_FLAG_RESET = 1.0
+_LAPSE = 0.5
+"""A change to a value on which an effect has relied."""
+_ACCUMULATION = 0.9
+"""The previous addition to a set or a count."""
+_STALE = 1.1
+"""A value whose premise has lapsed before it is read."""
+_OPERAND = 1.3
 _VALUE = 1.5
 _TIMER = 1.5
 
 # What a line adds to the rank of its entry.
-_OUTER_CONDITION = 0.6
+_SOUGHT_WRITE = -0.1
+_OUTER_CONDITION = 0.25
+_SINGLE_VALUE = 0.3
 _HELPER = 0.7
+_EARLIER_WRITE = 0.8
 _STATELESS = 0.8
-_COMPUTED_EFFECT = 0.9
+_COMPUTED_WRITE = 0.9
+_COMPUTED_SEND = 1.2
 _EVIDENT = 3.0
 """A line that says little beyond its heading, such as the write of a constant."""
 
 
 @dataclass
 class _Link:
-    """An effect of step ``number`` that is still to be explained in ``entry``."""
+    """An effect of step ``number`` that is still to be explained in ``entry``. ``used`` is the state that needs it."""
 
     entry: Entry
     number: int
     effect: Effect | None
     depth: int
+    used: int
 
 
 class Origins:
@@ -62,12 +75,13 @@ class Origins:
         self.model = wording.model
         self.entries: list[Entry] = []
         self._pending: list[_Link] = []
+        self._owners: dict[Branch, Entry] = {}
+        self._lapsed: set[Write] = set()
         self._explained: set[Effect] = set()
-        self._lines: set[DecidingLine] = set()
 
-    def add(self, entry: Entry, number: int, effect: Effect | None, depth: int = 0) -> None:
+    def add(self, entry: Entry, number: int, effect: Effect | None, depth: int = 0, used: int = 0) -> None:
         """Have ``complete`` fill an entry with the lines that decide an effect of step ``number``."""
-        self._pending.append(_Link(entry, number, effect, depth))
+        self._pending.append(_Link(entry, number, effect, depth, used))
 
     def complete(self) -> None:
         """Explain the added effects and their origins, up to ``MAX_LINKS`` away."""
@@ -80,6 +94,7 @@ class Origins:
             self.entries.append(link.entry)
             if link.effect is not None:
                 self._explain(link, link.effect)
+                self._follow_lapses(link, link.effect)
             if link.number and link.depth < MAX_LINKS:
                 self._follow_trigger(link)
 
@@ -94,28 +109,33 @@ class Origins:
         return f"{name} {change} in step {number}, {self.wording.trigger(number)}"
 
     def add_conditions(
-        self, entry: Entry, branches: Sequence[Branch], at: int, step: int | None, written: Cell | None = None
+        self, entry: Entry, branches: Sequence[Branch], at: int, step: int | None, base: float = 0
     ) -> None:
         """Add nested conditions to an entry, each with those of its helpers. The innermost ranks first."""
         for index, branch in enumerate(branches):
-            penalty = _OUTER_CONDITION * min(sum(map(reads_state, branches[index + 1 :])), 2)
+            penalty = base + _OUTER_CONDITION * min(sum(map(reads_state, branches[index + 1 :])), 2)
             line = self.wording.condition(branch, at, step)
             if not reads_state(branch):
                 penalty += _STATELESS
-            elif len(line.readings) == 1 and cells_read(branch.values) == [written] and branch.kind is BranchKind.GUARD:
-                penalty += _EVIDENT
+            elif len(line.readings) == 1:
+                penalty += _SINGLE_VALUE
             self._add_line(entry, line, penalty)
             self._add_helpers(entry, branch.deciding_values, at, step, penalty)
 
-    def follow_values(self, parent: Entry, values: Iterable[Value], at: int, depth: int = 0) -> None:
-        """Add the last writers of what has been read in state ``at``."""
+    def follow_values(
+        self, parent: Entry, values: Iterable[Value], at: int, depth: int = 0, limit: float = _VALUE
+    ) -> None:
+        """Add the last writers of what has been read in state ``at``. A link adds at most ``limit`` to the rank."""
         for cell in cells_read(values):
             number, write = self.wording.writer(cell, at)
             if write is not None:
-                self._follow_write(parent, write, number, self._distance(write, number), depth)
+                distance = min(limit, self._distance(write, number, at))
+                entry = self._child(parent, self.describe_write(write.cell, number), number, distance)
+                self.add(entry, number, write, depth + 1, at)
             number, renewal = self.history.last_assignment(cell, at)
             if renewal is not None and renewal is not write:
-                self._follow_write(parent, renewal, number, _VALUE, depth)
+                entry = self._child(parent, self.describe_write(renewal.cell, number), number, 2 * limit)
+                self.add(entry, number, renewal, depth + 1)
 
     def _explain(self, link: _Link, effect: Effect) -> None:
         """Add the lines of an effect, after those of the writes in the same step that it has read."""
@@ -127,35 +147,40 @@ class Origins:
             if value.write is not None and value.write not in self._explained:
                 self._explain(link, value.write)
 
-        written = effect.cell if isinstance(effect, Write) else None
-        self.add_conditions(entry, effect.controls, at, link.number, written)
+        base = 0 if effect is link.effect else _EARLIER_WRITE
+        evident = [branch for branch in effect.controls if link.depth and self._is_evident(branch, effect, entry)]
+        for branch in effect.controls:
+            self._owners.setdefault(branch, entry)
+        self.add_conditions(entry, evident, at, link.number, _EVIDENT)
+        self.add_conditions(entry, [one for one in effect.controls if one not in evident], at, link.number, base)
         line = self.wording.effect(effect, link.number)
-        penalty = _EVIDENT
-        if line.readings and written:
-            penalty = 0 if link.depth and effect is link.effect else _COMPUTED_EFFECT
-        elif line.readings:
-            penalty = _VALUE
-        if all(other.is_detail or entry.penalties[other] >= _EVIDENT for other in entry.lines):
-            penalty = 0
-        self._add_line(entry, line, penalty)
-        self._add_helpers(entry, effect.sources, at, link.number, 0)
+        self._add_line(entry, line, base + _effect_penalty(link, effect, line))
+        self._add_helpers(entry, effect.sources, at, link.number, base)
+
         if link.depth < MAX_LINKS:
+            former = [value for value in effect.sources if isinstance(effect, Write) and value.cell == effect.cell]
+            self.follow_values(entry, former, at, link.depth, _ACCUMULATION)
+            self.follow_values(entry, effect.sources, at, link.depth, _OPERAND)
             self.follow_values(entry, values, at, link.depth)
+
+    def _is_evident(self, branch: Branch, effect: Effect, entry: Entry) -> bool:
+        return self._owners.get(branch, entry) is not entry or _guards_only_itself(branch, effect)
 
     def _add_helpers(self, entry: Entry, values: Iterable[Value], at: int, step: int | None, penalty: float) -> None:
         for depth, branch in _inner_branches(values):
-            if any(branch.site.text in line.source for line in entry.lines):
+            if branch.kind is BranchKind.OPERAND or any(branch.site.text in line.source for line in entry.lines):
                 continue
             line = self.wording.condition(branch, at, step)
             is_accessor = len(line.readings) <= 1 and not branch.operands
-            self._add_line(entry, line, penalty + (depth + is_accessor) * _HELPER)
+            distance = (depth + is_accessor) * _HELPER if reads_state(branch) else depth * _HELPER + _STATELESS
+            self._add_line(entry, line, penalty + distance)
 
     def _add_line(self, entry: Entry, line: DecidingLine, penalty: float) -> None:
-        if line in entry.lines:
+        if line in entry.lines:  # It controls an earlier write of the step, too.
+            entry.penalties[line] = min(penalty, entry.penalties[line])
             return
-        if line in self._lines:
+        if penalty >= _EVIDENT:
             line = replace(line, is_detail=True)
-        self._lines.add(line)
         entry.lines.append(line)
         entry.penalties[line] = penalty
 
@@ -169,7 +194,7 @@ class Origins:
             entry = self._child(link.entry, f"{text}, {self.wording.trigger(sender.number)}", sender.number, _MESSAGE)
             if not any(map(reads_state, sender.send.controls)) or link.depth:
                 entry.rank += _MESSAGE
-            self.add(entry, sender.number, sender.send, link.depth + 1)
+            self.add(entry, sender.number, sender.send, link.depth + 1, link.number - 1)
 
         start = self.wording.timer_start(link.number)
         if start is not None and start.effect is not None:
@@ -178,17 +203,36 @@ class Origins:
             text = f"the timer of {timeout} {verb} in step {start.number}, {self.wording.trigger(start.number)}"
             self.add(self._child(link.entry, text, start.number, _TIMER), start.number, start.effect, link.depth + 1)
 
-    def _follow_write(self, parent: Entry, write: Write, number: int, distance: float, depth: int) -> None:
-        entry = self._child(parent, self.describe_write(write.cell, number), number, distance)
-        self.add(entry, number, write, depth + 1)
+    def _follow_lapses(self, link: _Link, effect: Effect) -> None:
+        """Add the steps that change a premise of an effect before the effect is used."""
+        for number, lapse in self._lapses(effect, link.number, link.used):
+            sequel = f"after step {link.number} has read it"
+            if isinstance(effect, Write) and not self.wording.counts_down(effect.cell, number):
+                value = show_cell(self.model, effect.cell, self.trace.states[number])
+                sequel = f"but {cell_name(self.model, effect.cell)} stays {value}"
+            text = f"{self.describe_write(lapse.cell, number)}, {sequel}"
+            if lapse not in self._lapsed:
+                self._lapsed.add(lapse)
+                entry = self._child(link.entry, text, number, _LAPSE)
+                entry.lines.append(self.wording.effect(lapse, number))
+                self.entries.append(entry)
+
+    def _lapses(self, effect: Effect, written: int, used: int) -> Iterator[tuple[int, Write]]:
+        """Yield the first later write to each cell that the conditions of an effect have read, and left as it was."""
+        for cell in cells_read(value for branch in effect.controls for value in branch.deciding_values):
+            read = cell_value(self.model, cell, self.trace.states[written - 1])
+            later = range(written, used + 1)
+            number = next((at for at in later if cell_value(self.model, cell, self.trace.states[at]) != read), written)
+            if number > written and (write := self.history.last_change(cell, number).write):
+                yield number, write
 
     def _child(self, parent: Entry, text: str, number: int, distance: float) -> Entry:
         return Entry(text, rank=parent.rank + distance, node=self.trace[number - 1].actor, parent=parent)
 
-    def _distance(self, write: Write, number: int) -> float:
-        if all(cell_value(self.model, write.cell, state) != write.after for state in self.trace.states[:number]):
-            return _VALUE
-        return _FLAG_RESET if isinstance(write.after, bool) else _RESET
+    def _distance(self, write: Write, number: int, used: int) -> float:
+        if any(cell_value(self.model, write.cell, state) == write.after for state in self.trace.states[:number]):
+            return _FLAG_RESET if isinstance(write.after, bool) else _RESET
+        return _STALE if any(self._lapses(write, number, used)) else _VALUE
 
 
 def deciding_values(effect: Effect) -> list[Value]:
@@ -199,6 +243,22 @@ def deciding_values(effect: Effect) -> list[Value]:
 def cells_read(values: Iterable[Value]) -> list[Cell]:
     """Return the cells of the state before a step from which the values come."""
     return list(dict.fromkeys(value.cell for value in inputs_of(values) if value.cell and value.write is None))
+
+
+def _guards_only_itself(branch: Branch, effect: Effect) -> bool:
+    """Return whether a guard reads nothing but the cell that is written, as in ``when(not done)``."""
+    read = {value.cell for value in inputs_of(branch.values) if value.kind is not ValueKind.ARGUMENT}
+    return branch.kind is BranchKind.GUARD and isinstance(effect, Write) and read == {effect.cell}
+
+
+def _effect_penalty(link: _Link, effect: Effect, line: DecidingLine) -> float:
+    if all(other.is_detail for other in link.entry.lines):
+        return 0
+    if not line.readings:
+        return _EVIDENT
+    if not isinstance(effect, Write):
+        return _COMPUTED_SEND
+    return _SOUGHT_WRITE if link.depth and effect is link.effect else _COMPUTED_WRITE
 
 
 def _inner_branches(values: Iterable[Value]) -> Iterator[tuple[int, Branch]]:

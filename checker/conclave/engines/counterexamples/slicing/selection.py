@@ -18,6 +18,9 @@ _ROW_WIDTH = 110
 _REPETITION = 1.0
 """Added to the rank of a line of source that is shown already, with other values."""
 
+_FURTHER_LINE = 0.1
+_NO_NEW_VALUE = 0.4
+
 _STEP = re.compile(r"step \d+")
 
 
@@ -92,12 +95,20 @@ class _Selection:
             if not any(map(self._is_introduced, group)):
                 continue
             rank = min(member.rank for member in group)
-            lines = [line for line in entry.lines if not line.is_detail and line not in self._shown.get(entry, ())]
-            if entry not in self._shown and (not lines or entry.parent is None):
-                yield rank, entry, None
+            chosen = self._shown.get(entry, [])
+            given = {reading for line in chosen for reading in line.readings}
+            lines = [line for line in entry.lines if not line.is_detail and line not in chosen]
+            if entry not in self._shown:
+                lines = sorted(lines, key=lambda line: entry.penalties.get(line, 0))[:1]
+                if not lines or entry.parent is None:
+                    yield rank, entry, next(iter(lines), None)
             for line in lines:
-                repetition = _REPETITION if (line.position, line.result) in seen else 0
-                yield rank + entry.penalties.get(line, 0) + repetition, entry, line
+                penalty = entry.penalties.get(line, 0) + _FURTHER_LINE * len(chosen)
+                if (line.position, line.result) in seen:
+                    penalty += _REPETITION
+                if chosen and given.issuperset(line.readings):
+                    penalty += _NO_NEW_VALUE
+                yield rank + penalty, entry, line
 
     def _is_introduced(self, entry: Entry) -> bool:
         return entry.parent is None or self._representatives.get(entry.parent) in self._shown

@@ -37,6 +37,9 @@ class Wording:
         """Describe a condition with the values that decide it. A trivial one is a detail."""
         site = branch.site
         readings = self.readings(branch.deciding_values, at, site)
+        values = branch.deciding_values
+        if all(value.kind is ValueKind.ARGUMENT for value in values):  # as in ``sender < i``
+            readings = tuple(dict.fromkeys(Reading(value.name, value.shown) for value in values))
         result = None if branch.kind is BranchKind.LOOP else branch.result
         return DecidingLine(site.position, site.text, result, readings, step, note, is_detail=is_trivial(branch))
 
@@ -61,7 +64,7 @@ class Wording:
                 readings.append(Reading(value.name, value.shown, f"from {_place(site, reader)}", None, site.position))
             elif value.cell is not None:
                 readings.append(self._with_writer(value.name, value.shown, value.cell, at, reader))
-            elif _is_informative(value, is_direct=value in direct):
+            elif _is_informative(value, is_direct=value in direct) and value.name not in self.model.declared_parties:
                 readings.append(Reading(value.name, value.shown))
         return tuple(dict.fromkeys(readings))
 
@@ -128,7 +131,7 @@ def is_trivial(branch: Branch) -> bool:
     """Return whether a condition is a bound, or only dispatches, as on a message's kind or by ``j != i``."""
     if branch.kind is BranchKind.BOUND:
         return True
-    if reads_state(branch):
+    if reads_state(branch) or branch.kind is BranchKind.ASSERTION:
         return False
     return branch.kind is BranchKind.LOOP or all(_is_dispatch(test.site.node) for test in branch.operands or [branch])
 

@@ -1,0 +1,312 @@
+"""The slice of a run that ends in a bad state, a forbidden step or a model error. Start with ``slice_safety``.
+
+A cell is *critical* if another value of it alone would satisfy the property. For each, the slice has its write with
+the origins of that (``origins.py``), the premises of the write that have lapsed since, and what stops the steps that
+would undo it (``obstacles.py``).
+"""
+
+import linecache
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from functools import cached_property, partial
+from itertools import islice
+from operator import ne
+from time import thread_time
+
+from conclave.base.deadline import check_deadlines
+from conclave.base.errors import ModelFault, Position
+from conclave.engines.counterexamples.causality import with_values
+from conclave.engines.counterexamples.confirm import Observer, atom_function
+from conclave.engines.counterexamples.slicing.aims import Aim, change_of
+from conclave.engines.counterexamples.slicing.cells import cell_type, cell_value
+from conclave.engines.counterexamples.slicing.events import BranchKind, Cell, Recording, Site, Write
+from conclave.engines.counterexamples.slicing.history import History
+from conclave.engines.counterexamples.slicing.obstacles import Obstacles, describe_state
+from conclave.engines.counterexamples.slicing.origins import Origins, cells_read, deciding_values
+from conclave.engines.counterexamples.slicing.possible_effects import EffectKind
+from conclave.engines.counterexamples.slicing.selection import Entry, select_findings
+from conclave.engines.counterexamples.slicing.wording import Wording
+from conclave.language.data.types import MapType, Plain
+from conclave.language.formulas.formula import Always, Formula, atoms_of, is_ctl, is_propositional, steps_of
+from conclave.language.model import State
+from conclave.language.properties import Property
+from conclave.semantics.results.deciding_lines import DecidingLine, Finding
+from conclave.semantics.traces.step_properties import EveryStep
+from conclave.semantics.traces.trace import Trace
+
+_MAX_VALUES = 8
+"""The number of values of its type that are tried for a cell, beside those that it has had."""
+_MAX_CELLS = 8
+_LINKS = 2
+_MAX_SECONDS = 1.0
+"""After this processor time, no further obstacles are sought, so that the slice ends within its budget."""
+
+# What each kind of entry adds to the rank.
+_FURTHER_CELL = 0.5
+_BESIDE_LEADERS = 2.5
+_UNDOING = 0.1
+_RENEWAL = 1.3
+_PREVENTION = 1.0
+_FURTHER_OBSTACLE = 0.5
+_ABSENCE = 0.4
+
+
+def slice_safety(trace: Trace, prop: Property | Formula | None) -> tuple[Finding, ...]:
+    """Slice a run backwards from the model error that ends it, or else from a violated safety property."""
+    observer = Observer(trace.model)
+    if trace.fault is not None:
+        return _Slice(trace).of_error(trace.fault)
+    if prop is None:
+        return ()
+    if isinstance(prop, Property):
+        if isinstance(prop.function, EveryStep):
+            return _Slice(trace).of_step(prop.function) if len(trace) else ()
+        return _Slice(trace).of_state([prop.function], partial(observer.interpreter.evaluate, prop.function))
+
+    predicates = [atom_function(atom) for atom in atoms_of(prop).values()]
+    if not (isinstance(prop, Always) and is_propositional(prop.operand)) or steps_of(prop):
+        is_bad_prefix = trace.loop_start is None and not is_ctl(prop)
+        return _Slice(trace).of_state(predicates, lambda _: False) if is_bad_prefix else ()
+    holds = partial(observer.holds, prop.operand)
+    length = next(at for at, state in enumerate(trace.states) if not holds(state))
+    return _Slice(replace(trace, steps=trace[:length], loop_start=None)).of_state(predicates, holds)
+
+
+class _Slice:
+    """Builds the slice of one run from its last state."""
+
+    def __init__(self, trace: Trace) -> None:
+        self.until = thread_time() + _MAX_SECONDS
+        self.trace = trace
+        self.model = trace.model
+        self.end = len(trace.states) - 1
+        self.last = trace.states[-1]
+        self.history = History(trace)
+        self.wording = Wording(self.history)
+        self.origins = Origins(self.wording)
+        self.entries: list[Entry] = []
+
+    @cached_property
+    def obstacles(self) -> Obstacles:
+        return Obstacles(self.wording, self.end)
+
+    def of_state(
+        self, predicates: Sequence[Callable[..., object]], holds: Callable[[State], bool]
+    ) -> tuple[Finding, ...]:
+        recordings = [self.history.recorder.call(predicate, self.last) for predicate in predicates]
+        cells = cells_read(value for recording in recordings for value in recording.values)
+        for predicate, recording in zip(predicates, recordings, strict=True):
+            if self.history.recorder.records(predicate):
+                self._add_property(recording)
+        self._add_cells(cells, holds)
+        return self._findings()
+
+    def of_step(self, prop: EveryStep) -> tuple[Finding, ...]:
+        written = list(dict.fromkeys(write.cell for write in self.history.recording(self.end).writes))
+        allows = partial(prop.allows, self.model, self.trace[-1].before)
+        for cell in [cell for cell in written if self._is_critical(cell, allows)] or written:
+            entry = Entry(self.origins.describe_write(cell, self.end))
+            self.origins.add(entry, *self.history.last_write(cell, self.end))
+            number, write = self.wording.writer(cell, self.end - 1)
+            earlier = Entry(self.origins.describe_write(cell, number), rank=_FURTHER_CELL, parent=entry)
+            self.origins.add(earlier, number, write, depth=1)
+        return self._findings()
+
+    def of_error(self, fault: ModelFault) -> tuple[Finding, ...]:
+        number = len(self.trace)
+        recording = self.history.recording(number)
+        entry = Entry(f"step {number} fails, {self.wording.trigger(number)}")
+        effects = [effect for effect in recording.effects if _contains(effect.site, fault.position)]
+        tests = [branch for branch in recording.branches if branch.kind is not BranchKind.RESULT]
+        failed = [test for test in tests if test.kind is BranchKind.ASSERTION and not test.result]
+        branches = list(recording.guards)
+        values = list(recording.values)
+        lines: list[DecidingLine] = []
+
+        if failed and _contains(failed[0].site, fault.position):
+            branches += [*failed[0].controls, failed[0]]
+        elif effects:  # A step goes on after a value that is out of range.
+            branches += effects[0].controls
+            values = [value for effect in effects for value in effect.sources]
+            lines = [self.wording.effect(effect, number) for effect in effects]
+        elif fault.position is not None:
+            branches += (branch for test in tests[-1:] for branch in (*test.controls, test))
+            source = linecache.getline(fault.position.file, fault.position.line).strip()
+            lines = [DecidingLine(fault.position, source, None, self.wording.readings(values, self.end), number)]
+
+        self.origins.add_conditions(entry, list(dict.fromkeys(branches)), self.end, number)
+        entry.lines += lines
+        values += (value for branch in branches[::-1] for value in branch.deciding_values)
+        self.origins.add(entry, number, None)
+        self.origins.follow_values(entry, values, self.end)
+        return self._findings()
+
+    def _findings(self) -> tuple[Finding, ...]:
+        self.origins.complete()
+        return select_findings(list(_depth_first([*self.origins.entries, *self.entries], None)))
+
+    def _add_property(self, recording: Recording) -> None:
+        """Add the lines of a predicate that the author has written, unless it only reads one value."""
+        if len(self.wording.readings(recording.values, self.end)) > 1 and recording.branches:
+            entry = Entry(f"the property fails {describe_state(self.end)}")
+            last = recording.branches[-1]
+            self.origins.add_conditions(entry, [*last.controls, last], self.end, None)
+            entry.penalties = {line: 2 * penalty for line, penalty in entry.penalties.items()}
+            self.origins.add(entry, 0, None)
+
+    # Critical cells
+
+    def _add_cells(self, cells: list[Cell], holds: Callable[[State], bool]) -> None:
+        """Explain the critical cells, latest first; if there are none, explain all."""
+        cells = list(dict.fromkeys(part for cell in cells for part in self._entries_of(cell)))
+        critical = [cell for cell in cells if self._is_critical(cell, holds)]
+        own = sorted(critical or cells, key=lambda cell: -self.history.last_change(cell, self.end).number)
+        leaders = self._leaders_by_cell(own)
+        others = [cell for cell in own if cell not in leaders]
+
+        roots = []
+        for cell in [*leaders, *others][:_MAX_CELLS]:
+            number, write = self.wording.writer(cell, self.end)
+            if cell in leaders:
+                entry = self._leader_entry(leaders[cell], cell, number)
+            else:
+                rank = _BESIDE_LEADERS * (len(leaders) > 1) + _FURTHER_CELL * others.index(cell)
+                actor = self.trace[number - 1].actor if number else None
+                entry = Entry(self.origins.describe_write(cell, number), rank=rank, node=actor)
+            self.origins.add(entry, number, write, used=self.end)
+            self._add_renewal(entry, cell, number)
+            roots.append((entry, cell, number, write))
+        self.origins.complete()
+
+        for entry, cell, number, _ in roots:
+            if cell in critical and self.history.last_change(cell, self.end).number < self.end:
+                undoing = change_of(self.model, cell, partial(self._holds_with, holds, cell))
+                self._add_obstacles(entry, undoing, range(number + 1, self.end + 1), _UNDOING)
+        for entry, _, number, write in roots:
+            if write is not None:
+                self._add_missing_restarts(entry, number)
+                self._add_missing_changes(entry, write, number)
+
+    def _entries_of(self, cell: Cell) -> list[Cell]:
+        """Split a map that is read as a whole."""
+        typ = cell_type(self.model, cell)
+        if not isinstance(typ, MapType):
+            return [cell]
+        return [Cell(cell.variable, (*cell.path, index)) for index in range(len(typ.keys))]
+
+    def _is_critical(self, cell: Cell, holds: Callable[[State], bool]) -> bool:
+        check_deadlines()
+        earlier = [cell_value(self.model, cell, state) for state in self.trace.states]
+        typ = cell_type(self.model, cell)
+        possible = typ.values() if typ.size <= _MAX_VALUES else ()
+        values = dict.fromkeys([*possible, earlier[0], *earlier[::-1]])
+        return any(self._holds_with(holds, cell, value) for value in islice(values, 2 * _MAX_VALUES))
+
+    def _holds_with(self, holds: Callable[[State], bool], cell: Cell, value: Plain) -> bool:
+        path = (list(self.model.variables).index(cell.variable), *cell.path)
+        try:
+            return holds(with_values(self.last, {path: value}))
+        except ModelFault:  # No run need reach the changed state.
+            return False
+
+    # Leaders
+
+    def _leads(self, node: Plain, state: State) -> bool:
+        query = self.wording.events.query
+        return query(state, "is_leader", node) is True and query(state, "is_alive", node) is not False
+
+    def _leaders_by_cell(self, cells: list[Cell]) -> dict[Cell, Plain]:
+        """Return, for each leader, the first of the cells on which its leadership depends."""
+        leaders: dict[Cell, Plain] = {}
+        read = {
+            node: cells_read(self._leadership(node).values) for node in self.trace.nodes if self._leads(node, self.last)
+        }
+        for cell in cells:
+            for node in read:
+                if cell in read[node] and node not in leaders.values():
+                    leaders.setdefault(cell, node)
+        return leaders
+
+    def _leadership(self, node: Plain) -> Recording:
+        return self.history.recorder.call(getattr(type(self.model), "is_leader"), self.last, node)  # noqa: B009
+
+    def _leader_entry(self, node: Plain, cell: Cell, number: int) -> Entry:
+        since = self.end
+        while since and self._leads(node, self.trace.states[since - 1]):
+            since -= 1
+        text = f"{self.wording.events.name(node)} leads " + (f"since step {since}" if since else "from the start")
+        if number != since:
+            text += f"; {self.origins.describe_write(cell, number)}"
+        elif number:
+            text += f", {self.wording.trigger(number)}"
+
+        entry = Entry(text, node=node)
+        recording = self._leadership(node)
+        if len(self.wording.readings(recording.values, self.end)) > 1 or self.wording.counts_down(cell, self.end):
+            self.origins.add_conditions(entry, recording.branches[-1:], self.end, None)
+        return entry
+
+    # What happens after a write, and what does not
+
+    def _add_renewal(self, parent: Entry, cell: Cell, written: int) -> None:
+        number, write = self.history.last_assignment(cell, self.end)
+        if number > written and write is not None:
+            text = self.origins.describe_write(cell, number)
+            self.origins.add(Entry(text, [], parent.rank + _RENEWAL, parent.node, parent), number, write, depth=1)
+
+    def _add_missing_changes(self, parent: Entry, write: Write, written: int) -> None:
+        """Add what stops the changes to the cells on which a write has relied, if they have kept their values."""
+        for cell in cells_read(deciding_values(write))[:_MAX_CELLS]:
+            since = self.history.last_change(cell, self.end).number
+            if since < written:
+                change = change_of(self.model, cell, partial(ne, cell_value(self.model, cell, self.last)))
+                self._add_obstacles(parent, change, range(since + 1, written), _PREVENTION)
+
+    def _add_missing_restarts(self, parent: Entry, number: int) -> None:
+        """If a timer expires in a step, add what stops the lines that restart it."""
+        step = self.trace[number - 1]
+        timer = self.history.timer_of(step.step)
+        start = self.wording.timer_start(number)
+        if timer is not None and start is not None:
+            keys = tuple(argument.value for argument in timer.arguments)
+            aim = Aim(EffectKind.RESTART, step.rule.method, keys, f"restart {step.step}")
+            self._add_obstacles(parent, aim, range(start.number + 1, number), _PREVENTION)
+
+    def _add_obstacles(self, parent: Entry, aim: Aim, steps: range, distance: float) -> None:
+        """Add what stops the steps that serve an aim. Of those that the run has taken, only ``steps`` count."""
+        if thread_time() > self.until:
+            return
+        known = {entry.text for entry in [*self.origins.entries, *self.entries]}
+        entries: list[Entry] = []
+        for entry in self.obstacles.follow([aim], _LINKS, parent):
+            is_timely = entry.parent is parent and all(line.step in steps for line in entry.lines[:1] if line.step)
+            if entry.text not in known and (is_timely or entry.parent in entries):
+                entry.rank += distance + _weakness(entry, steps.start - 1)
+                entries.append(entry)
+
+        entries.sort(key=lambda entry: entry.rank)
+        for place, entry in enumerate(entries):
+            entry.rank += place * _FURTHER_OBSTACLE
+        self.entries += entries
+
+
+def _contains(site: Site, position: Position | None) -> bool:
+    return position is not None and position.file == site.file and site.line <= position.line <= site.node.end_lineno
+
+
+def _weakness(obstacle: Entry, written: int) -> float:
+    """Rank what has happened, such as a lost or ignored message, before what has not."""
+    lines = [line for line in obstacle.lines if not line.is_detail]
+    if not obstacle.lines or any(line.step for line in lines):
+        return 0
+    writers = {reading.step for line in lines for reading in line.readings if reading.origin}
+    if writers == {written}:  # The write itself has disabled the step, as winning disables a campaign.
+        return 4 * _ABSENCE
+    return _ABSENCE if lines else 3 * _ABSENCE
+
+
+def _depth_first(entries: list[Entry], parent: Entry | None) -> Iterator[Entry]:
+    for entry in entries:
+        if entry.parent is parent:
+            yield entry
+            yield from _depth_first(entries, entry)
