@@ -1,5 +1,6 @@
 """Bugs of timing and failovers are explained by sums, which these elections have by construction."""
 
+import re
 from random import Random
 
 import pytest
@@ -20,6 +21,7 @@ from conclave import (
     when,
 )
 from conclave.command.main import main
+from tests.engines.counterexamples.test_liveness_slice import brief_slice
 from tests.random_cases import cases
 
 Node = Election.Node
@@ -164,8 +166,8 @@ class Quitter(Standby):
 
 @pytest.mark.parametrize("enough", [1, 3])
 def test_the_value_that_blocks_a_takeover_is_named(enough: int) -> None:
-    why = check(Quitter, crashes=1, silence=3, enough=enough, properties=["recovery"]).verdict("recovery").why
-    assert "rise(i=1) stays disabled" in why and f"sets heard[1] to {enough}" in why
+    why = brief_slice(check(Quitter, crashes=1, silence=3, enough=enough, properties=["recovery"]).verdict("recovery"))
+    assert re.search(r"rise\(i=1\) could .* is disabled", why) and f"heard[1] = {enough} since step" in why
 
 
 @pytest.mark.parametrize("stall", [500, 2000])

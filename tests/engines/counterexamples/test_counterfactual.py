@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from conclave import Bool, Counter, Election, Map, Model, Network, Range, Var, check, fault, receive, rule, when
@@ -10,6 +12,7 @@ from conclave.engines.counterexamples.counterfactual import Counterfactual, Inte
 from conclave.language.properties import Property, Scope
 from conclave.semantics.traces.arrows import MessageOutcome
 from tests.command.reports.examples import run
+from tests.engines.counterexamples.test_liveness_slice import brief_slice
 
 
 class Stuck(Election):
@@ -70,7 +73,7 @@ class TokenRing(Election):
 def test_step_needed_for_quiescence_is_relevant(name: str) -> None:
     found = check(Stuck, n=2).verdict(name)
     assert found.trace is not None and not found.trace.aside
-    assert found.why.startswith("elect() stays disabled, because `self.written` is true")
+    assert re.search(r"elect\(\) could .* is disabled at the end:\n.*written = True", brief_slice(found))
     assert found.why.endswith("The fault step_down() happens in step 2.")
 
 

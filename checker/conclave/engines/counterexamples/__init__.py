@@ -10,7 +10,6 @@ engines.
   describes how a run violates a formula.
 * Which lines decide? ``slicing/`` records the run, and follows the values that the property reads back through it.
 * Why? Start with ``why_violated.py``. It finds candidate causes with ``causality.py`` and ``blame.py``, and reports
-  only those that pass the test in ``counterfactual.py``, on a run that ``rerun.py`` makes. What keeps a run from a goal
-  is the subject of ``why_stuck.py``: it tries the run's ``decisions.py`` with ``switches.py`` and ``continuation.py``,
-  and ``obstacle_wording.py`` puts the result into words.
+  only those that pass the test in ``counterfactual.py``, on a run that ``rerun.py`` makes and ``continuation.py``
+  extends.
 """

@@ -63,12 +63,6 @@ class CausalGraph:
         """Return the number of the step that has sent what a step receives, or 0 if it was there from the start."""
         return next((a.sent for a in self.arrows if a.end == receipt.number and a.message == receipt.received), 0)
 
-    def differences(self, first: State, second: State) -> Iterator[StatePath]:
-        """Yield the cells of the author's variables in which two states differ."""
-        for k, value_type in self._variables.items():
-            if k not in self.links and not self._names[k].startswith("_"):
-                yield from (cell for cell, _ in _diff(value_type, first[k], second[k], (k,)))
-
     @cached_property
     def dependencies(self) -> tuple[Dependency, ...]:
         """All dependencies, in order of the dependent step."""

@@ -26,7 +26,7 @@ from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.growth import loop_key
 from conclave.semantics.interpreter.waiting import prolonged
-from conclave.semantics.traces.trace import Trace, TraceStep
+from conclave.semantics.traces.trace import Trace
 
 _MAX_STEPS = 300
 _MIN_SETTLED_STEPS = 30
@@ -52,9 +52,6 @@ class Goal:
 
     def met_in(self, state: State) -> set[int]:
         return {number for number, test in enumerate(self.tests) if test(state)}
-
-    def is_undone_by(self, step: TraceStep) -> bool:
-        return bool(self.met_in(step.before) - self.met_in(step.state or step.before))
 
 
 def goals_of(formula: Formula) -> Iterator[tuple[Formula, bool]]:
@@ -108,14 +105,8 @@ def loop_schedule(trace: Trace) -> Schedule:
     return take_round
 
 
-def attains(
-    goal: Goal,
-    run: Rerun,
-    schedule: Schedule,
-    normalize: Callable[[State], State],
-    on_step: Callable[[bool], None] = lambda _: None,
-) -> bool:
-    """Extend a run until it attains the goal, or closes a loop without it. ``on_step`` is told whether it holds."""
+def attains(goal: Goal, run: Rerun, schedule: Schedule, normalize: Callable[[State], State]) -> bool:
+    """Extend a run until it attains the goal, or closes a loop without it."""
     settled_steps = max(2 * len(goal.loop), _MIN_SETTLED_STEPS)
     met = [goal.met_in(run.state)]
     round_starts: dict[State, int] = {}
@@ -123,7 +114,6 @@ def attains(
         round_starts[start] = len(met) - 1
         for _ in schedule(run):
             met.append(goal.met_in(run.state))
-            on_step(bool(met[-1]))
             is_settled = len(met) > settled_steps and set.intersection(*met[-settled_steps:])
             if is_settled or met[-1] & goal.enough_once:
                 return True

@@ -125,11 +125,11 @@ class Counterfactual:
         is_eager = self.trace.loop_start is None or self.is_eagerly_stuck
         return eager_schedule(self.trace.model) if is_eager else loop_schedule(self.trace)
 
-    def rerun_from(self, state: State, interpreter: Interpreter | None = None) -> Rerun:
-        return Rerun(interpreter or self._interpreter, [RunPoint(state)], self._stored_form)
+    def rerun_from(self, state: State) -> Rerun:
+        return Rerun(self._interpreter, [RunPoint(state)], self._stored_form)
 
-    def attains_goal(self, run: Rerun, schedule: Schedule, on_step: Callable[[bool], None] = lambda _: None) -> bool:
-        return attains(self.goal, run, schedule, self._normalize, on_step)
+    def attains_goal(self, run: Rerun, schedule: Schedule) -> bool:
+        return attains(self.goal, run, schedule, self._normalize)
 
     def can_be_lucky(self) -> bool:
         """Return whether one of a few random runs without faults leads from the loop to the goal."""

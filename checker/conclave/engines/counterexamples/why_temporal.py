@@ -4,7 +4,7 @@ The input is a replayed trace and its formula. Start with ``explain_lasso``. Its
 why fairness allows that, or why the run may end. It then says what the formula lacks: in the words of the property's
 ``ReportHints`` if it has any, and otherwise by matching the formula against common patterns (``describe_failure``).
 
-These sentences only describe the run. Its causes are the subject of ``why_stuck.py`` and ``blame.py``.
+These sentences only describe the run. Its causes are the subject of ``why_violated.py`` and ``blame.py``.
 """
 
 from collections.abc import Sequence

@@ -5,7 +5,7 @@ gives the steps that each event depends on. The candidate causes are the earlier
 reordered messages and timeouts among those steps. A cause follows "because" only if a replay without it avoids both the
 event and the violation (``counterfactual.py``).
 
-Other properties get what keeps the run from its goal (``why_stuck.py``), and the faults that ``blame.py`` confirms.
+Other properties get what their loop depends on, and the faults that ``blame.py`` confirms.
 Start with ``explain_violation``.
 """
 
@@ -18,7 +18,7 @@ from conclave.base.errors import ConclaveError
 from conclave.engines.counterexamples.blame import BlameAnalysis, FaultEvents, Hypothesis, deliver_in_order
 from conclave.engines.counterexamples.causality import Dependency, StatePath, value_at, with_values
 from conclave.engines.counterexamples.counterfactual import Counterfactual, Intervention
-from conclave.engines.counterexamples.why_stuck import explain_obstacles
+from conclave.engines.counterexamples.why_temporal import describe_random_choices, describe_zeno
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.types import Plain
 from conclave.language.model import State
@@ -27,6 +27,7 @@ from conclave.language.rules import Pace
 from conclave.language.timeouts.expansion import slow_link
 from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.trace import Trace, TraceStep
 
 UNCONFIRMED = "In this run, "
@@ -91,18 +92,30 @@ class _Explainer:
         others = self.blame.remaining_faults(reported) if reported else self.blame.explanations() or self._all_faults()
         return [*others[:_MAX_REASONS], *clauses]
 
-    def explain_run(self) -> list[str]:
-        """Say which faults the run needs, and what keeps it from its goal or what it does last."""
+    def _explain_loop(self) -> str:
+        """Say whether a loop needs time to stand still, bad luck, or a certain order of steps."""
+        trace = self.trace
         counterfactual = self.counterfactual
-        obstacles = [] if counterfactual.is_safety else explain_obstacles(counterfactual, self.faults)
+        if trace.loop_start is None or not (loop := trace.steps[trace.loop_start :]):
+            return ""
+        with suppress(ConclaveError, ReplayError):
+            if zeno := describe_zeno(trace, loop):
+                return zeno
+            if (luck := describe_random_choices(trace, loop)) and counterfactual.can_be_lucky():
+                return luck
+            if counterfactual.goal.tests and self.faults.wording.names_rules and not counterfactual.is_eagerly_stuck:
+                return "the loop depends on its order of steps: it ends if each step is taken as soon as it can be"
+        return ""
+
+    def explain_run(self) -> list[str]:
+        """Say which faults the run needs, and what its loop depends on or what it does last."""
+        is_safety = self.counterfactual.is_safety
+        loop = "" if is_safety else self._explain_loop()
         faults = self.blame.explanations()[:_MAX_REASONS] or self._all_faults()
-        if obstacles or self.trace.fault is not None or not self.faults.wording.names_rules:
-            return [*obstacles, *faults]
+        if not is_safety or self.trace.fault is not None or not self.faults.wording.names_rules:
+            return [loop, *faults]
 
         steps = [step for step in self.trace[::-1] if not step.is_fault_of_environment]
-        if not counterfactual.is_safety:
-            loop = self.trace.steps[self.trace.loop_start or 0 :] if counterfactual.goal.comes_and_goes else ()
-            steps = list(filter(counterfactual.goal.is_undone_by, loop))
         events = (self._describe_event(step, cells) for step in steps if (cells := self._variables_changed(step)))
         return [*faults, next(events, "")]
 

@@ -4,6 +4,7 @@ The answers only choose what to look at. If the source leaves a question open, e
 """
 
 import ast
+import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from typing import Any
@@ -58,11 +59,16 @@ class Addressing:
                         return None
         return arguments
 
-    def can_trigger(self, send: PossibleEffect | Effect, line: PossibleEffect) -> bool:
-        """Return whether the kind of message that ``send`` sends can lead a handler to ``line``."""
+    def can_trigger(self, send: PossibleEffect | Effect, line: PossibleEffect, text: str = "") -> bool:
+        """Return whether the kind of message that ``send`` sends can lead a handler to ``line``.
+
+        text: the message, if it is known. One line may send several kinds.
+        """
+        words = set(re.findall(r"\w+", text))
         content = _call_arguments(send.site.node)[2:]
         kinds = {kind for part in content for kind in self._kinds_sent(part, (*send.callers, send.site))}
-        if not kinds:
+        kinds = kinds & words or kinds
+        if not kinds or self.awaited(line) & words:
             return True
         tests = list(self._kind_tests(line))
         kinds = kinds.difference(*(tested for tested, is_required in tests if not is_required))

@@ -6,7 +6,6 @@ another value for a cell that the guard reads, or a send of the message that a h
 """
 
 import linecache
-import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import chain, islice
@@ -378,11 +377,8 @@ class Obstacles:
                 return True
             if (branch := line.stopped_by(recording)) and self._is_for_others(branch):
                 return False
-        words = re.findall(r"\w+", self._events.describe_content(message))
-        if self._addressing.awaited(line).intersection(words):
-            return True
         send = self._history.send_of(arrow)
-        return send is None or self._addressing.can_trigger(send, line)
+        return send is None or self._addressing.can_trigger(send, line, self._events.describe_content(message))
 
     def _of_message(self, aim: Aim, line: PossibleEffect, arrow: Arrow) -> Iterator[Obstacle]:
         if arrow.end is None:
