@@ -1,5 +1,7 @@
 """Each model has one mistake, in the line marked "here". *Why* must show it, and blame nothing."""
 
+import re
+
 import pytest
 
 from conclave import check
@@ -287,3 +289,10 @@ def test_the_line_of_the_mistake_is_named(body: str, name: str, phrases: list[st
     assert marked <= shown, text
     assert all(phrase in text for phrase in phrases), text
     assert "because" not in text
+
+
+def test_only_the_predecessor_in_a_ring_could_send_to_a_node() -> None:
+    verdict = check("chang-roberts", n=3, losses=1, properties="no dead end").verdict("no dead end")
+    texts = " ".join(finding.text for finding in verdict.deciding_lines)
+    links = re.findall(r"stand\(i=(\d)\) could send to node (\d)", texts)
+    assert links and set(links) <= {("0", "1"), ("1", "2"), ("2", "0")}

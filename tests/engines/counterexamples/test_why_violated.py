@@ -15,6 +15,7 @@ from conclave.language.model import State
 from conclave.language.properties import Property, Scope
 from conclave.semantics.traces.trace import Trace
 from tests.command.reports.examples import Hasty, run
+from tests.engines.counterexamples.test_liveness_slice import brief_slice
 from tests.random_cases import large
 
 
@@ -180,8 +181,7 @@ def test_state_loss_is_not_attributed_to_the_sender() -> None:
             "paxos",
             "decision",
             {"n": 2},
-            "In step 4, prepare(i=0) is taken, and round[0] becomes 2 and it sends PREPARE (round=2); the violation "
-            "needs that write",
+            "The loop depends on its order of steps",
         ),
         (
             "chang-roberts",
@@ -195,16 +195,23 @@ def test_state_loss_is_not_attributed_to_the_sender() -> None:
             {"n": 2, "numbers": 3, "crashes": 1, "restarts": 1},
             "No fault is needed. Nodes 0 and 1 choose the same value, 1, infinitely often.",
         ),
-        (
-            "lamport-literal",
-            "agreement",
-            {"n": 2, "duplicates": 1},
-            "stand(i=0) stays disabled, because",
-        ),
     ],
 )
 def test_no_single_event_is_to_blame(name: str, asked: str, parameters: dict[str, Any], words: str) -> None:
     assert check(name, properties=asked, engine="explorer", **parameters).verdict(asked).why.startswith(words)
+
+
+@pytest.mark.parametrize(
+    ("name", "asked", "parameters", "pattern"),
+    [
+        ("paxos", "decision", {"n": 2}, r"round\[0\] = 2 since step 4 \(prepare"),
+        ("lamport-literal", "agreement", {"n": 2, "duplicates": 1}, r"stand\(i=0\) could .* is disabled"),
+    ],
+)
+def test_what_keeps_a_run_from_its_goal(name: str, asked: str, parameters: dict[str, Any], pattern: str) -> None:
+    assert re.search(
+        pattern, brief_slice(check(name, properties=asked, engine="explorer", **parameters).verdict(asked))
+    )
 
 
 def test_ties() -> None:

@@ -5,7 +5,7 @@ The answers only choose what to look at. If the source leaves a question open, e
 
 import ast
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import Any
 
@@ -20,7 +20,7 @@ from conclave.semantics.frontend.source import FunctionSource, source_of
 from conclave.semantics.interpreter.instrumented import user_functions
 
 ANY = object()
-"""A key whose value does not matter."""
+"""A key whose value is unknown or does not matter."""
 
 _KindTest = tuple[set[str], bool]
 """Some kinds of messages, and whether a message has to be of one of them or of none."""
@@ -39,25 +39,15 @@ class Addressing:
             one.cls.__name__ for union in carried if isinstance(union, UnionType) for one in union.variants
         }
 
-    def arguments(self, line: PossibleEffect, keys: Sequence[Plain]) -> dict[str, Plain] | None:
-        """Return the arguments with which a rule's line has these keys, or None if it always has others.
+    def fits(self, line: PossibleEffect, keys: Sequence[Plain], arguments: Mapping[str, Plain]) -> bool:
+        """Return whether a line can have these keys in a step with these arguments.
 
         The keys are the indices of a write, the ends of a send, or the arguments of a timer.
         """
-        names = {*line.rule.message_names[:2], *(parameter.name for parameter in line.rule.parameters)}
-        arguments: dict[str, Plain] = {}
-        for expression, key in zip(_keys_of(line), keys, strict=False):
-            if key is ANY:
-                continue
-            match self._passed(expression, (*line.callers, line.site)):
-                case ast.Name(name) if name in names and arguments.setdefault(name, key) != key:
-                    return None
-                case ast.Constant(value) if value != key:
-                    return None
-                case ast.Attribute(ast.Name("self"), name) if name not in self._model.variables:
-                    if getattr(self._model, name, key) != key:
-                        return None
-        return arguments
+        values = [self._value(key, (*line.callers, line.site), arguments) for key in _keys_of(line)]
+        if line.kind is EffectKind.SEND and values == [keys[1], ANY]:
+            return False  # an open target, as in a broadcast, is taken to be another party
+        return all(value is ANY or key is ANY or value == key for value, key in zip(values, keys, strict=False))
 
     def can_trigger(self, send: PossibleEffect | Effect, line: PossibleEffect, text: str = "") -> bool:
         """Return whether the kind of message that ``send`` sends can lead a handler to ``line``.
@@ -89,14 +79,28 @@ class Addressing:
     def _function_around(self, site: Site) -> FunctionSource | None:
         return next((one for one in self._sources if one.file == site.file and _spans(one.tree, site.line)), None)
 
-    def _passed(self, expression: ast.AST, stack: Sequence[Site]) -> ast.AST | None:
-        """Follow a parameter of the innermost helper to the expression that is passed for it."""
-        if not isinstance(expression, ast.Name) or len(stack) == 1 or expression.id.isupper():
-            return expression
-        argument = self._argument(expression.id, stack)
-        return None if argument is None else self._passed(argument, stack[:-1])
+    def _value(self, expression: ast.expr | None, stack: Sequence[Site], arguments: Mapping[str, Plain]) -> Plain:
+        """Evaluate an expression such as ``(i + 1) % self.n``. Return ``ANY`` if it may depend on the state."""
+        if expression is None or any(map(self._may_vary, ast.walk(expression))):
+            return ANY
+        names: dict[str, Any] = {"self": self._model}
+        for name in {node.id for node in _names_in(expression)} - {"self"}:
+            if len(stack) == 1:
+                names[name] = arguments.get(name, ANY)
+            else:
+                names[name] = self._value(self._argument(name, stack), stack[:-1], arguments)
+            if names[name] is ANY:
+                return ANY
+        if isinstance(expression, ast.Name):
+            return names[expression.id]
+        with suppress(Exception):  # a guard may exclude these arguments
+            return eval(ast.unparse(expression), names)
+        return ANY
 
-    def _argument(self, name: str, stack: Sequence[Site]) -> ast.AST | None:
+    def _may_vary(self, node: ast.AST) -> bool:
+        return isinstance(node, ast.Call) or (isinstance(node, ast.Attribute) and node.attr in self._model.variables)
+
+    def _argument(self, name: str, stack: Sequence[Site]) -> ast.expr | None:
         function = self._function_around(stack[-1])
         if function is None or len(stack) == 1 or not isinstance(call := stack[-2].node, ast.Call):
             return None

@@ -8,6 +8,7 @@ another value for a cell that the guard reads, or a send of the message that a h
 import linecache
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from itertools import chain, islice
 
 from conclave.engines.counterexamples.slicing.addressing import ANY, Addressing
@@ -32,15 +33,17 @@ from conclave.engines.counterexamples.slicing.possible_effects import EffectKind
 from conclave.engines.counterexamples.slicing.selection import Entry
 from conclave.engines.counterexamples.slicing.wording import Wording, is_trivial
 from conclave.language.data.types import Plain
+from conclave.language.data.values import to_view
 from conclave.language.model import Rule, RuleAction, State
 from conclave.language.rules import RuleKind
-from conclave.language.steps import Step
+from conclave.language.steps import Message, Step
 from conclave.language.timeouts.clock import RuleTimer
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.deciding_lines import DecidingLine
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome
 from conclave.semantics.traces.trace import TraceStep
 
+_MAX_CANDIDATES = 1000
 _MAX_INSTANCES = 32
 """The steps of one rule that are tried for an aim."""
 _MAX_EVENTS = 6
@@ -154,17 +157,18 @@ class Obstacles:
             yield from self.last_change(aim.cell, self._period[-1], PAST if candidates else EVENT)
 
     def _of_line(self, aim: Aim, line: PossibleEffect) -> Iterator[Obstacle]:
-        arguments = self._addressing.arguments(line, aim.keys)
-        if arguments is None or (aim.handler and not self._addressing.can_trigger(line, aim.handler)):
+        if aim.handler is not None and not self._addressing.can_trigger(line, aim.handler):
             return
         if line.rule.network is not None:
-            yield from self._of_handler(aim, line, arguments)
+            for source, target in self._links_to(line, aim.keys):
+                yield from self._of_handler(aim, line, source, target)
             return
-        steps = self._interpreter.steps(self._trace.initial, [line.rule])
-        fitting = (s for s in steps if all(arguments.get(a.name, a.value) == a.value for a in s.arguments))
-        for step in islice(fitting, _MAX_INSTANCES):
-            if not _is_to_itself(aim, _actor(line.rule, step), arguments):
-                yield from self._of_step(aim, line, step)
+        instances: dict[object, Step] = {}
+        for step in islice(self._interpreter.steps(self._trace.initial, [line.rule]), _MAX_CANDIDATES):
+            if self._addressing.fits(line, aim.keys, {argument.name: argument.value for argument in step.arguments}):
+                instances.setdefault(_instance(line.rule, step), step)
+        for step in islice(instances.values(), _MAX_INSTANCES):
+            yield from self._of_step(aim, line, step)
 
     def _changes(
         self,
@@ -255,8 +259,8 @@ class Obstacles:
     # Rules and timeouts.
 
     def _of_step(self, aim: Aim, line: PossibleEffect, step: Step) -> Iterator[Obstacle]:
-        instance = line.rule.method, step.arguments
-        taken = [one for one in self._trace if one.state and (one.rule.method, one.step.arguments) == instance]
+        instance = _instance(line.rule, step)
+        taken = [one for one in self._trace if one.state and _instance(one.rule, one.step) == instance]
         repeated = [one for one in taken if one.number > self._period.start]
         if not repeated:
             yield from self._of_absent_step(aim, line, step)
@@ -279,8 +283,10 @@ class Obstacles:
             if timer is not None:
                 yield from self._of_timer(could, timer, actor)
             elif not guards:
-                fairness = "" if line.rule.is_fair else ", and has no fairness"
-                yield Obstacle(f"{could} is not taken {self._during}{fairness}", [_unexecuted(line)], actor)
+                is_forever = self._trace.loop_start is not None
+                fairness = ", and has no fairness" if is_forever and not line.rule.is_fair else ""
+                text = f"{could} is not taken {self._during}{fairness}"
+                yield Obstacle(text, [_unexecuted(line)], actor, CONDITION if is_forever else REMOTE)
             if (branch := line.stopped_by(recordings[enabled[-1]])) is not None:
                 text = (
                     f"if {step} runs {describe_state(enabled[-1])}, it {_omission(aim, line, recordings[enabled[-1]])}"
@@ -325,10 +331,7 @@ class Obstacles:
         position = timer.timeout.rule.position
         if position is None:
             return []
-        values: Sequence[Value] = ()
-        if (function := timer.timeout.function) is not None:
-            keys = (argument.value for argument in timer.arguments)
-            values = self._history.recorder.call(function, self._trace.states[at], *keys).values
+        values = self._history.duration_sources(timer, at)
         source = linecache.getline(position.file, position.line).strip()
         return [DecidingLine(position, source, readings=self._wording.readings(values, at))]
 
@@ -337,33 +340,38 @@ class Obstacles:
 
     # Handlers.
 
-    def _of_handler(self, aim: Aim, line: PossibleEffect, arguments: dict[str, Plain]) -> Iterator[Obstacle]:
+    def _links_to(self, line: PossibleEffect, keys: Sequence[Plain]) -> Iterator[tuple[Plain, Plain]]:
+        """Yield the sources and targets for which a handler's line has these keys. The source may be ``ANY``."""
         rule = line.rule
-        network = str(rule.network)
-        source = arguments.get(rule.message_names[1], ANY)
-        for target in self._model.networks[network].type.keys:
-            is_receiver = rule.receivers is None or target in rule.receivers
-            if not is_receiver or arguments.get(rule.message_names[0], target) != target:
-                continue
-            if _is_to_itself(aim, target, arguments) or target == source or self._stays_down(target):
-                continue
+        target_name, source_name, _ = rule.message_names
+        parties = self._model.networks[str(rule.network)].type.keys
+        for target in parties:
+            if (rule.receivers is None or target in rule.receivers) and not self._stays_down(target):
+                fits = partial(self._addressing.fits, line, keys)
+                sources = [source for source in parties if fits({target_name: target, source_name: source})]
+                if len(sources) == len(parties):
+                    sources = [ANY]
+                yield from ((source, target) for source in sources if source != target)
 
-            arrows = [arrow for arrow in self._history.arrows if self._can_lead_to(line, arrow, source, target)]
-            latest = {(arrow.message, arrow.outcome): arrow for arrow in arrows}
-            for arrow in sorted(latest.values(), key=lambda arrow: -arrow.sent)[:_MAX_EVENTS]:
-                yield from self._of_message(aim, line, arrow)
+    def _of_handler(self, aim: Aim, line: PossibleEffect, source: Plain, target: Plain) -> Iterator[Obstacle]:
+        arrows = [arrow for arrow in self._history.arrows if self._can_lead_to(line, arrow, source, target)]
+        latest = {(arrow.message, arrow.outcome): arrow for arrow in arrows}
+        for arrow in sorted(latest.values(), key=lambda arrow: -arrow.sent)[:_MAX_EVENTS]:
+            yield from self._of_message(aim, line, arrow)
 
-            receipts = [arrow.end or 0 for arrow in arrows if arrow.outcome is MessageOutcome.RECEIVED]
-            if max(receipts, default=0) <= self._period.start:
-                kind = " or ".join(sorted(self._addressing.awaited(line)))
-                name = self._events.name(target)
-                send = Aim(EffectKind.SEND, network, (source, target), f"send {kind + ' ' if kind else ''}to {name}")
-                origin = "" if source is ANY else f" from {self._events.name(source)}"
-                since = f" after step {max(receipts)}" if receipts else ""
-                awaited = kind or f"message that leads to line {line.site.line}"
-                text = f"{rule.method} could {aim.action}, but {name} gets no {awaited}{origin}{since}"
-                lines = [replace(_unexecuted(line), is_detail=True)]
-                yield Obstacle(text, lines, target, PAST if receipts else EVENT, [replace(send, handler=line)])
+        last_receipt = max((arrow.end or 0 for arrow in arrows if arrow.outcome is MessageOutcome.RECEIVED), default=0)
+        if last_receipt > self._period.start:
+            return
+        kind = " or ".join(sorted(self._addressing.awaited(line)))
+        name = self._events.name(target)
+        action = f"send {kind} to {name}" if kind else f"send to {name}"
+        send = Aim(EffectKind.SEND, str(line.rule.network), (source, target), action, handler=line)
+        origin = "" if source is ANY else f" from {self._events.name(source)}"
+        awaited = f"message {kind}{origin}" if kind else f"message{origin} for line {line.site.line}"
+        since = f" after step {last_receipt}" if last_receipt else ""
+        text = f"{line.rule.method} could {aim.action}, but {name} gets no {awaited}{since}"
+        lines = [replace(_unexecuted(line), is_detail=True)]
+        yield Obstacle(text, lines, target, PAST if last_receipt else EVENT, [send])
 
     def _can_lead_to(self, line: PossibleEffect, arrow: Arrow, source: Plain, target: Plain) -> bool:
         message = arrow.message
@@ -384,9 +392,20 @@ class Obstacles:
         if arrow.end is None:
             yield from self._of_message_in_transit(line, arrow)
         elif arrow.outcome is not MessageOutcome.RECEIVED:
-            yield Obstacle(self._events.describe_loss(arrow), node=arrow.message.target, distance=PAST)
+            if self._would_reach(line, arrow.message, arrow.end - 1):
+                yield Obstacle(self._events.describe_loss(arrow), node=arrow.message.target)
         elif self._trace[arrow.end - 1].state is not None:
             yield from self._of_execution(aim, line, self._trace[arrow.end - 1])
+
+    def _would_reach(self, line: PossibleEffect, message: Message, at: int) -> bool:
+        """Return whether a handler would execute a line for a message, in a state or in the last one."""
+        rule = line.rule
+        assert rule.function is not None
+        content = to_view(self._model.networks[message.network].carries, message.content)
+        drawn = (to_view(parameter.type, next(iter(parameter.values()))) for parameter in rule.parameters)
+        arguments = message.target, message.source, content, *drawn
+        states = self._trace.states[at], self._trace.states[-1]
+        return any(line.effects_in(self._history.recorder.call(rule.function, state, *arguments)) for state in states)
 
     def _of_message_in_transit(self, line: PossibleEffect, arrow: Arrow) -> Iterator[Obstacle]:
         if self._trace.loop_start is not None and arrow.sent > self._trace.loop_start:
@@ -394,6 +413,7 @@ class Obstacles:
         message = arrow.message
         state = self._trace.states[-1]
         obstacle = Obstacle(f"{self._events.describe_message(message)} is still in transit")
+        obstacle.distance = CONDITION if self._would_reach(line, message, self._period[-1]) else REMOTE
         for step in self._interpreter.steps(state, [line.rule]):
             is_delivery = [a.value for a in step.arguments[:3]] == [message.target, message.source, message.content]
             if is_delivery and (guard := self._history.recorder.step(state, step).false_guard):
@@ -405,9 +425,10 @@ def _is_own_rule(rule: Rule) -> bool:
     return rule.kind is not RuleKind.FAULT and rule.action is RuleAction.METHOD and rule.name == rule.method
 
 
-def _is_to_itself(aim: Aim, actor: Plain, arguments: dict[str, Plain]) -> bool:
-    """A send whose target the source leaves open, as in a broadcast, is taken to go to other parties."""
-    return aim.kind is EffectKind.SEND and actor == aim.keys[1] and actor not in arguments.values()
+def _instance(rule: Rule, step: Step) -> object:
+    """Identify a step, whatever it draws at random and however its timer expires."""
+    drawn = {parameter.name for parameter in rule.parameters if parameter.is_random}
+    return rule.method, tuple(argument for argument in step.arguments if argument.name not in drawn)
 
 
 def _actor(rule: Rule, step: Step) -> Plain:
