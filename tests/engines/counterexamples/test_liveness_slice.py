@@ -12,7 +12,6 @@ from tests.language.own_names import define
 HEAD = """
 from typing import Literal
 from conclave import *
-from conclave.language.properties import when_stuck
 N = Election.Node
 
 class M(Election):
@@ -234,9 +233,8 @@ DEADLOCK = """
         when(not self.wants[1 - i])  # here
         self.leads[i] = True
 
-    @when_stuck
-    def never_ends(self):
-        return False
+    def leader_of(self, i):
+        return i if self.leads[i] else None
 
     @temporal
     def enters(self):
@@ -269,7 +267,11 @@ CASES = {
     "stale follower": (STALE, "recovery", ["could change leader[1], but node 1 gets no", "skips line"]),
     "setback": (DEPOSED, "recovery", ["leads[0] becomes False", "does not restart give_up(i=0)"]),
     "time limit": (SLOW, "leader within", ["stand(i=0) could set leads[0] to True, but its timer", "of 700"]),
-    "deadlock": (DEADLOCK, "never ends", ["enter(i=0) is disabled", "wants[1] = True"]),
+    "deadlock": (
+        DEADLOCK,
+        "no stuck state",
+        ["enter(i=0) could set leads[0] to True, but is disabled", "wants[1] = True"],
+    ),
     "awaited step": (DEADLOCK, "enters", ["enter(i=0) is disabled"]),
     "loss": (LOST, "termination", ["from node 0 to node 1 is lost", "has_asked = True since step 2"]),
 }
