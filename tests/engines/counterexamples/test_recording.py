@@ -4,6 +4,7 @@ from functools import wraps
 from typing import NamedTuple
 
 from conclave import (
+    Coordination,
     Election,
     Instant,
     Map,
@@ -250,7 +251,7 @@ def test_code_that_cannot_be_rewritten_still_runs() -> None:
 
     recording = Recorder(Opaque()).step((0,), Step("go", ()))
     assert recording.state == (5,)
-    assert [(write.before, write.after) for write in recording.writes] == [(3, 4), (4, 5)]
+    assert [(write.before, write.after) for write in recording.writes] == [(0, 3), (3, 4), (4, 5)]
 
 
 def test_a_method_of_the_environment_leads_to_its_cells() -> None:
@@ -277,3 +278,18 @@ def test_an_operand_stops_the_lines_of_a_later_one() -> None:
     (line,) = possible_effects(Short())
     stop = line.stopped_by(history_of(Short(), "go").recording(1))
     assert results([stop]) == [("elif self.x == 1 and self.bump()", False)]
+
+
+def test_a_call_of_the_service_is_the_line_that_writes() -> None:
+    class Grab(Coordination):
+        @rule(i=Election.Node)
+        def grab(self, i):
+            self.write(i)
+
+        def is_leader(self, i):
+            return self.holder == i
+
+    history = history_of(Grab(), "grab")
+    write = history.last_write(Cell("holder"), 1).write
+    assert write and write.site.text == "self.write(i)"
+    assert [line.site for line in possible_effects(history.model) if line.name == "holder"] == [write.site]

@@ -78,7 +78,7 @@ def test_generated_models(generate, seeds: range) -> None:
     assert sum(map_examples(lambda made: compare_on_a_walk(made.model_class()), generate(), seeds=seeds))
 
 
-@pytest.mark.parametrize("name", ["raft.Raft", "bully.Bully", "client_go.ClientGo", "patroni.Patroni", "paxos.Paxos"])
+@pytest.mark.parametrize("name", ["raft.Raft", "client_go.ClientGo", "patroni.Patroni", "lamport.Lamport"])
 def test_shipped_models(name: str) -> None:
     module, cls = name.split(".")
     assert compare_on_a_walk(getattr(import_module(f"conclave.models.{module}"), cls)(), length=20)

@@ -72,6 +72,18 @@ def cell_value(model: Model, cell: Cell, state: State) -> Plain:
     return value
 
 
+def changed_cells(model: Model, cell: Cell, before: State, after: State) -> Iterator[Cell]:
+    """Yield the cell if it differs between two states; of a map, the entries that do."""
+    if cell_value(model, cell, before) == cell_value(model, cell, after):
+        return
+    typ = cell_type(model, cell)
+    if not isinstance(typ, MapType):
+        yield cell
+        return
+    for index in range(len(typ.keys)):
+        yield from changed_cells(model, Cell(cell.variable, (*cell.path, index)), before, after)
+
+
 def show_cell(model: Model, cell: Cell, state: State) -> str:
     value = cell_value(model, cell, state)
     return "None" if value is None else cell_type(model, cell).show(value)

@@ -20,6 +20,7 @@ from conclave.engines.counterexamples.slicing.cells import (
     cell_name,
     cell_of,
     cell_value,
+    changed_cells,
     inner_cell,
     part_of,
     show_cell,
@@ -42,6 +43,7 @@ from conclave.engines.counterexamples.slicing.rewriting import QUANTIFIERS, assi
 from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.read_tracking import locations_read
 from conclave.language.data.values import View, to_view
+from conclave.language.diagnostics.source_positions import is_conclave_file
 from conclave.language.model import Model, State
 from conclave.language.party import OneParty
 from conclave.language.timeouts.timing import timing_of
@@ -75,6 +77,7 @@ class _Start:
     notes: int
     controls: int
     branches: int
+    writes: int
     sent: int
     state: State
     entered: ast.AST | None = None
@@ -141,9 +144,13 @@ class Observer:
 
     def _passed(self, function: Site, parameters: Sequence[str]) -> dict[str, _Held]:
         """Return the arguments of a function that begins, if the author's code has called it."""
-        if not self._frame.calls or callee_name(self._frame.calls[-1].site.node) != function.text:
+        if not self._frame.calls:
             return {}
         call = self._frame.calls[-1]
+        name = callee_name(call.site.node)
+        method = getattr(type(self._model), name, None)  # it may be an alias
+        if function.text not in (name, getattr(method, "__name__", name)):
+            return {}
         call.entered = function.node
         held = _held_by_node(self._notes[call.notes :])
         named = {keyword.arg: held.pop(keyword.value) for keyword in call.site.node.keywords}
@@ -236,12 +243,15 @@ class Observer:
         """Note that a part of a container has been written, or without ``part`` the container as a whole."""
         cell = part or cell_of(container.content)
         if cell is not None:
-            before = cell_value(self._model, cell, start.state)
-            after = cell_value(self._model, cell, self._model.dump())
-            self._recording.writes.append(Write(*self._effect(start.site, notes), cell, before, after))
+            self._write(start, cell, notes)
             notes = [self._read(cell, self._model.dump())]
         if isinstance(container.node, ast.Name) and part is None:
             self._extend_local(container.node.id, _values(notes), self._own_controls())
+
+    def _write(self, start: _Start, cell: Cell, notes: Sequence[_Note]) -> None:
+        before = cell_value(self._model, cell, start.state)
+        after = cell_value(self._model, cell, self._model.dump())
+        self._recording.writes.append(Write(*self._effect(start.site, notes), cell, before, after))
 
     def _effect(
         self, site: Site, notes: Sequence[_Note]
@@ -375,24 +385,37 @@ class Observer:
             cells = [] if name in _CLOCKS else self._cells_behind(call, arguments)
             notes += [self._read(cell, call.state) for cell in cells]
             is_summary |= bool(cells and self._show(content))
+        self._note_hidden_writes(call, notes)
         if is_summary:
             notes = [Value(kind, text, self._show(content), sources=_values(notes), branches=_branches(notes))]
         self._notes += _unwrapped(notes)
         return content
 
+    def _note_hidden_writes(self, call: _Start, notes: Sequence[_Note]) -> None:
+        """Ascribe to a call what unrecorded code has changed during it."""
+        state = self._model.dump()
+        known = [write.cell for write in self._recording.writes[call.writes :]]
+        for name, old, new in zip(self._model.variables, call.state, state, strict=True):
+            if old is not new and name not in self._hidden:
+                for cell in changed_cells(self._model, Cell(name), call.state, state):
+                    if not any(map(cell.overlaps, known)):
+                        self._write(call, cell, notes)
+
     def _cells_behind(self, call: _Start, arguments: Sequence[_Held]) -> list[Cell]:
-        """Return what one of Conclave's methods has read, such as ``is_alive``. One without effects is called again."""
+        """Return what one of Conclave's methods has read, such as ``is_alive``, by a call on a copy of the state."""
         model = self._model
         node = call.site.node
         method = getattr(model, callee_name(node))
-        has_effects = model.dump() != call.state or len(sent_messages(model)) != call.sent
-        if has_effects or not isinstance(method, MethodType) or [held.node for held in arguments] != node.args:
+        is_conclaves = isinstance(method, MethodType) and is_conclave_file(method.__code__.co_filename)
+        if not is_conclaves or [held.node for held in arguments] != node.args:
             return []
 
         observed = dict(vars(self))
+        sent = len(sent_messages(model))
         self.start({})  # the method may call the author's code
         locations = locations_read(model, call.state, lambda: method(*(held.content for held in arguments)))
         vars(self).update(observed)
+        del sent_messages(model)[sent:]
         return [Cell(name, tuple(path)) for name, *path in locations if name not in self._hidden]
 
     def _note_effects(self, call: _Start, receiver: _Held | None, arguments: Sequence[_Held]) -> None:
@@ -433,8 +456,8 @@ class Observer:
         return [branch for branch in self._controls if branch.callers == self._frame.callers]
 
     def _start(self, site: Site) -> _Start:
-        heights = len(self._notes), len(self._controls), len(self._recording.branches), len(sent_messages(self._model))
-        return _Start(site, *heights, self._model.dump())
+        heights = len(self._notes), len(self._controls), len(self._recording.branches), len(self._recording.writes)
+        return _Start(site, *heights, len(sent_messages(self._model)), self._model.dump())
 
     def _take(self, mark: int) -> list[_Note]:
         notes = self._notes[mark:]

@@ -82,8 +82,11 @@ class _Scope(NamedTuple):
     names: dict[str, Any]
     callers: tuple[Site, ...]
 
-    def site(self, node: ast.AST) -> Site:
-        return Site(self.source.file, node, source_text(node, self.source))
+    def path_to(self, node: ast.AST) -> tuple[Site, ...]:
+        """Return the author's lines that lead to a node. Within Conclave's code, the last is the call of that code."""
+        if not is_authored(self.source.function):
+            return self.callers
+        return (*self.callers, Site(self.source.file, node, source_text(node, self.source)))
 
 
 class _Walk:
@@ -99,7 +102,8 @@ class _Walk:
         if isinstance(function, MethodType):
             arguments = [function.__self__, *arguments]
             function = function.__func__
-        if not isinstance(function, FunctionType) or function not in self._functions:
+        is_method = bool(arguments) and arguments[0] is self._model
+        if not isinstance(function, FunctionType) or not (is_method or function in self._functions):
             return
         try:
             source = source_of(function)
@@ -143,7 +147,7 @@ class _Walk:
         callee = self._value(node.func, scope)
         arguments = [self._value(argument, scope) for argument in node.args]
         keywords = {keyword.arg: self._value(keyword.value, scope) for keyword in node.keywords}
-        callers = (*scope.callers, scope.site(node)) if is_authored(scope.source.function) else scope.callers
+        callers = scope.path_to(node)
 
         if name == "restart_timer" and arguments and isinstance(arguments[0], MethodType):
             yield from self._effect(EffectKind.RESTART, _Variable(arguments[0].__name__), node, UNKNOWN, scope)
@@ -166,8 +170,9 @@ class _Walk:
     def _effect(
         self, kind: EffectKind, target: Any, node: ast.AST, value: Any, scope: _Scope
     ) -> Iterator[PossibleEffect]:
-        if isinstance(target, _Variable) and is_authored(scope.source.function):
-            yield PossibleEffect(self._rule, kind, target.name, scope.site(node), scope.callers, _constant(value))
+        path = scope.path_to(node)
+        if isinstance(target, _Variable) and path:
+            yield PossibleEffect(self._rule, kind, target.name, path[-1], path[:-1], _constant(value))
 
     def _value(self, node: ast.AST, scope: _Scope) -> Any:
         """Return what an expression is in every state, without running the author's code."""

@@ -7,6 +7,7 @@ mark belongs to ``e``.
 
 import ast
 import linecache
+import re
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
 from types import CodeType, FunctionType
@@ -21,6 +22,7 @@ from conclave.semantics.frontend.source import FunctionSource, source_of
 from conclave.semantics.interpreter.instrumented import insert_hooks, recompile
 
 _OBSERVER = "%observer"
+_SPECIAL_NAME = re.compile("__([a-z]+|post_init|init_subclass)__")
 _TESTING_CALLS = {"when": BranchKind.GUARD, "within": BranchKind.BOUND}
 QUANTIFIERS = ("any", "all")
 
@@ -257,7 +259,7 @@ class _Rewriter(ast.NodeTransformer):
 def is_authored(function: FunctionType) -> bool:
     """Return whether to record a function. Special methods are left out, since the observer may call them itself."""
     file = function.__code__.co_filename
-    return not (is_checker_file(file) or is_environment_file(file) or function.__name__.endswith("__"))
+    return not (is_checker_file(file) or is_environment_file(file) or _SPECIAL_NAME.fullmatch(function.__name__))
 
 
 def source_text(node: Any, source: FunctionSource) -> str:
