@@ -3,4 +3,5 @@
 Start with ``events.py``, which says what is known of one step. ``recorder.py`` executes the step with the calls that
 ``rewriting.py`` has put into the author's code, and ``observer.py`` receives these calls. ``history.py`` links the
 steps: it knows who wrote a cell (``cells.py``), sent a message, or started a timer.
+``possible_effects.py`` lists the lines that a rule could reach, and ``control_flow.py`` what a condition skips.
 """
