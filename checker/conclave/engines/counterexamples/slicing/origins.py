@@ -20,8 +20,10 @@ from conclave.engines.counterexamples.slicing.events import (
     Write,
     inputs_of,
 )
+from conclave.engines.counterexamples.slicing.history import Writer
 from conclave.engines.counterexamples.slicing.selection import Entry
 from conclave.engines.counterexamples.slicing.wording import Wording, reads_state
+from conclave.language.data.types import Plain
 from conclave.semantics.results.deciding_lines import DecidingLine
 
 MAX_LINKS = 3
@@ -42,9 +44,12 @@ _VALUE = 1.5
 _TIMER = 1.5
 
 # What a line adds to the rank of its entry.
+_READS_RESET = -0.4
 _SOUGHT_WRITE = -0.1
 _OUTER_CONDITION = 0.25
-_SINGLE_VALUE = 0.3
+_PLAIN_CONDITION = 0.3
+"""It reads a single value, or only initial ones."""
+_CONSTANT_WRITE = 0.35
 _HELPER = 0.7
 _EARLIER_WRITE = 0.8
 _STATELESS = 0.8
@@ -76,7 +81,7 @@ class Origins:
         self.entries: list[Entry] = []
         self._pending: list[_Link] = []
         self._owners: dict[Branch, Entry] = {}
-        self._lapsed: set[Write] = set()
+        self._lapsed: set[tuple[Cell, int]] = set()
         self._explained: set[Effect] = set()
 
     def add(self, entry: Entry, number: int, effect: Effect | None, depth: int = 0, used: int = 0) -> None:
@@ -95,6 +100,9 @@ class Origins:
             if link.effect is not None:
                 self._explain(link, link.effect)
                 self._follow_lapses(link, link.effect)
+            elif link.number:  # A method of Conclave has made the change.
+                guards = self.history.recording(link.number).guards
+                self.add_conditions(link.entry, guards, link.number - 1, link.number)
             if link.number and link.depth < MAX_LINKS:
                 self._follow_trigger(link)
 
@@ -117,8 +125,10 @@ class Origins:
             line = self.wording.condition(branch, at, step)
             if not reads_state(branch):
                 penalty += _STATELESS
-            elif len(line.readings) == 1:
-                penalty += _SINGLE_VALUE
+            elif base < _EVIDENT and any(self._is_reset(cell, at) for cell in cells_read(branch.deciding_values)):
+                penalty = base + _READS_RESET
+            elif len(line.readings) == 1 or not any(reading.position for reading in line.readings):
+                penalty += _PLAIN_CONDITION
             self._add_line(entry, line, penalty)
             self._add_helpers(entry, branch.deciding_values, at, step, penalty)
 
@@ -205,32 +215,43 @@ class Origins:
 
     def _follow_lapses(self, link: _Link, effect: Effect) -> None:
         """Add the steps that change a premise of an effect before the effect is used."""
-        for number, lapse in self._lapses(effect, link.number, link.used):
+        for cell, (number, lapse) in self._lapses(effect, link.number, link.used):
             sequel = f"after step {link.number} has read it"
             if isinstance(effect, Write) and not self.wording.counts_down(effect.cell, number):
                 value = show_cell(self.model, effect.cell, self.trace.states[number])
                 sequel = f"but {cell_name(self.model, effect.cell)} stays {value}"
-            text = f"{self.describe_write(lapse.cell, number)}, {sequel}"
-            if lapse not in self._lapsed:
-                self._lapsed.add(lapse)
+            text = f"{self.describe_write(cell, number)}, {sequel}"
+            if (cell, number) not in self._lapsed:
+                self._lapsed.add((cell, number))
                 entry = self._child(link.entry, text, number, _LAPSE)
-                entry.lines.append(self.wording.effect(lapse, number))
+                entry.lines = [] if lapse is None else [self.wording.effect(lapse, number)]
                 self.entries.append(entry)
 
-    def _lapses(self, effect: Effect, written: int, used: int) -> Iterator[tuple[int, Write]]:
+    def _lapses(self, effect: Effect, written: int, used: int) -> Iterator[tuple[Cell, Writer]]:
         """Yield the first later write to each cell that the conditions of an effect have read, and left as it was."""
         for cell in cells_read(value for branch in effect.controls for value in branch.deciding_values):
             read = cell_value(self.model, cell, self.trace.states[written - 1])
             later = range(written, used + 1)
             number = next((at for at in later if cell_value(self.model, cell, self.trace.states[at]) != read), written)
-            if number > written and (write := self.history.last_change(cell, number).write):
-                yield number, write
+            if number > written and not self.wording.counts_down(cell, number):
+                yield cell, self.history.last_change(cell, number)
+
+    def node_of(self, number: int) -> Plain | None:
+        """Return the node that takes a step; None for an external process, or the start."""
+        actor = self.trace[number - 1].actor if number else None
+        return actor if actor in self.trace.nodes else None
 
     def _child(self, parent: Entry, text: str, number: int, distance: float) -> Entry:
-        return Entry(text, rank=parent.rank + distance, node=self.trace[number - 1].actor, parent=parent)
+        return Entry(text, rank=parent.rank + distance, node=self.node_of(number), parent=parent)
+
+    def _is_reset(self, cell: Cell, at: int) -> bool:
+        """Return whether the author's code has taken a cell back to an earlier value."""
+        number, write = self.history.last_change(cell, at)
+        earlier = (cell_value(self.model, cell, state) for state in self.trace.states[:number])
+        return write is not None and cell_value(self.model, cell, self.trace.states[at]) in earlier
 
     def _distance(self, write: Write, number: int, used: int) -> float:
-        if any(cell_value(self.model, write.cell, state) == write.after for state in self.trace.states[:number]):
+        if self._is_reset(write.cell, number):
             return _FLAG_RESET if isinstance(write.after, bool) else _RESET
         return _STALE if any(self._lapses(write, number, used)) else _VALUE
 
@@ -254,11 +275,11 @@ def _guards_only_itself(branch: Branch, effect: Effect) -> bool:
 def _effect_penalty(link: _Link, effect: Effect, line: DecidingLine) -> float:
     if all(other.is_detail for other in link.entry.lines):
         return 0
-    if not line.readings:
-        return _EVIDENT
     if not isinstance(effect, Write):
-        return _COMPUTED_SEND
-    return _SOUGHT_WRITE if link.depth and effect is link.effect else _COMPUTED_WRITE
+        return _COMPUTED_SEND if line.readings else _EVIDENT
+    if link.depth and effect is link.effect:
+        return _SOUGHT_WRITE if line.readings else _CONSTANT_WRITE
+    return _COMPUTED_WRITE if line.readings else _EVIDENT
 
 
 def _inner_branches(values: Iterable[Value]) -> Iterator[tuple[int, Branch]]:

@@ -12,6 +12,7 @@ from functools import cached_property, partial
 from itertools import islice
 from operator import ne
 from time import thread_time
+from typing import Any
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault, Position
@@ -19,8 +20,9 @@ from conclave.engines.counterexamples.causality import with_values
 from conclave.engines.counterexamples.confirm import Observer, atom_function
 from conclave.engines.counterexamples.slicing.aims import Aim, change_of
 from conclave.engines.counterexamples.slicing.cells import cell_type, cell_value
+from conclave.engines.counterexamples.slicing.chains import EVENT
 from conclave.engines.counterexamples.slicing.events import BranchKind, Cell, Recording, Site, Write
-from conclave.engines.counterexamples.slicing.history import History
+from conclave.engines.counterexamples.slicing.history import History, Writer
 from conclave.engines.counterexamples.slicing.obstacles import Obstacles, describe_state
 from conclave.engines.counterexamples.slicing.origins import Origins, cells_read, deciding_values
 from conclave.engines.counterexamples.slicing.possible_effects import EffectKind
@@ -48,7 +50,7 @@ _UNDOING = 0.1
 _RENEWAL = 1.3
 _PREVENTION = 1.0
 _FURTHER_OBSTACLE = 0.5
-_ABSENCE = 0.4
+_ABSENCE = 0.6
 
 
 def slice_safety(trace: Trace, prop: Property | Formula | None) -> tuple[Finding, ...]:
@@ -161,31 +163,39 @@ class _Slice:
         cells = list(dict.fromkeys(part for cell in cells for part in self._entries_of(cell)))
         critical = [cell for cell in cells if self._is_critical(cell, holds)]
         own = sorted(critical or cells, key=lambda cell: -self.history.last_change(cell, self.end).number)
-        leaders = self._leaders_by_cell(own)
-        others = [cell for cell in own if cell not in leaders]
-
-        roots = []
-        for cell in [*leaders, *others][:_MAX_CELLS]:
-            number, write = self.wording.writer(cell, self.end)
-            if cell in leaders:
-                entry = self._leader_entry(leaders[cell], cell, number)
-            else:
-                rank = _BESIDE_LEADERS * (len(leaders) > 1) + _FURTHER_CELL * others.index(cell)
-                actor = self.trace[number - 1].actor if number else None
-                entry = Entry(self.origins.describe_write(cell, number), rank=rank, node=actor)
-            self.origins.add(entry, number, write, used=self.end)
-            self._add_renewal(entry, cell, number)
-            roots.append((entry, cell, number, write))
+        roots = list(self._add_roots(own))
         self.origins.complete()
 
-        for entry, cell, number, _ in roots:
+        for entry, cell, (number, _) in roots:
             if cell in critical and self.history.last_change(cell, self.end).number < self.end:
                 undoing = change_of(self.model, cell, partial(self._holds_with, holds, cell))
                 self._add_obstacles(entry, undoing, range(number + 1, self.end + 1), _UNDOING)
-        for entry, _, number, write in roots:
+        for entry, _, (number, write) in roots:
             if write is not None:
                 self._add_missing_restarts(entry, number)
                 self._add_missing_changes(entry, write, number)
+
+    def _add_roots(self, cells: list[Cell]) -> Iterator[tuple[Entry, Cell, Writer]]:
+        """Add and yield the write of each cell. The cells by which a node leads come first, under one heading."""
+        leaders = self._leaders_by_cell(cells)
+        others = [cell for cell in cells if cell not in leaders]
+        headings: dict[Plain, Entry] = {}
+        for cell in [*leaders, *others][:_MAX_CELLS]:
+            number, write = writer = self.wording.writer(cell, self.end)
+            text = self.origins.describe_write(cell, number)
+            if cell in others:
+                rank = _BESIDE_LEADERS * (len(headings) > 1) + _FURTHER_CELL * others.index(cell)
+                entry = Entry(text, rank=rank, node=self.origins.node_of(number))
+            elif (node := leaders[cell]) not in headings:
+                entry = headings[node] = self._leader_entry(node, cell, number)
+            elif number:
+                entry = Entry(text, rank=_FURTHER_CELL, node=node, parent=headings[node])
+            else:
+                yield headings[node], cell, writer
+                continue
+            self.origins.add(entry, number, write, depth=int(entry.parent is not None), used=self.end)
+            self._add_renewal(entry, cell, number)
+            yield entry.parent or entry, cell, writer
 
     def _entries_of(self, cell: Cell) -> list[Cell]:
         """Split a map that is read as a whole."""
@@ -216,19 +226,18 @@ class _Slice:
         return query(state, "is_leader", node) is True and query(state, "is_alive", node) is not False
 
     def _leaders_by_cell(self, cells: list[Cell]) -> dict[Cell, Plain]:
-        """Return, for each leader, the first of the cells on which its leadership depends."""
+        """Map each of the cells that ``is_leader`` reads to a leader, preferably to one that has none yet."""
+        nodes = [node for node in self.trace.nodes if self._leads(node, self.last)]
+        read = {node: cells_read(self._leadership(node).values) for node in nodes}
         leaders: dict[Cell, Plain] = {}
-        read = {
-            node: cells_read(self._leadership(node).values) for node in self.trace.nodes if self._leads(node, self.last)
-        }
         for cell in cells:
-            for node in read:
-                if cell in read[node] and node not in leaders.values():
-                    leaders.setdefault(cell, node)
+            if readers := [node for node in nodes if any(map(cell.overlaps, read[node]))]:
+                leaders[cell] = min(readers, key=lambda node: node in leaders.values())
         return leaders
 
     def _leadership(self, node: Plain) -> Recording:
-        return self.history.recorder.call(getattr(type(self.model), "is_leader"), self.last, node)  # noqa: B009
+        model: Any = self.model
+        return self.history.recorder.call(type(model).is_leader, self.last, node)
 
     def _leader_entry(self, node: Plain, cell: Cell, number: int) -> Entry:
         since = self.end
@@ -243,7 +252,7 @@ class _Slice:
         entry = Entry(text, node=node)
         recording = self._leadership(node)
         if len(self.wording.readings(recording.values, self.end)) > 1 or self.wording.counts_down(cell, self.end):
-            self.origins.add_conditions(entry, recording.branches[-1:], self.end, None)
+            self.origins.add_conditions(entry, recording.branches[-1:], self.end, None, _FURTHER_CELL)
         return entry
 
     # What happens after a write, and what does not
@@ -281,6 +290,8 @@ class _Slice:
         for entry in self.obstacles.follow([aim], _LINKS, parent):
             is_timely = entry.parent is parent and all(line.step in steps for line in entry.lines[:1] if line.step)
             if entry.text not in known and (is_timely or entry.parent in entries):
+                if is_timely and entry.lines and entry.lines[0].step:
+                    entry.rank = min(entry.rank, parent.rank + EVENT)
                 entry.rank += distance + _weakness(entry, steps.start - 1)
                 entries.append(entry)
 

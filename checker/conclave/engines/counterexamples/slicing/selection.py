@@ -136,7 +136,7 @@ def _likewise(group: list[Entry]) -> str:
     first = group[0]
     names = {}
     for entry in group:
-        if entry.node != first.node:
+        if entry.node != first.node and entry.text != first.text:
             steps = _STEP.findall(entry.text)[:1]
             when = "" if steps == _STEP.findall(first.text)[:1] else f" ({steps[0]})"
             names[entry.node] = f"node {entry.node}{when}"
