@@ -1,7 +1,7 @@
 """Adds the deciding lines to a verdict, from the slice that fits its kind of property."""
 
 import io
-from contextlib import redirect_stdout, suppress
+from contextlib import redirect_stdout
 from dataclasses import replace
 
 from conclave.language.formulas.formula import Formula
@@ -16,10 +16,8 @@ def with_deciding_lines(verdict: Verdict, target: Property | Formula | None) -> 
     """Add the slice of a counterexample or a model error. The trace must have its final order."""
     if verdict.trace is None or verdict.outcome not in (Outcome.VIOLATED, Outcome.MODEL_ERROR):
         return verdict
-    # The author's code may raise anything here, which must cost no more than this explanation.
-    with suppress(Exception), redirect_stdout(io.StringIO()):
+    with redirect_stdout(io.StringIO()):  # The author's code may print.
         return replace(verdict, deciding_lines=find_deciding_lines(verdict, verdict.trace, target))
-    return verdict
 
 
 def find_deciding_lines(verdict: Verdict, trace: Trace, target: Property | Formula | None) -> tuple[Finding, ...]:

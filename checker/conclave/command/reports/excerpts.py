@@ -37,7 +37,8 @@ def _excerpt(file: str, numbers: list[int], marked: set[int], style: str) -> Mar
     for number in numbers:
         code = linecache.getline(file, number).rstrip()
         classes = f"code-line {style}" if number in marked else "code-line"
-        rows.append(element("span", element("span", str(number), class_="number"), code, class_=classes))
+        indent = f"--indent: {len(code) - len(code.lstrip())}"
+        rows.append(element("span", element("span", str(number), class_="number"), code, class_=classes, style=indent))
 
     first_marked = Position(file, min(marked.intersection(numbers)), 1)
     location = paragraph(format_position(first_marked), "muted")

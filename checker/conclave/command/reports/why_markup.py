@@ -10,7 +10,7 @@ from conclave.semantics.results.deciding_lines import DecidingLine, Finding
 from conclave.semantics.results.verdict import Verdict
 
 _STEPS = re.compile(r"(\b[Ss]teps? \d+(?:(?:, | and | to )\d+)*)")
-_NUMBER = re.compile(r"(\d+)")
+_NUMBER = re.compile(r"((?:[Ss]teps? )?\d+)")
 
 
 def why_markup(verdict: Verdict, player_id: str = "") -> Markup:
@@ -53,18 +53,21 @@ def _line(line: DecidingLine, player_id: str) -> Markup:
 
     code = element("code", element("strong", line.source))
     result = element("span", result_text(line), class_="result")
-    facts = (element("div", _linked(fact, player_id)) for fact in facts_of(line))
-    content = element("div", code, " ", result, *facts)
+    facts = element("span", _linked("; ".join(facts_of(line)), player_id), class_="values")
+    content = element("div", code, " ", result, " ", facts)
     return element("div", element("code", place), content, class_="line")
 
 
 def _linked(text: str, player_id: str) -> Markup:
     """Link the numbers in words such as "step 4" and "steps 4 and 7"."""
-    parts = []
+    parts: list[str] = []
     for phrase in _STEPS.split(text):
         if player_id and _STEPS.fullmatch(phrase):
-            words = _NUMBER.split(phrase)
-            parts += [element("a", word, href=f"#{player_id}:{word}") if word.isdigit() else word for word in words]
+            parts += [_link(words, player_id) if _NUMBER.fullmatch(words) else words for words in _NUMBER.split(phrase)]
         else:
             parts.append(phrase)
     return join(parts)
+
+
+def _link(words: str, player_id: str) -> Markup:
+    return element("a", words, href=f"#{player_id}:{words.split()[-1]}")
