@@ -48,9 +48,10 @@ def test_every_report_shows_the_readings() -> None:
     files = {"--save": "run.json", "--report": "run.html", "--itf": "run.itf.json"}
     _, output = command(*VIOLATION, "--all", *(word for option in files.items() for word in option))
     words = " ".join(output.split())
-    assert f"In step 4, {READING}." in words
+    assert "now(1) = 19000" in words and "expires_at = 19000 since step 2" in words
+    assert "can take" not in words, "skew is the cause, and no race of acquire against itself"
     assert f"acquire(i=1) {READING}" in words
-    assert "Node 0 leads at the end: until[0] = 18500; node 0's clock reads 18499." in words
+    assert "now(0) = 18499" in words and "until[0] = 18500 since step 2" in words
     assert "until[0] → 18500" in words
     assert "monotonic clock" in Path("run.html").read_text()
     for text in (output, *(Path(file).read_text() for file in files.values())):

@@ -68,6 +68,12 @@ def join_clauses(*clauses: str) -> str:
     return Text(*pieces[1:])
 
 
+def join_explanations(*texts: str) -> str:
+    """Join the sentences of *Why* with spaces. One that the deciding lines replace leaves no gap beside them."""
+    brief = (render(text, Context.WITH_LINES) for text in texts)
+    return Phrase(" ".join(filter(None, texts)), {Context.WITH_LINES: " ".join(filter(None, brief))})
+
+
 def join_sentences(first: str, second: str) -> str:
     """Join two sentences. The first may be the user's, and lack its full stop."""
     return Text(first, " " if first.endswith(".") else ". ", second)

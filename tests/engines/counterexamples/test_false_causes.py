@@ -1,8 +1,12 @@
 """*Why* and the advice name no message, race or timeout that is beside the point by construction."""
 
+import re
+
 import pytest
 
 from conclave import Election, Map, Network, Optional, Param, Var, check, receive, rule, timeout, when
+from conclave.command.main import main
+from tests.engines.settings.models.patroni import Patroni
 
 Node = Election.Node
 
@@ -175,3 +179,13 @@ class Unhurried(Flags):
 
 def test_no_timer_races_against_a_step_without_a_deadline():
     assert "can take" not in why(Unhurried)
+
+
+def test_no_lease_outlasts_a_pause():
+    assert "can take" not in why(Patroni, n=2, pauses=1, latency=100, slow_links=0)
+
+
+def test_beside_the_deciding_lines_only_causes_are_printed(capsys):
+    main(["run", f"{__file__}:Deputy", "losses=1", "--property", "uniqueness", "--engine", "explorer"])
+    assert re.search(r"Why: Node 1 leads from step \d+ on, because the message", capsys.readouterr().out)
+    assert "when win expires" in why(Deputy, losses=1)

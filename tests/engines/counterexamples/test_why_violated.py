@@ -48,8 +48,9 @@ def test_informed_node_is_not_called_uninformed() -> None:
 def test_a_node_that_was_down_is_a_reason() -> None:
     found = check("bully", n=2, crashes=1, restarts=1).verdict("uniqueness")
     assert found.why.startswith(
-        "Node 0 leads from step 3 on, through no_answer(i=0), because node 1 is down from step 1 to 4. Node 1 leads"
-    ), "the lost ELECTION is no cause: node 0 waits as long as node 1 is up"
+        "Node 0 leads from step 3 on, through no_answer(i=0), because node 1 is down from step 1 to 4, "
+        "so ELECTION from node 0 to node 1 is lost. Node 1 leads"
+    )
 
 
 def test_steps_are_irrelevant_only_if_the_violation_remains_without_them() -> None:

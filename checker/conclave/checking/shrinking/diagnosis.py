@@ -3,6 +3,7 @@
 from dataclasses import dataclass
 from itertools import permutations
 
+from conclave.base.text import join_explanations
 from conclave.language.faults.crashes import Crashes
 from conclave.language.model import Model
 from conclave.language.partitions import Partitions
@@ -52,4 +53,4 @@ class Diagnosis:
             trace.model.parameters.get(rule.bound or "") or rule.function is None for rule in trace.model.rules
         )
         faultless = "No fault is needed." if may_fail and is_faultless(trace) else ""
-        return " ".join(filter(None, [faultless, verdict.why, self.alternative, self.timing]))
+        return join_explanations(faultless, verdict.why, self.alternative, self.timing)

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, deadline_scope, interruptible
 from conclave.base.errors import ConclaveError
-from conclave.base.text import Context, Phrase, Text
+from conclave.base.text import Context, Phrase, Text, join_explanations
 from conclave.checking.shrinking.diagnosis import Diagnosis, keeps_its_length
 from conclave.engines.counterexamples.reordering import reorder_trace
 from conclave.engines.liveness.resolve import resolve_atoms
@@ -206,7 +206,7 @@ class _Presentation:
 
             explanation, trace = explain_violation(trials)
             sentences = (explanation, timers) if trace.loop_start is None else (timers, explanation)
-            return replace(verdict, why=" ".join(filter(None, sentences)), trace=trace)
+            return replace(verdict, why=join_explanations(*sentences), trace=trace)
         return replace(verdict, why=timers)
 
     def sliced(self, verdict: Verdict) -> Verdict:

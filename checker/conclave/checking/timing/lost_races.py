@@ -27,6 +27,7 @@ from conclave.engines.counterexamples.counterfactual import Counterfactual
 from conclave.language.model import State
 from conclave.language.properties import Property, Scope
 from conclave.language.rules import Pace
+from conclave.language.timeouts.expansion import RESUMPTIONS
 from conclave.language.timeouts.parameters import LONGEST_STALL
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import has_instants
@@ -85,8 +86,9 @@ def _races(trace: Trace, name: str, trials: Counterfactual | None) -> Iterator[R
     fault = max((step.number for step in trace[:last] if step.is_fault_of_environment), default=0)
     expiries = [step for step in expiries if step.number > fault or trace.loop_start is not None]
     yield from (_with_restart(trace, step, trials) for step in expiries[:_MAX_EXPIRIES])
-    if invariants and trials:
-        yield from (_with_message(trials, step) for step in expiries[:1])
+    # Postponing an earlier expiry may only put the later steps of this run out of order.
+    if invariants and trials and trace[-1] in expiries:
+        yield _with_message(trials, trace[-1])
     yield ending
 
 
@@ -105,6 +107,8 @@ def _with_end_of_violation(trace: Trace, invariant: Property, trials: Counterfac
     expiries = [trace[one.end - 1] for one in race.early if one.timer and _is_decisive(one, race)]
     if not expiries:  # a stored deadline has no timer to hold
         return race
+    if {step.rule.method for step in expiries} <= {one.name for one in race.late if one.length}:
+        return None  # the same timeout lets both nodes try, so it is not what should keep them apart
     return race if _postponed(trials, expiries[-1], len(longer) - expiries[-1].number) else None
 
 
@@ -167,8 +171,8 @@ def _race(harmful: Trace, harm: str, mending: Trace, remedy: str) -> Race | None
     early = Chains(harmful).to(len(harmful))
     late = Chains(mending).to(len(mending))
     is_stall_given = harmful.model.parameters[LONGEST_STALL]
-    if not is_stall_given and any(one.name == LATE_MESSAGE and one.end >= len(harmful) for one in late):
-        return None  # no setting outlasts the default stall
+    if not is_stall_given and any(one.name in (LATE_MESSAGE, *RESUMPTIONS) and one.end >= len(harmful) for one in late):
+        return None  # no setting outlasts the default stall or pause
     is_after_harm = mending[len(harmful) - 1] is harmful[-1]
     if is_after_harm and any(one.start == len(harmful) for one in late):
         return None  # the remedy is a consequence of the harm

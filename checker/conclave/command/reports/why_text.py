@@ -19,7 +19,7 @@ _GAP = "   "
 
 def sentences_of(verdict: Verdict) -> str:
     """Return what *Why* says beyond the deciding lines."""
-    return render(verdict.why, Context.WITH_LINES)
+    return render(verdict.why, Context.WITH_LINES) if verdict.deciding_lines else verdict.why
 
 
 def without_details(findings: Sequence[Finding]) -> tuple[Finding, ...]:

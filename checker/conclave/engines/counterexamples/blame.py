@@ -377,15 +377,18 @@ class BlameAnalysis:
         """Yield the fault with the losses on one link, if delivering only those messages prevents the violation.
 
         A node that is down cannot receive, so each test omits the fault and loses the other messages anyway.
+        If the violation also needs the fault for something else, the messages must prevent ``event``.
         """
         without = Intervention(without=frozenset({fault.number}))
         lost = self.faults.lost_by(fault)
         if not lost or not self.counterfactual.is_prevented_by(without):
             return
-        if not self.counterfactual.persists_with(replace(without, lost=tuple(lost))):
+        event = event or self.trace[-1]
+        lost_anyway = replace(without, lost=tuple(lost))
+        is_violated = self.counterfactual.persists_with(lost_anyway)
+        if not is_violated and not (self.counterfactual.is_invariant and self._recurs(event, lost_anyway)):
             return  # the fault does its harm in another way
 
-        event = event or self.trace[-1]
         by_link: dict[StatePath, list[Arrow]] = {}
         for arrow in lost:
             if arrow.sent < event.number:
@@ -393,8 +396,13 @@ class BlameAnalysis:
         groups = sorted(by_link.values(), key=lambda arrows: arrows[0].message.target != event.actor)
         for arrows in groups[:MAX_MESSAGES]:
             delivered = replace(without, lost=tuple(arrow for arrow in lost if arrow not in arrows))
-            if self.counterfactual.is_prevented_by(delivered):
+            if self.counterfactual.is_prevented_by(delivered) and (is_violated or not self._recurs(event, delivered)):
                 yield Hypothesis(f"{text}, so {self.faults.describe_losses(arrows)}", (without, delivered))
+
+    def _recurs(self, event: TraceStep, intervention: Intervention) -> bool:
+        """Return whether the changed run takes that step, too."""
+        run = self.counterfactual.replay_with(intervention) or ()
+        return any(point.number == event.number and point.step == event.step for point in run)
 
     def _erasures(self, crash: TraceStep, party: Plain) -> Iterator[Hypothesis]:
         """Yield the variables that a party has lost when it is up again: those that matter alone, or else all."""

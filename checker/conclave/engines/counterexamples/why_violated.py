@@ -12,9 +12,9 @@ Start with ``explain_violation``.
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
-from typing import Any
 
 from conclave.base.errors import ConclaveError
+from conclave.base.text import Context, Phrase, Text, join_explanations, render
 from conclave.engines.counterexamples.blame import BlameAnalysis, FaultEvents, Hypothesis, deliver_in_order
 from conclave.engines.counterexamples.causality import Dependency, StatePath, value_at, with_values
 from conclave.engines.counterexamples.counterfactual import Counterfactual, Intervention
@@ -57,9 +57,7 @@ def explain_violation(counterfactual: Counterfactual) -> tuple[str, Trace]:
 
     has_events = counterfactual.is_invariant and len(trace) in critical
     clauses = explainer.explain_events(critical) if has_events else explainer.explain_run()
-    if has_instants(trace.model) and counterfactual.is_safety:
-        clauses += explainer.explain_clocks()
-    return " ".join(_sentence(clause) for clause in clauses if clause), trace
+    return join_explanations(*map(_sentence, clauses)), trace
 
 
 class _Explainer:
@@ -84,9 +82,8 @@ class _Explainer:
 
         clauses = []
         for step in events[-_MAX_EVENTS:]:
-            cells = critical[step.number]
-            clauses.append(self._describe_event(step, cells) + self._because_clause(step, cells))
-            clauses.append(self._stale_read(step) or self._other_leaders(step, events))
+            clauses.append(self._explain_event(step, critical[step.number]))
+            clauses.append(self._stale_read(step) or _unless_sliced(self._other_leaders(step, events)))
 
         reported = self._blamed | {step.number for step in events if step.is_fault_of_environment}
         others = self.blame.remaining_faults(reported) if reported else self.blame.explanations() or self._all_faults()
@@ -117,24 +114,7 @@ class _Explainer:
 
         steps = [step for step in self.trace[::-1] if not step.is_fault_of_environment]
         events = (self._describe_event(step, cells) for step in steps if (cells := self._variables_changed(step)))
-        return [*faults, next(events, "")]
-
-    def explain_clocks(self) -> list[str]:
-        """Say which instants and clocks the last step reads, and by which of them the other leaders lead."""
-        from conclave.semantics.traces.clock_readings import describe_call, describe_step
-
-        trace = self.trace
-        model: Any = trace.model
-        last = trace.states[-1]
-        leaders = [node for node in trace.nodes if self._leads(last, node)]
-        clauses = []
-        if trace.steps and (read := describe_step(model, trace[-1])):
-            clauses.append(f"in step {len(trace)}, {read}")
-            leaders = [node for node in leaders if node != trace[-1].actor]
-        for node in leaders:
-            if read := describe_call(model, last, node, type(model).is_leader, [node]):
-                clauses.append(f"{self.faults.name(node)} leads at the end: {read}")
-        return clauses
+        return [*faults, _unless_sliced(next(events, ""))]
 
     def _all_faults(self) -> list[str]:
         texts = list(dict.fromkeys(filter(None, map(self.blame.describe_fault, self.blame.fault_steps()))))
@@ -148,6 +128,13 @@ class _Explainer:
 
     def _new_leaders(self, step: TraceStep) -> list[Plain]:
         return [i for i in self.trace.nodes if self._leads(step.state, i) and not self._leads(step.before, i)]
+
+    def _explain_event(self, step: TraceStep, cells: list[StatePath]) -> str:
+        event = self._describe_event(step, cells)
+        causes = self._because_clause(step, cells)
+        if step.is_fault_of_environment:
+            return event + causes
+        return Text(event, causes) if causes else _unless_sliced(event)
 
     def _describe_event(self, step: TraceStep, cells: list[StatePath]) -> str:
         party = self.faults.crashed_or_restarted(step)
@@ -172,10 +159,12 @@ class _Explainer:
             trigger = f", through {step.step}"
 
         if " stops " in change:
-            return f"{change} in step {step.number}{trigger}"
-        if change:
-            return f"{change} from step {step.number} on{trigger}"
-        return f"in step {step.number}, {self._describe_value(step, cells[0], 'becomes')}{trigger}"
+            event = f"{change} in step {step.number}"
+        elif change:
+            event = f"{change} from step {step.number} on"
+        else:
+            event = f"in step {step.number}, {self._describe_value(step, cells[0], 'becomes')}"
+        return Text(event, _unless_sliced(trigger))
 
     def _origin(self, receipt: TraceStep) -> str:
         """Say when a message was sent, if a timeout has sent it, or its receiver has had a timeout or fault since."""
@@ -312,7 +301,19 @@ class _Explainer:
         return not writer.is_fault_of_environment and not writer.actor == overwriter.actor == last.actor
 
 
+def _unless_sliced(fact: str) -> str:
+    """Mark a fact that reports omit beside the deciding lines. Actors have no such lines, and JSON keeps it."""
+    return Phrase(fact, {Context.WITH_LINES: ""})
+
+
 def _sentence(clause: str) -> str:
+    brief = render(clause, Context.WITH_LINES)
+    return Phrase(_punctuated(clause), {Context.WITH_LINES: _punctuated(brief)})
+
+
+def _punctuated(clause: str) -> str:
+    if not clause:
+        return ""
     first, _, rest = clause.partition(" ")
     is_name_in_code = not first.isalpha() or rest.startswith(("from ", "("))  # as in "ask (term=1) from node 0"
     return f"{clause}." if is_name_in_code else f"{clause[0].upper()}{clause[1:]}."
