@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, deadline_scope, interruptible
 from conclave.base.errors import ConclaveError
-from conclave.base.text import Context, Phrase, Text, join_explanations
+from conclave.base.text import Context, Phrase, Text, join_explanations, render
 from conclave.checking.shrinking.diagnosis import Diagnosis, keeps_its_length
 from conclave.engines.counterexamples.reordering import reorder_trace
 from conclave.engines.liveness.resolve import resolve_atoms
@@ -153,6 +153,8 @@ class _Presentation:
             verdict = self._with_diagnosis(explained)
             if not explained.why:
                 verdict = _with_findings_in_words(verdict)
+            if verdict.deciding_lines:
+                verdict = replace(verdict, brief_why=render(verdict.why, Context.WITH_LINES))
         return self._with_shown_reason(verdict)
 
     def _with_shown_reason(self, verdict: Verdict) -> Verdict:

@@ -6,7 +6,6 @@ from pathlib import Path
 from textwrap import wrap
 
 from conclave.base.errors import Position
-from conclave.base.text import Context, render
 from conclave.semantics.results.deciding_lines import DecidingLine, Finding
 from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.trace_text import printable
@@ -19,7 +18,7 @@ _GAP = "   "
 
 def sentences_of(verdict: Verdict) -> str:
     """Return what *Why* says beyond the deciding lines."""
-    return render(verdict.why, Context.WITH_LINES) if verdict.deciding_lines else verdict.why
+    return verdict.why if verdict.brief_why is None or not verdict.deciding_lines else verdict.brief_why
 
 
 def without_details(findings: Sequence[Finding]) -> tuple[Finding, ...]:

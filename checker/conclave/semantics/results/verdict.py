@@ -177,6 +177,8 @@ class Verdict:
     outrun = stall_test = variety = None
     deciding_lines: tuple[Finding, ...] = ()
     """The lines of the source that decide the violation, grouped by the fact of the run that they explain."""
+    brief_why: str | None = None
+    """``why`` without what the deciding lines say. The texts that Python callers get have no other wordings."""
 
     def __post_init__(self) -> None:
         cause = None
@@ -307,6 +309,7 @@ class Verdict:
             why="",
             false_parts=(),
             deciding_lines=(),
+            brief_why=None,
             overflow=None,
             assumptions=(),
             failover=None,
