@@ -9,6 +9,7 @@ import inspect
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from enum import Enum, auto
+from functools import lru_cache
 from types import FunctionType, MethodType, ModuleType
 from typing import Any, NamedTuple
 
@@ -118,7 +119,7 @@ class _Walk:
     def _body(self, function: ast.FunctionDef | ast.Lambda, scope: _Scope) -> Iterator[PossibleEffect]:
         if function in self._open:
             return
-        nodes = list(_own_nodes(function))
+        nodes = _relevant_nodes(function)
         stored = [node.id for node in nodes if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)]
         scope.names.update(dict.fromkeys(stored, UNKNOWN))
         stored += [node.arg for node in nodes if isinstance(node, ast.arg)]
@@ -227,6 +228,13 @@ class _Walk:
 
 def _constant(value: Any) -> Any:
     return UNKNOWN if isinstance(value, _Variable) else value
+
+
+@lru_cache(maxsize=512)
+def _relevant_nodes(function: ast.AST) -> tuple[ast.AST, ...]:
+    """Return the nodes that may bind a name, call or assign. A helper is walked once for each path to it."""
+    kinds = (ast.Name, ast.arg, ast.FunctionDef, ast.Call)
+    return tuple(node for node in _own_nodes(function) if isinstance(node, kinds) or any(assignments_in(node)))
 
 
 def _own_nodes(node: ast.AST) -> Iterator[ast.AST]:
