@@ -104,6 +104,20 @@ def test_the_slice_follows_a_message_and_shows_the_branch_that_skips_the_undoing
     assert 'message == "grant"' not in text
 
 
+class AlwaysGrants(Handover):
+    @receive(Handover.net)
+    def on_message(self, i, sender, message):
+        if message == "ask":
+            self.net.send(i, sender, "grant")
+        else:
+            self.leads[i] = True
+
+
+@pytest.mark.middle
+def test_a_dispatch_shows_if_it_is_the_only_condition_of_an_answer():
+    assert 'if message == "ask"' in brief(AlwaysGrants, "uniqueness", n=2)
+
+
 class EarlyTakeover(Election):
     margin = Param(4)
     left = Timer(most=6)

@@ -4,4 +4,7 @@ Start with ``events.py``, which says what is known of one step. ``recorder.py`` 
 ``rewriting.py`` has put into the author's code, and ``observer.py`` receives these calls. ``history.py`` links the
 steps: it knows who wrote a cell (``cells.py``), sent a message, or started a timer.
 ``possible_effects.py`` lists the lines that a rule could reach, and ``control_flow.py`` what a condition skips.
+
+``safety.py`` slices backwards from a bad state, along the writes and messages that ``origins.py`` follows.
+``wording.py`` gives each line its values and last writers, and ``selection.py`` chooses the lines of brief output.
 """

@@ -6,6 +6,7 @@ entry is a fact of the run.
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
+from time import thread_time
 
 from conclave.base.deadline import check_deadlines
 from conclave.engines.counterexamples.slicing.cells import cell_name, cell_value, show_cell
@@ -15,13 +16,14 @@ from conclave.engines.counterexamples.slicing.events import (
     Cell,
     Effect,
     Restart,
+    Send,
     Value,
     ValueKind,
     Write,
     inputs_of,
 )
 from conclave.engines.counterexamples.slicing.history import Writer
-from conclave.engines.counterexamples.slicing.selection import Entry
+from conclave.engines.counterexamples.slicing.selection import MAX_LINES, Entry
 from conclave.engines.counterexamples.slicing.wording import Wording, reads_state
 from conclave.language.data.types import Plain
 from conclave.semantics.results.deciding_lines import DecidingLine
@@ -73,7 +75,9 @@ class _Link:
 class Origins:
     """Collects the entries of a backward slice. Each effect of the run is explained once."""
 
-    def __init__(self, wording: Wording) -> None:
+    def __init__(self, wording: Wording, until: float) -> None:
+        """After the processor time ``until``, only as many entries are added as brief output can show."""
+        self._until = until
         self.wording = wording
         self.history = wording.history
         self.trace = wording.trace
@@ -94,7 +98,8 @@ class Origins:
             check_deadlines()
             link = min(self._pending, key=lambda link: link.entry.rank)
             self._pending.remove(link)
-            if link.effect in self._explained and link.depth:
+            is_late = len(self.entries) >= MAX_LINES and thread_time() > self._until
+            if link.depth and (is_late or link.effect in self._explained):
                 continue
             self.entries.append(link.entry)
             if link.effect is not None:
@@ -165,6 +170,8 @@ class Origins:
         self.add_conditions(entry, [one for one in effect.controls if one not in evident], at, link.number, base)
         line = self.wording.effect(effect, link.number)
         self._add_line(entry, line, base + _effect_penalty(link, effect, line))
+        if isinstance(effect, Send) and not any(map(reads_state, effect.controls)):
+            self._show_dispatch(entry, effect)
         self._add_helpers(entry, effect.sources, at, link.number, base)
 
         if link.depth < MAX_LINKS:
@@ -172,6 +179,11 @@ class Origins:
             self.follow_values(entry, former, at, link.depth, _ACCUMULATION)
             self.follow_values(entry, effect.sources, at, link.depth, _OPERAND)
             self.follow_values(entry, values, at, link.depth)
+
+    def _show_dispatch(self, entry: Entry, send: Send) -> None:
+        """Show the test of the message for an answer that nothing else controls, since a condition may be missing."""
+        tests = [branch.site.position for branch in send.controls if _reads_message(branch)]
+        entry.lines = [replace(line, is_detail=False) if line.position in tests[-1:] else line for line in entry.lines]
 
     def _is_evident(self, branch: Branch, effect: Effect, entry: Entry) -> bool:
         return self._owners.get(branch, entry) is not entry or _guards_only_itself(branch, effect)
@@ -181,8 +193,11 @@ class Origins:
             if branch.kind is BranchKind.OPERAND or any(branch.site.text in line.source for line in entry.lines):
                 continue
             line = self.wording.condition(branch, at, step)
-            is_accessor = len(line.readings) <= 1 and not branch.operands
-            distance = (depth + is_accessor) * _HELPER if reads_state(branch) else depth * _HELPER + _STATELESS
+            distance = depth * _HELPER
+            if not reads_state(branch):
+                distance += _STATELESS
+            elif len(line.readings) == 1 and not branch.operands:  # The caller's line has that value.
+                distance += 2 * _HELPER
             self._add_line(entry, line, penalty + distance)
 
     def _add_line(self, entry: Entry, line: DecidingLine, penalty: float) -> None:
@@ -202,7 +217,7 @@ class Origins:
             message = sender.send.message
             text = f"{events.name(message.source)} sends {events.describe_content(message)} in step {sender.number}"
             entry = self._child(link.entry, f"{text}, {self.wording.trigger(sender.number)}", sender.number, _MESSAGE)
-            if not any(map(reads_state, sender.send.controls)) or link.depth:
+            if link.depth:
                 entry.rank += _MESSAGE
             self.add(entry, sender.number, sender.send, link.depth + 1, link.number - 1)
 
@@ -264,6 +279,10 @@ def deciding_values(effect: Effect) -> list[Value]:
 def cells_read(values: Iterable[Value]) -> list[Cell]:
     """Return the cells of the state before a step from which the values come."""
     return list(dict.fromkeys(value.cell for value in inputs_of(values) if value.cell and value.write is None))
+
+
+def _reads_message(branch: Branch) -> bool:
+    return any(value.kind is ValueKind.MESSAGE for value in inputs_of(branch.deciding_values))
 
 
 def _guards_only_itself(branch: Branch, effect: Effect) -> bool:

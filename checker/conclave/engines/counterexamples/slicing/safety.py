@@ -7,14 +7,16 @@ would undo it (``obstacles.py``).
 
 import linecache
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property, partial
 from itertools import islice
+from math import inf
 from operator import ne
 from time import thread_time
 from typing import Any
 
-from conclave.base.deadline import check_deadlines
+from conclave.base.deadline import Deadline, OutOfTime, check_deadlines, deadline_scope
 from conclave.base.errors import ModelFault, Position
 from conclave.engines.counterexamples.causality import with_values
 from conclave.engines.counterexamples.confirm import Observer, atom_function
@@ -40,8 +42,9 @@ _MAX_VALUES = 8
 """The number of values of its type that are tried for a cell, beside those that it has had."""
 _MAX_CELLS = 8
 _LINKS = 2
+_MAX_OBSTACLE_RANK = 3.2
 _MAX_SECONDS = 1.0
-"""After this processor time, no further obstacles are sought, so that the slice ends within its budget."""
+"""After this processor time, only the nearest origins are followed, so that the slice ends within its budget."""
 
 # What each kind of entry adds to the rank.
 _FURTHER_CELL = 0.5
@@ -85,7 +88,7 @@ class _Slice:
         self.last = trace.states[-1]
         self.history = History(trace)
         self.wording = Wording(self.history)
-        self.origins = Origins(self.wording)
+        self.origins = Origins(self.wording, self.until)
         self.entries: list[Entry] = []
 
     @cached_property
@@ -283,11 +286,9 @@ class _Slice:
 
     def _add_obstacles(self, parent: Entry, aim: Aim, steps: range, distance: float) -> None:
         """Add what stops the steps that serve an aim. Of those that the run has taken, only ``steps`` count."""
-        if thread_time() > self.until:
-            return
         known = {entry.text for entry in [*self.origins.entries, *self.entries]}
         entries: list[Entry] = []
-        for entry in self.obstacles.follow([aim], _LINKS, parent):
+        for entry in self._follow_in_time(aim, parent):
             is_timely = entry.parent is parent and all(line.step in steps for line in entry.lines[:1] if line.step)
             if entry.text not in known and (is_timely or entry.parent in entries):
                 if is_timely and entry.lines and entry.lines[0].step:
@@ -298,7 +299,17 @@ class _Slice:
         entries.sort(key=lambda entry: entry.rank)
         for place, entry in enumerate(entries):
             entry.rank += place * _FURTHER_OBSTACLE
+            if entry.rank > _MAX_OBSTACLE_RANK:
+                entry.rank = inf
         self.entries += entries
+
+    def _follow_in_time(self, aim: Aim, parent: Entry) -> list[Entry]:
+        """Return the obstacles to an aim; none if time runs out, which must not cost the rest of the slice."""
+        with suppress(OutOfTime), deadline_scope(Deadline(is_needless=lambda: thread_time() > self.until)):
+            check_deadlines()
+            return self.obstacles.follow([aim], _LINKS, parent)
+        check_deadlines()
+        return []
 
 
 def _contains(site: Site, position: Position | None) -> bool:

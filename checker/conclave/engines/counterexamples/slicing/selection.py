@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
+from math import inf
 
 from conclave.language.data.types import Plain
 from conclave.semantics.results.deciding_lines import DecidingLine, Finding, Reading
@@ -13,7 +14,7 @@ from conclave.semantics.traces.trace_text import join_with_and
 MAX_LINES = 12
 """Brief output ends at this number of headings and lines of source, or at ``_MAX_ROWS`` if they are long."""
 _MAX_ROWS = 16
-_ROW_WIDTH = 110
+_ROW_WIDTH = 100
 
 _REPETITION = 1.0
 """Added to the rank of a line of source that is shown already, with other values."""
@@ -29,6 +30,7 @@ class Entry:
     """A finding that competes for a place in brief output.
 
     rank: the lowest is chosen first. It is 0 for what the property reads, and grows by about 1 with each link.
+        An entry of infinite rank is a detail even if there is room for it.
     node: the node that the entry is about, if entries about other nodes may be folded into it.
     parent: an entry without which this one is not shown.
     penalties: what single lines add to the rank.
@@ -76,7 +78,7 @@ class _Selection:
     def choose(self) -> dict[Entry, list[DecidingLine]]:
         while self._has_room():
             best = min(self._candidates(), key=lambda candidate: candidate[0], default=None)
-            if best is None:
+            if best is None or best[0] == inf:
                 break
             _, entry, line = best
             self._shown.setdefault(entry, []).extend([line] if line else [])
