@@ -52,7 +52,7 @@ _OUTER_CONDITION = 0.25
 _PLAIN_CONDITION = 0.3
 """It reads a single value, or only initial ones."""
 _CONSTANT_WRITE = 0.35
-_HELPER = 0.7
+_HELPER = 0.45
 _EARLIER_WRITE = 0.8
 _STATELESS = 0.8
 _COMPUTED_WRITE = 0.9
@@ -197,7 +197,7 @@ class Origins:
             if not reads_state(branch):
                 distance += _STATELESS
             elif len(line.readings) == 1 and not branch.operands:  # The caller's line has that value.
-                distance += 2 * _HELPER
+                distance += 3 * _HELPER
             self._add_line(entry, line, penalty + distance)
 
     def _add_line(self, entry: Entry, line: DecidingLine, penalty: float) -> None:
@@ -238,7 +238,8 @@ class Origins:
             text = f"{self.describe_write(cell, number)}, {sequel}"
             if (cell, number) not in self._lapsed:
                 self._lapsed.add((cell, number))
-                entry = self._child(link.entry, text, number, _LAPSE)
+                is_built_in_fault = lapse is None and self.trace[number - 1].is_fault_of_environment
+                entry = self._child(link.entry, text, number, _VALUE if is_built_in_fault else _LAPSE)
                 entry.lines = [] if lapse is None else [self.wording.effect(lapse, number)]
                 self.entries.append(entry)
 

@@ -51,7 +51,7 @@ _FURTHER_CELL = 0.5
 _BESIDE_LEADERS = 2.5
 _UNDOING = 0.1
 _RENEWAL = 1.3
-_PREVENTION = 1.0
+_PREVENTION = 0.6
 _FURTHER_OBSTACLE = 0.5
 _ABSENCE = 0.6
 
@@ -148,7 +148,10 @@ class _Slice:
 
     def _findings(self) -> tuple[Finding, ...]:
         self.origins.complete()
-        return select_findings(list(_depth_first([*self.origins.entries, *self.entries], None)))
+        nearest: dict[str, Entry] = {}  # Several aims may meet the same obstacle.
+        for entry in sorted(self.entries, key=lambda entry: entry.rank):
+            nearest.setdefault(entry.text, entry)
+        return select_findings(list(_depth_first([*self.origins.entries, *nearest.values()], None)))
 
     def _add_property(self, recording: Recording) -> None:
         """Add the lines of a predicate that the author has written, unless it only reads one value."""
@@ -286,7 +289,7 @@ class _Slice:
 
     def _add_obstacles(self, parent: Entry, aim: Aim, steps: range, distance: float) -> None:
         """Add what stops the steps that serve an aim. Of those that the run has taken, only ``steps`` count."""
-        known = {entry.text for entry in [*self.origins.entries, *self.entries]}
+        known = {entry.text for entry in self.origins.entries}
         entries: list[Entry] = []
         for entry in self._follow_in_time(aim, parent):
             is_timely = entry.parent is parent and all(line.step in steps for line in entry.lines[:1] if line.step)
