@@ -11,7 +11,7 @@ from conclave.engines.counterexamples.confirm import Observer
 from conclave.engines.counterexamples.continuation import goals_of
 from conclave.engines.counterexamples.slicing.aims import Aim, changes_of
 from conclave.engines.counterexamples.slicing.cells import cell_value
-from conclave.engines.counterexamples.slicing.chains import PAST, Obstacle
+from conclave.engines.counterexamples.slicing.chains import EVENT, PAST, Obstacle
 from conclave.engines.counterexamples.slicing.events import inputs_of
 from conclave.engines.counterexamples.slicing.history import History
 from conclave.engines.counterexamples.slicing.obstacles import Obstacles, describe_state
@@ -46,6 +46,10 @@ class _Need(NamedTuple):
 
     function: Callable[..., Any]
     arguments: tuple[Plain, ...] = ()
+
+    def __str__(self) -> str:
+        name = getattr(self.function, "__name__", "")
+        return f"{name}({', '.join(map(str, self.arguments))})" if name.isidentifier() else "the goal"
 
 
 def misses_goal(trace: Trace, target: Property | Formula | None) -> bool:
@@ -104,8 +108,7 @@ class _LivenessSlice:
         recording = self._history.recorder.call(need.function, self._states[at], *need.arguments)
         lines = [self._wording.condition(branch, at) for branch in recording.branches]
         if need.arguments and len({reading for line in lines for reading in line.readings}) > 1:
-            call = f"{need.function.__name__}({', '.join(map(str, need.arguments))})"
-            yield Obstacle(f"{call} is {recording.result} {describe_state(at)}", lines, need.arguments[0], PAST)
+            yield Obstacle(f"{need} is {recording.result} {describe_state(at)}", lines, need.arguments[0], PAST)
 
     def _missed_goals(self) -> Iterator[tuple[Formula, dict[int, bool]]]:
         """Yield each goal that the period misses, and its truth in each state."""
@@ -143,13 +146,23 @@ class _LivenessSlice:
         values = self._history.recorder.call(need.function, state, *need.arguments).values
         return changes_of(self._model, values, state, lambda changed: outcome(changed) != outcome(state), need)
 
-    def _setbacks(self, goal: Formula, at: int) -> Iterator[Aim | Obstacle]:
-        """Yield the writes with which step ``at`` undoes a goal. If time undoes it, yield the writes that it lacks."""
-        before, after = self._states[at - 1 : at + 1]
-        for aim in (aim for need in self._needs(goal, after) for aim in self._aims(need, at)):
-            assert aim.cell is not None
-            if cell_value(self._model, aim.cell, before) != cell_value(self._model, aim.cell, after):
-                yield from list(self._obstacles.last_change(aim.cell, at, 0)) or [aim]
+    def _setbacks(self, goal: Formula, at: int) -> Iterator[Obstacle]:
+        """Yield the writes with which step ``at`` undoes a goal, or else the condition that time or a fault changes."""
+        states = self._states[at - 1 : at + 1]
+        for need in self._needs(goal, states[1]):
+            before, after = (self._history.recorder.call(need.function, state, *need.arguments) for state in states)
+            if before.result == after.result:
+                continue
+            aims = list(self._aims(need, at))
+            cells = [aim.cell for aim in aims if aim.cell is not None]
+            written = [cell for cell in cells if self._wording.writer(cell, at).number == at]
+            writes = [write for cell in written for write in self._obstacles.last_change(cell, at, 0)]
+            yield from writes
+            if not writes:
+                text = f"{need} becomes {after.result} in step {at}, {self._wording.trigger(at)}"
+                lines = [self._wording.condition(branch, at) for branch in after.branches]
+                earlier = [write for cell in cells for write in self._obstacles.last_change(cell, at, EVENT)]
+                yield Obstacle(text, lines, next(iter(need.arguments), None), 0, [*earlier, *aims])
 
     def _unwritten(self, aims: list[Aim | Obstacle]) -> list[Entry]:
         """Return the values that the goal reads, for a model in which no line could change them."""

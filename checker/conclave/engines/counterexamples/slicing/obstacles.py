@@ -102,10 +102,11 @@ class Obstacles:
 
     def last_change(self, cell: Cell, at: int, distance: float = PAST) -> Iterator[Obstacle]:
         """Yield the author's write that has given a cell its value, if any."""
-        number, write = self._history.last_change(cell, at)
-        if write is not None and not self._trace[number - 1].is_fault_of_environment:
+        number, write = self._wording.writer(cell, at)
+        if write is not None and self._events.crashed_or_restarted(self._trace[number - 1]) is None:
             step = self._trace[number - 1]
-            change = f"{cell_name(self._model, cell)} becomes {show_cell(self._model, cell, self._trace.states[at])}"
+            value = show_cell(self._model, cell, self._trace.states[number])
+            change = f"{cell_name(self._model, cell)} becomes {value}"
             text = f"{change} in step {number}, {self._wording.trigger(number)}"
             yield Obstacle(text, self._lines_of(write, number), step.actor, distance, self._occasion(step, write))
 
@@ -193,7 +194,9 @@ class Obstacles:
         recording = self._history.recording(number)
         effects = list(filter(aim.is_target_of, line.effects_in(recording)))
         event = self._event(step)
-        distance = EVENT if number > self._period.start else CONDITION if step.received else PAST
+        distance = EVENT
+        if number <= self._period.start:
+            distance = CONDITION if step.received else PAST
 
         if not effects:
             branch = line.stopped_by(recording)
