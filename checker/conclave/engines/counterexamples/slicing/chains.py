@@ -18,8 +18,6 @@ REMOTE = 2.0
 
 _FURTHER_LINE = 0.2
 _NOTABLE_SHARE = 0.4
-_MAX_SECONDS = 0.5
-"""After this processor time, no further link is followed."""
 
 
 @dataclass(eq=False)
@@ -52,9 +50,12 @@ def follow_chains(
     obstacles_to: Callable[[Aim], Iterable[Obstacle]],
     depth: int,
     parent: Entry | None,
+    until: float,
 ) -> list[Entry]:
-    """Search breadth first, so that a fact stands where it is nearest. Each entry is followed by its children."""
-    until = thread_time() + _MAX_SECONDS
+    """Search breadth first, so that a fact stands where it is nearest. Each entry is followed by its children.
+
+    until: the processor time after which no further link is followed.
+    """
     queue = [(start, parent, 1) for start in starts]
     seen: set[object] = set()
     found: dict[Entry, Obstacle] = {}
@@ -62,13 +63,14 @@ def follow_chains(
         if item in seen or (links > 1 and thread_time() > until):
             continue
         seen.add(item)
-        for obstacle in obstacles_to(item) if isinstance(item, Aim) else [item]:
+        obstacles = obstacles_to(item) if isinstance(item, Aim) else [item]
+        for obstacle in sorted(obstacles, key=lambda obstacle: obstacle.distance):
             check_deadlines()
             if not seen.issuperset(facts := _facts(obstacle)):
                 seen.update(facts)
                 entry = obstacle.entry(above)
                 found[entry] = obstacle
-                if links < depth:
+                if links < depth and thread_time() <= until:
                     queue += ((further, entry, links + 1) for further in obstacle.further)
 
     _promote_notable(found, parent.rank if parent else 0)

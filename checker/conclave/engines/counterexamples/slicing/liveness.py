@@ -10,7 +10,6 @@ from typing import Any, NamedTuple
 from conclave.engines.counterexamples.confirm import Observer
 from conclave.engines.counterexamples.continuation import goals_of
 from conclave.engines.counterexamples.slicing.aims import Aim, changes_of
-from conclave.engines.counterexamples.slicing.cells import cell_value
 from conclave.engines.counterexamples.slicing.chains import EVENT, PAST, Obstacle
 from conclave.engines.counterexamples.slicing.events import inputs_of
 from conclave.engines.counterexamples.slicing.history import History

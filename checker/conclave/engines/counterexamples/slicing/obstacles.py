@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from itertools import chain, islice
+from time import thread_time
 
 from conclave.engines.counterexamples.slicing.addressing import ANY, Addressing
 from conclave.engines.counterexamples.slicing.aims import Aim, change_of, changes_of
@@ -43,6 +44,9 @@ from conclave.semantics.results.deciding_lines import DecidingLine
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome
 from conclave.semantics.traces.trace import TraceStep
 
+_MAX_SECONDS = 0.8
+"""A slice that overruns its budget is lost, so the search ends well before that."""
+_MAX_READINGS = 6
 _MAX_CANDIDATES = 1000
 _MAX_INSTANCES = 32
 """The steps of one rule that are tried for an aim."""
@@ -55,6 +59,7 @@ _SILENT_KINDS = (BranchKind.BOUND, BranchKind.LOOP, BranchKind.ASSERTION)
 class Obstacles:
     def __init__(self, wording: Wording, first: int) -> None:
         """The period consists of the states from number ``first`` on."""
+        self._until = thread_time() + _MAX_SECONDS
         self._history = wording.history
         self._trace = wording.trace
         self._model = wording.model
@@ -77,12 +82,14 @@ class Obstacles:
         return self.follow([change_of(self._model, cell, is_wanted or (lambda value: value != last))], depth, parent)
 
     def follow(self, starts: Iterable[Aim | Obstacle], depth: int, parent: Entry | None = None) -> list[Entry]:
-        return follow_chains(starts, self._to_aim, depth, parent)
+        return follow_chains(starts, self._to_aim, depth, parent, self._until)
 
     def of_ignored_messages(self) -> Iterator[Obstacle]:
         """Yield the branches by which handlers do nothing. The line that is missing may belong there."""
         receipts = {step.step: step for step in self._trace if step.received and _is_own_rule(step.rule)}
         for step in sorted(receipts.values(), key=lambda step: -step.number)[:_MAX_INSTANCES]:
+            if thread_time() > self._until:
+                return
             recording = self._history.recording(step.number)
             if _is_idle(recording) and not self._stays_down(step.actor):
                 tests = [one for one in recording.branches if one.kind not in _SILENT_KINDS]
@@ -141,7 +148,7 @@ class Obstacles:
         """Return an effect after the conditions that it depends on. All but the nearest two are details."""
         branches = [*effect.controls, *_branches_behind(effect.sources)]
         telling = [one for one in branches if one.kind not in _SILENT_KINDS and not self._is_for_others(one)]
-        telling = [one for one in telling if one.site.line != effect.site.line]
+        telling = [one for one in telling if one.site.line != effect.site.line and not _picks_targets(one, effect)]
         calls = [DecidingLine(call.position, call.text, step=number) for call in effect.callers[-1:]]
         lines = (self._condition(branch, number - 1, number, branch in telling[-2:]) for branch in branches)
         return _without_repeats([*lines, *calls, self._wording.effect(effect, number)])
@@ -257,7 +264,7 @@ class Obstacles:
         inner = sorted(_branches_behind(branch.deciding_values), key=lambda one: one.result != branch.result)
         lines = [self._condition(branch, at, number), *(self._wording.condition(one, at, number) for one in inner)]
         further = self._changes(branch.deciding_values, at, helps, branch.site)
-        return Obstacle(text, _without_repeats(lines), further=further, starts_with_main=True)
+        return Obstacle(text, _without_repeats(_by_parts(lines)), further=further, starts_with_main=True)
 
     # Rules and timeouts.
 
@@ -454,6 +461,13 @@ def _branches_behind(values: Iterable[Value]) -> list[Branch]:
     return [branch for value in inputs_of(values) for branch in value.branches]
 
 
+def _picks_targets(branch: Branch, effect: Effect) -> bool:
+    """Return whether a condition is like the ``j != i`` of a broadcast."""
+    kinds = {value.kind for value in inputs_of(branch.deciding_values)}
+    is_in_loop = any(control.kind is BranchKind.LOOP for control in branch.controls)
+    return isinstance(effect, Send) and is_in_loop and kinds <= {ValueKind.ARGUMENT, ValueKind.LOCAL}
+
+
 def _is_idle(recording: Recording) -> bool:
     return all(isinstance(effect, Write) and effect.before == effect.after for effect in recording.effects)
 
@@ -463,6 +477,16 @@ def _omission(aim: Aim, line: PossibleEffect, recording: Recording) -> str:
     if any(map(aim.is_target_of, recording.effects)):
         return f"skips line {line.site.line}, which would {aim.action}"
     return f"does not {aim.action}"
+
+
+def _by_parts(lines: list[DecidingLine]) -> list[DecidingLine]:
+    """Show a condition that reads many values through the small conditions within its helpers, which follow it."""
+    whole, *inner = lines
+    parts = [line for line in inner if not line.is_detail and len(line.readings) <= _MAX_READINGS]
+    if len(whole.readings) <= _MAX_READINGS or not parts:
+        return lines
+    details = (replace(line, is_detail=True) for line in lines if line not in parts)
+    return [replace(whole, readings=()), *parts, *details]
 
 
 def _without_repeats(lines: Iterable[DecidingLine]) -> list[DecidingLine]:
