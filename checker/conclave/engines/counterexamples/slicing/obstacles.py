@@ -480,13 +480,14 @@ def _omission(aim: Aim, line: PossibleEffect, recording: Recording) -> str:
 
 
 def _by_parts(lines: list[DecidingLine]) -> list[DecidingLine]:
-    """Show a condition that reads many values through the small conditions within its helpers, which follow it."""
+    """Show a condition that reads many values with the newest only, and then the small conditions in its helpers."""
     whole, *inner = lines
     parts = [line for line in inner if not line.is_detail and len(line.readings) <= _MAX_READINGS]
     if len(whole.readings) <= _MAX_READINGS or not parts:
         return lines
     details = (replace(line, is_detail=True) for line in lines if line not in parts)
-    return [replace(whole, readings=()), *parts, *details]
+    newest = sorted(whole.readings, key=lambda reading: -(reading.step or 0))[: _MAX_READINGS // 2]
+    return [replace(whole, readings=tuple(newest)), *parts, *details]
 
 
 def _without_repeats(lines: Iterable[DecidingLine]) -> list[DecidingLine]:
