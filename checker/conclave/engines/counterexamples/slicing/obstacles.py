@@ -423,7 +423,7 @@ class Obstacles:
         message = arrow.message
         state = self._trace.states[-1]
         obstacle = Obstacle(f"{self._events.describe_message(message)} is still in transit")
-        obstacle.distance = CONDITION if self._would_reach(line, message, self._period[-1]) else REMOTE
+        obstacle.distance = CONDITION if self._would_reach(line, message, arrow.sent) else REMOTE
         for step in self._interpreter.steps(state, [line.rule]):
             is_delivery = [a.value for a in step.arguments[:3]] == [message.target, message.source, message.content]
             if is_delivery and (guard := self._history.recorder.step(state, step).false_guard):
