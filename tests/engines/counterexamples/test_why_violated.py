@@ -93,12 +93,10 @@ def test_blocking_steps_are_relevant() -> None:
     ("name", "words"),
     [
         large("raft-vote-not-on-disk", "because node 1 crashes in step 3 and forgets voted_for"),
-        large("raft-vote-forgotten", "because on_leader resets voted_for[2] to none in step 5."),
         ("lease-counted-from-answer", "because node 0 is paused from step 2 to 6."),
         large("raft-vote-counted-twice", "because VOTE_RESP (term=1) from node 0 to node 1 is duplicated in step "),
         large("raft-pre-vote-in-old-term", "VOTE (term=1) from node 1 to node 2 is lost in step 5"),
         ("lock-not-compared", "Step 4 relies on look(i=0) in step 1, but holder becomes 1 in step 3."),
-        ("lock-deletes-the-lock-of-others", "because release resets holder to none"),
         ("raft-votes-despite-leader", "Nodes 0 and 2 never reach each other."),
     ],
 )
@@ -106,6 +104,20 @@ def test_the_causes_of_real_mistakes(name: str, words: str) -> None:
     mistake: Any = find_model(name)
     (verdict,) = check(name, properties=mistake.shows, **mistake.where).violated.values()
     assert words in verdict.why
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize(
+    ("name", "words"),
+    [
+        large("raft-vote-forgotten", "voted_for[2] = None since step 5 (on_leader"),
+        ("lock-deletes-the-lock-of-others", "holder = None since step 11 (release"),
+    ],
+)
+def test_the_slice_shows_a_mistaken_reset(name: str, words: str) -> None:
+    mistake: Any = find_model(name)
+    (verdict,) = check(name, properties=mistake.shows, **mistake.where).violated.values()
+    assert words in brief_slice(verdict)
 
 
 def test_lost_message_explains_missing_progress() -> None:

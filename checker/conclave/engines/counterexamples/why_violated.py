@@ -1,9 +1,9 @@
 """Explains a violation in a few sentences: the decisive steps, their causes, and what a node did not yet know.
 
 For an invariant, the *events* are the steps whose writes make the last state bad. The causal graph (``causality.py``)
-gives the steps that each event depends on. The candidate causes are the earlier faults (``blame.py``), and the resets,
-reordered messages and timeouts among those steps. A cause follows "because" only if a replay without it avoids both the
-event and the violation (``counterfactual.py``).
+gives the steps that each event depends on. The candidate causes are the earlier faults (``blame.py``), and the
+reordered messages among those steps; for actors, which have no slice, also resets and timeouts. A cause follows
+"because" only if a replay without it avoids both the event and the violation (``counterfactual.py``).
 
 Other properties get what their loop depends on, and the faults that ``blame.py`` confirms.
 Start with ``explain_violation``.
@@ -277,6 +277,8 @@ class _Explainer:
             if text := self.faults.describe_reordering(dep.arrow):
                 yield Hypothesis(text, (deliver_in_order(self.faults, dep.arrow),))
             return
+        if not Traits.of(self.trace.model).holds_objects:
+            return  # A correct algorithm resets values, too. The slice shows these writes without blaming them.
 
         step = self.trace[dep.source - 1]
         cell = dep.cells[0]
