@@ -95,7 +95,7 @@ class Chains:
             ends.add(number)
             writers = writers - ends
             may_poll = timer is None or any(one.step == step.step for one in self._before(step))
-            latest = max(writers) if may_poll else first
+            latest = max(writers) if may_poll or self._is_overdue(step, start, timer) else first
             is_shorter = self.times[start] < self.times[latest]
             if is_shorter or timer is not None:
                 writers = {first}
@@ -107,6 +107,13 @@ class Chains:
             chain.append(Wait(start, number, name, exact(self.times[number] - self.times[start]), timer))
             number = start
         return chain[::-1]
+
+    def _is_overdue(self, step: TraceStep, start: int, timer: RuleTimer | None) -> bool:
+        """Return whether a timeout has waited for more than its timer, as for the end of a pause."""
+        if timer is None or not timer.timeout.has_deadline:
+            return False
+        longest = moment_of(self._interpreter, step.before).duration(timer).longest
+        return self.times[step.number] - self.times[start] > longest * self._timing.resolution
 
     def _before(self, step: TraceStep) -> Iterator[TraceStep]:
         """Yield the earlier steps, the latest first."""

@@ -11,7 +11,7 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake
 from conclave.engines.counterexamples.slicing.events import Effect, Site
-from conclave.engines.counterexamples.slicing.possible_effects import EffectKind, PossibleEffect
+from conclave.engines.counterexamples.slicing.possible_effects import EffectKind, Key, PossibleEffect
 from conclave.engines.counterexamples.slicing.rewriting import is_authored
 from conclave.language.data.data_types import UnionType
 from conclave.language.data.types import Plain
@@ -34,6 +34,7 @@ class Addressing:
             with suppress(ModelMistake):  # a function without source has no lines
                 self._sources.append(source_of(function))
         self._state_names = {name for source in self._sources for name in _names_of_state(source.tree)}
+        self._strings = {name: text for source in self._sources for name, text in _named_strings(source)}
         carried = (links.carries for links in model.networks.values())
         self._classes = {
             one.cls.__name__ for union in carried if isinstance(union, UnionType) for one in union.variants
@@ -44,7 +45,7 @@ class Addressing:
 
         The keys are the indices of a write, the ends of a send, or the arguments of a timer.
         """
-        values = [self._value(key, (*line.callers, line.site), arguments) for key in _keys_of(line)]
+        values = [self._value(key.expression, key.stack, arguments) for key in _keys_of(line)]
         if line.kind is EffectKind.SEND and values == [keys[1], ANY]:
             return False  # an open target, as in a broadcast, is taken to be another party
         return all(value is ANY or key is ANY or value == key for value, key in zip(values, keys, strict=False))
@@ -85,7 +86,9 @@ class Addressing:
             return ANY
         names: dict[str, Any] = {"self": self._model}
         for name in {node.id for node in _names_in(expression)} - {"self"}:
-            if len(stack) == 1:
+            if definition := self._definition(name, stack[-1]):
+                names[name] = self._value(definition, stack, arguments)
+            elif len(stack) == 1:
                 names[name] = arguments.get(name, ANY)
             else:
                 names[name] = self._value(self._argument(name, stack), stack[:-1], arguments)
@@ -96,6 +99,16 @@ class Addressing:
         with suppress(Exception):  # a guard may exclude these arguments
             return eval(ast.unparse(expression), names)
         return ANY
+
+    def _definition(self, name: str, site: Site) -> ast.expr | None:
+        """Return the value of a local variable that is assigned only once."""
+        function = self._function_around(site)
+        if function is None or name in function.parameters:
+            return None
+        uses = (node for node in function.nodes if isinstance(node, ast.Name) and node.id == name)
+        stores = [node for node in uses if isinstance(node.ctx, ast.Store)]
+        assignments = (node for node in function.nodes if isinstance(node, ast.Assign))
+        return next((node.value for node in assignments if node.targets == stores), None)
 
     def _may_vary(self, node: ast.AST) -> bool:
         return isinstance(node, ast.Call) or (isinstance(node, ast.Attribute) and node.attr in self._model.variables)
@@ -119,6 +132,8 @@ class Addressing:
         match node:
             case ast.Constant(str(kind)):
                 return {kind}
+            case ast.Name() if node in self._strings:
+                return {self._strings[node]}
             case ast.Name(name) | ast.Attribute(attr=name) if name.isupper() or name in self._classes:
                 return {name}
             case ast.Compare():
@@ -167,23 +182,28 @@ class Addressing:
                 yield kinds, result
 
 
-def _keys_of(line: PossibleEffect) -> list[ast.expr]:
-    if line.kind is EffectKind.SEND:
-        return _call_arguments(line.site.node)[:2]
-    if line.kind is EffectKind.RESTART:
-        return _call_arguments(line.site.node)[1:]
-    for node in ast.walk(line.site.node):  # the targets of an assignment come first
-        keys: list[ast.expr] = []
-        while isinstance(node, ast.Subscript):
-            keys.insert(0, node.slice)
-            node = node.value
-        if isinstance(node, ast.Attribute) and node.attr == line.name:
-            return keys
-    return []
+def _keys_of(line: PossibleEffect) -> list[Key]:
+    if line.kind is EffectKind.WRITE:
+        return [selector for selector in line.path if isinstance(selector, Key)]
+    arguments = _call_arguments(line.site.node)
+    expressions = arguments[:2] if line.kind is EffectKind.SEND else arguments[1:]
+    return [Key(expression, (*line.callers, line.site)) for expression in expressions]
 
 
-def _call_arguments(statement: ast.AST) -> list[ast.expr]:
-    return next((node.args for node in ast.walk(statement) if isinstance(node, ast.Call)), [])
+def _call_arguments(call: ast.AST) -> list[ast.expr]:
+    """Return the arguments of a send or a restart, in the order of its parameters."""
+    if not isinstance(call, ast.Call):
+        return []
+    named = {keyword.arg: keyword.value for keyword in call.keywords}
+    return [*call.args, *(named[name] for name in ("source", "target", "message") if name in named)]
+
+
+def _named_strings(source: FunctionSource) -> Iterator[tuple[ast.Name, str]]:
+    """Yield the uses of global string constants, with their values."""
+    for name in _names_in(source.tree):
+        value = source.function.__globals__.get(name.id)
+        if type(value) is str and name.id not in source.local_names:
+            yield name, value
 
 
 def _spans(node: Any, line: int) -> bool:

@@ -9,7 +9,7 @@ from conclave.engines.counterexamples.causality import with_values
 from conclave.engines.counterexamples.slicing.cells import cell_keys, cell_name, cell_type, cell_value
 from conclave.engines.counterexamples.slicing.events import Cell, Effect, Restart, Send, Value, Write, inputs_of
 from conclave.engines.counterexamples.slicing.possible_effects import UNKNOWN, EffectKind, PossibleEffect
-from conclave.language.data.types import Plain
+from conclave.language.data.types import OptionalType, Plain, RecordType
 from conclave.language.data.values import to_plain
 from conclave.language.model import Model, State
 
@@ -45,7 +45,13 @@ class Aim:
         """Return the aim worded for one line, or None if that line cannot serve it."""
         if (line.kind, line.name) != (self.kind, self.name):
             return None
-        if self.cell is None or line.constant is UNKNOWN:
+        if self.cell is None:
+            return self
+        wanted = list(_fields_to(model, self.cell))
+        written = [selector for selector in line.path if isinstance(selector, str)]
+        if any(one != other for one, other in zip(wanted, written, strict=False)):
+            return None
+        if line.constant is UNKNOWN or wanted != written:
             return self
         value_type = cell_type(model, self.cell)
         try:
@@ -54,6 +60,16 @@ class Aim:
             return self
         action = f"set {cell_name(model, self.cell)} to {value_type.show(value)}"
         return replace(self, action=action) if self.is_wanted(value) else None
+
+
+def _fields_to(model: Model, cell: Cell) -> Iterator[str]:
+    """Yield the names of the fields that lead to a cell, outermost first."""
+    for depth, index in enumerate(cell.path):
+        container = cell_type(model, Cell(cell.variable, cell.path[:depth]))
+        if isinstance(container, OptionalType):
+            container = container.element_type
+        if isinstance(container, RecordType):
+            yield container.names[index]
 
 
 def change_of(model: Model, cell: Cell, is_wanted: Callable[[Plain], bool], reader: Hashable = None) -> Aim:

@@ -146,6 +146,7 @@ class Restart(Effect):
 class Recording:
     """One execution of a step or a property. Its lists are in the order of execution.
 
+    drops: the calls that have removed messages from a link.
     obstacle: what has stopped it: a false guard, a bound or a model error.
     state: the state after a step, before its timers are updated.
     result: what a property has returned.
@@ -156,6 +157,7 @@ class Recording:
     writes: list[Write] = field(default_factory=list)
     sends: list[Send] = field(default_factory=list)
     restarts: list[Restart] = field(default_factory=list)
+    drops: list[Effect] = field(default_factory=list)
     obstacle: Exception | None = None
     state: State | None = None
     result: Any = None
@@ -163,7 +165,7 @@ class Recording:
 
     @property
     def effects(self) -> list[Effect]:
-        return [*self.writes, *self.sends, *self.restarts]
+        return [*self.writes, *self.sends, *self.restarts, *self.drops]
 
     @property
     def guards(self) -> list[Branch]:

@@ -19,6 +19,7 @@ from conclave.language.steps import Step
 from conclave.language.timeouts.clock import RuleTimer
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.traces.arrows import Arrow, arrows_of
+from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace
 
 
@@ -65,6 +66,10 @@ class History:
     @cached_property
     def arrows(self) -> tuple[Arrow, ...]:
         return arrows_of(self.trace)
+
+    @cached_property
+    def _times(self) -> tuple[int, ...]:
+        return TimeAxis(self.trace).times
 
     def recording(self, number: int) -> Recording:
         if number not in self._recordings:
@@ -139,7 +144,11 @@ class History:
         moment = clocked.moment(self.trace.states[at])
         shortest, longest = moment.duration(timer)
         unit = clocked.clock.resolution
-        return TimerStart(*self._start(timer, at), shortest * unit, longest * unit, moment.waited(timer) * unit)
+        number, cause, effect = self._start(timer, at)
+        waited = moment.waited(timer) * unit
+        if moment.waited(timer) == longest:  # The state counts no further, though a pause may delay the timeout.
+            waited = max(waited, self._times[at] - self._times[number])
+        return TimerStart(number, cause, effect, shortest * unit, longest * unit, waited)
 
     def duration_sources(self, timer: RuleTimer, at: int) -> tuple[Value, ...]:
         """Return what the function in ``after=`` reads for a timer that starts at ``at``; nothing without one."""

@@ -31,6 +31,7 @@ from conclave.engines.counterexamples.slicing.events import (
     Branch,
     BranchKind,
     Cell,
+    Effect,
     Recording,
     Restart,
     Send,
@@ -361,7 +362,7 @@ class Observer:
         self._frame.calls.append(self._start(site))
         return self._frame.calls[-1]
 
-    def called(self, site: Site, call: _Start, content: Any) -> Any:
+    def called(self, site: Site, name: str, call: _Start, content: Any) -> Any:
         self._frame.calls.pop()
         notes = self._take(call.notes)
         if call.entered is not None:
@@ -371,9 +372,8 @@ class Observer:
         held = _held_by_node(notes)
         receiver = held.pop(site.node.func.value) if isinstance(site.node.func, ast.Attribute) else None
         arguments = list(held.values())
-        self._note_effects(call, receiver, arguments)
+        self._note_effects(name, call, receiver, arguments)
 
-        name = callee_name(site.node)
         kind = ValueKind.CALL
         text = _without_self(site)
         if name in QUANTIFIERS and content is (name == "any"):
@@ -418,14 +418,15 @@ class Observer:
         del sent_messages(model)[sent:]
         return [Cell(name, tuple(path)) for name, *path in locations if name not in self._hidden]
 
-    def _note_effects(self, call: _Start, receiver: _Held | None, arguments: Sequence[_Held]) -> None:
+    def _note_effects(self, name: str, call: _Start, receiver: _Held | None, arguments: Sequence[_Held]) -> None:
         for message in sent_messages(self._model)[call.sent :]:
             if not any(send.message is message for send in self._recording.sends):
                 self._recording.sends.append(Send(*self._effect(call.site, arguments), message))
 
-        name = callee_name(call.site.node)
         if receiver is not None and name in MUTATING_METHODS:
             self._change(call, receiver, None, arguments)
+        elif name == "drop" and self._model.dump() != call.state:
+            self._recording.drops.append(Effect(*self._effect(call.site, arguments)))
         elif name == "restart_timer" and arguments:
             method, *keys = (argument.content for argument in arguments)
             for timer in timing_of(self._model).timers.values():

@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 
 from conclave.base.errors import ModelMistake
 from conclave.engines.counterexamples.slicing.events import Branch, Effect, Recording, Site, Write
-from conclave.engines.counterexamples.slicing.rewriting import assignments_in, callee_name, is_authored, source_text
+from conclave.engines.counterexamples.slicing.rewriting import assignments_in, defined_name, is_authored, source_text
 from conclave.language.data.data_types import is_record_class
 from conclave.language.data.domains import Record
 from conclave.language.model import Model, Rule
@@ -31,12 +31,20 @@ class EffectKind(Enum):
     RESTART = auto()
 
 
+class Key(NamedTuple):
+    """An index as the author has written it, with the lines that lead there. Conclave's own code has no expression."""
+
+    expression: ast.expr | None
+    stack: tuple[Site, ...]
+
+
 @dataclass(frozen=True, eq=False)
 class PossibleEffect:
     """``name`` is that of the variable, the network or the timeout.
 
     constant: what is written or sent, or ``UNKNOWN``. It is the class for an instance of one, and a dictionary of the
         fields for a ``Record``. The parts of a tuple or a dictionary may be ``UNKNOWN``, too.
+    path: for a write, the keys and the names of fields that lead to its part of the variable, as far as they are known.
     """
 
     rule: Rule
@@ -45,6 +53,7 @@ class PossibleEffect:
     site: Site
     callers: tuple[Site, ...]
     constant: Any
+    path: tuple[Key | str, ...]
 
     def effects_in(self, recording: Recording) -> list[Effect]:
         effects = (effect for effect in recording.effects if (effect.site, effect.callers) == (self.site, self.callers))
@@ -73,9 +82,13 @@ def possible_effects(model: Model) -> list[PossibleEffect]:
 
 @dataclass(frozen=True)
 class _Variable:
-    """Stands for a variable or any part of it."""
+    """Stands for a variable or a part of it. Without a ``path``, it may be any part."""
 
     name: str
+    path: tuple[Key | str, ...] | None = ()
+
+    def part(self, selector: Key | str) -> "_Variable":
+        return self if self.path is None else _Variable(self.name, (*self.path, selector))
 
 
 class _Scope(NamedTuple):
@@ -134,8 +147,10 @@ class _Walk:
                 value = self._assigned(node, target, expression, scope)
                 if not isinstance(target, ast.Name):
                     yield from self._effect(EffectKind.WRITE, self._value(target, scope), node, value, scope)
-                elif stored.count(target.id) == 1 or isinstance(value, _Variable):
+                elif stored.count(target.id) == 1:
                     scope.names[target.id] = value
+                elif isinstance(value, _Variable):
+                    scope.names[target.id] = _Variable(value.name, None)
         self._open.pop()
 
     def _assigned(self, statement: Any, target: ast.expr, expression: ast.AST, scope: _Scope) -> Any:
@@ -144,11 +159,13 @@ class _Walk:
         return UNKNOWN if is_unpacked or isinstance(statement, ast.AugAssign) else self._value(expression, scope)
 
     def _of_call(self, node: ast.Call, scope: _Scope) -> Iterator[PossibleEffect]:
-        name = callee_name(node)
+        name = defined_name(node, scope.source)
         callee = self._value(node.func, scope)
         arguments = [self._value(argument, scope) for argument in node.args]
         keywords = {keyword.arg: self._value(keyword.value, scope) for keyword in node.keywords}
         callers = scope.path_to(node)
+        if isinstance(callee, _Variable) and callee.path:  # The last name is that of the method.
+            callee = _Variable(callee.name, callee.path[:-1])
 
         if name == "restart_timer" and arguments and isinstance(arguments[0], MethodType):
             yield from self._effect(EffectKind.RESTART, _Variable(arguments[0].__name__), node, UNKNOWN, scope)
@@ -171,9 +188,11 @@ class _Walk:
     def _effect(
         self, kind: EffectKind, target: Any, node: ast.AST, value: Any, scope: _Scope
     ) -> Iterator[PossibleEffect]:
-        path = scope.path_to(node)
-        if isinstance(target, _Variable) and path:
-            yield PossibleEffect(self._rule, kind, target.name, path[-1], path[:-1], _constant(value))
+        sites = scope.path_to(node)
+        if isinstance(target, _Variable) and sites:
+            yield PossibleEffect(
+                self._rule, kind, target.name, sites[-1], sites[:-1], _constant(value), target.path or ()
+            )
 
     def _value(self, node: ast.AST, scope: _Scope) -> Any:
         """Return what an expression is in every state, without running the author's code."""
@@ -193,7 +212,8 @@ class _Walk:
                 return self._attribute(self._value(node.value, scope), node.attr)
             case ast.Subscript():
                 whole = self._value(node.value, scope)
-                return whole if isinstance(whole, _Variable) else UNKNOWN
+                index = node.slice if is_authored(scope.source.function) else None
+                return whole.part(Key(index, scope.path_to(node))) if isinstance(whole, _Variable) else UNKNOWN
             case ast.Call():
                 return self._result(node, scope)
         return UNKNOWN
@@ -210,7 +230,7 @@ class _Walk:
     def _attribute(self, owner: Any, name: str) -> Any:
         model = self._model
         if isinstance(owner, _Variable):
-            return owner
+            return owner.part(name)
         if isinstance(owner, super):
             is_method = isinstance(inspect.getattr_static(model, name, None), FunctionType)
             return getattr(owner, name, UNKNOWN) if is_method else UNKNOWN

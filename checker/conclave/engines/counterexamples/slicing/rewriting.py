@@ -9,6 +9,7 @@ import ast
 import linecache
 import re
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from functools import lru_cache
 from types import CodeType, FunctionType
 from typing import Any
@@ -166,7 +167,9 @@ class _Rewriter(ast.NodeTransformer):
         return self.visit_Attribute(node)
 
     def visit_Call(self, node: ast.Call) -> ast.AST:
-        name = callee_name(node)
+        name = defined_name(node, self._source)
+        if name in _TESTING_CALLS and [keyword.arg for keyword in node.keywords] == ["condition"] and not node.args:
+            node.args = [node.keywords.pop().value]
         match node.args:
             case [condition] if name in _TESTING_CALLS and not isinstance(condition, ast.Starred):
                 node.args = [self._test(_TESTING_CALLS[name], condition, self._text(node))]
@@ -180,7 +183,7 @@ class _Rewriter(ast.NodeTransformer):
             node.func.value = self._held(node.func.value)
         for keyword in node.keywords:
             keyword.value = self._held(keyword.value)
-        return self._hook("called", node, self._hook("calling", node), node)
+        return self._hook("called", node, ast.Constant(name), self._hook("calling", node), node)
 
     def visit_IfExp(self, node: ast.IfExp) -> ast.AST:
         node.test = self._test(BranchKind.IF, node.test, f"if {self._text(node.test)}")
@@ -281,6 +284,15 @@ def source_text(node: Any, source: FunctionSource) -> str:
 
 def callee_name(node: ast.Call) -> str:
     return node.func.attr if isinstance(node.func, ast.Attribute) else getattr(node.func, "id", "")
+
+
+def defined_name(node: ast.Call, source: FunctionSource) -> str:
+    """Return the name of the function that is called, even if it was imported under another one."""
+    name = callee_name(node)
+    if isinstance(node.func, ast.Name) and name not in source.local_names:
+        with suppress(KeyError):
+            return getattr(source.outer(name), "__name__", name)
+    return name
 
 
 def assignments_in(statement: ast.AST) -> Iterator[tuple[ast.expr, ast.AST]]:
