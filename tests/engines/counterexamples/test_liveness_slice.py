@@ -5,7 +5,8 @@ import re
 import pytest
 
 from conclave import check
-from conclave.command.reports.why_text import SliceLayout, without_details
+from conclave.command.reports.why_text import SliceLayout
+from conclave.semantics.results.finding_rows import without_details
 from conclave.semantics.results.verdict import Verdict
 from tests.language.own_names import define
 
@@ -257,7 +258,7 @@ LOST = """
 """
 CASES = {
     "restart": (NOISE, "termination", ["take_over(i=1) could", "only to 1000 of 3610: on_invalid restarts it"]),
-    "branch": (REFUSAL, "recovery", ["gets the message False from store", "without effect"]),
+    "branch": (REFUSAL, "recovery", ["gets False from store", "without effect"]),
     "idle step": (DROPPED, "termination", ["without effect, and does not send to node 1", "knows_leader = True"]),
     "chain": (LEFTOVER, "termination", ["but does not set is_locked to False", "is_online = False since step 1"]),
     "guard": (SHORTCUT, "handover", ["resign(i=0) could set leads[0] to False, but is disabled", "is_busy = True"]),

@@ -63,7 +63,7 @@ class CheckThenAct(Election):
 
 def test_a_stale_flag_leads_to_its_condition_and_to_the_write_that_outdates_it():
     text = brief(CheckThenAct, "uniqueness", n=2)
-    assert "when(self.holder is None) | holder = None from the start" in text
+    assert "when(self.holder is None) | holder = none from the start" in text
     assert "in step 3, through take" in text
     assert "but saw_free[" in text
     assert text.count("when(self.saw_free[i])") == 1

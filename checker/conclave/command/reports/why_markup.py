@@ -5,8 +5,9 @@ from collections.abc import Sequence
 
 from conclave.command.reports.excerpts import source_excerpts
 from conclave.command.reports.markup import EMPTY, Markup, element, join
-from conclave.command.reports.why_text import facts_of, result_text, sentences_of, short_place, without_details
+from conclave.command.reports.why_text import sentences_of
 from conclave.semantics.results.deciding_lines import DecidingLine, Finding
+from conclave.semantics.results.finding_rows import facts_of, result_text, short_place, without_details
 from conclave.semantics.results.verdict import Verdict
 
 _STEPS = re.compile(r"(\b[Ss]teps? \d+(?:(?:, | and | to )\d+)*)")

@@ -16,6 +16,7 @@ class Reading:
 
     origin: the words after the value, which say where it comes from.
     step, position: the step and the line that wrote it last, if any.
+    is_detail: whether brief output leaves the value out.
     """
 
     name: str
@@ -23,6 +24,7 @@ class Reading:
     origin: str = ""
     step: int | None = None
     position: Position | None = None
+    is_detail: bool = False
 
     def __str__(self) -> str:
         return f"{self.name} = {self.value} {self.origin}".rstrip()

@@ -86,7 +86,7 @@ def changed_cells(model: Model, cell: Cell, before: State, after: State) -> Iter
 
 def show_cell(model: Model, cell: Cell, state: State) -> str:
     value = cell_value(model, cell, state)
-    return "None" if value is None else cell_type(model, cell).show(value)
+    return "none" if value is None else cell_type(model, cell).show(value)
 
 
 def show_value(model: Model, value: Any) -> str:
@@ -95,7 +95,9 @@ def show_value(model: Model, value: Any) -> str:
         return ""
     if isinstance(value, int) and has_instants(model) and is_reading(value):
         return INSTANT.show(value)
-    if value is None or isinstance(value, View | Enum | int | float | str):
+    if value is None:
+        return "none"
+    if isinstance(value, View | Enum | int | float | str):
         return show(value)
 
     names = (

@@ -1,6 +1,6 @@
 """Follows obstacles from one to the next, and ranks them by their distance from the goal."""
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from time import thread_time
 
@@ -12,6 +12,8 @@ from conclave.semantics.results.deciding_lines import DecidingLine
 
 # What an obstacle adds to the rank of the one that leads to it.
 EVENT = 0.3
+SKIPPED = 0.4
+"""A step that has run and left a line out says more than its guard does afterwards."""
 CONDITION = 0.5
 PAST = 1.0
 REMOTE = 2.0
@@ -27,6 +29,8 @@ class Obstacle:
     further: what explains it in turn. It is read at most once.
     starts_with_main: whether its first line matters most. Otherwise the last one does.
     is_notable: whether the links that lead to it count less, as for a timer or an ignored message.
+    awaits_message: whether it only says that a handler gets no message.
+    subject, is_link: see ``Entry``.
     """
 
     text: str
@@ -36,13 +40,18 @@ class Obstacle:
     further: Iterable["Aim | Obstacle"] = ()
     starts_with_main: bool = False
     is_notable: bool = False
+    awaits_message: bool = False
+    subject: Hashable = None
+    is_link: bool = False
 
     def entry(self, parent: Entry | None) -> Entry:
         rank = self.distance + (parent.rank if parent else 0)
         shown = [line for line in self.lines if not line.is_detail]
         by_weight = shown if self.starts_with_main else shown[::-1]
-        penalties = {line: place * _FURTHER_LINE for place, line in enumerate(by_weight)}
-        return Entry(self.text, self.lines, rank, self.node, parent, penalties)
+        further_line = _FURTHER_LINE * (_NOTABLE_SHARE if self.is_notable else 1)
+        penalties = {line: place * further_line for place, line in enumerate(by_weight)}
+        is_link = self.is_link and parent is not None
+        return Entry(self.text, self.lines, rank, self.node, parent, penalties, self.subject, is_link)
 
 
 def follow_chains(
@@ -52,14 +61,16 @@ def follow_chains(
     parent: Entry | None,
     until: float,
 ) -> list[Entry]:
-    """Search breadth first, so that a fact stands where it is nearest. Each entry is followed by its children.
+    """Follow the lowest rank first, so that a fact stands where it is nearest. Each entry is followed by its children.
 
     until: the processor time after which no further link is followed.
     """
     queue = [(start, parent, 1) for start in starts]
     seen: set[object] = set()
     found: dict[Entry, Obstacle] = {}
-    for item, above, links in queue:  # grows during the loop
+    while queue:
+        queue.sort(key=lambda link: link[1].rank if link[1] else 0)
+        item, above, links = queue.pop(0)
         if item in seen or (links > 1 and thread_time() > until):
             continue
         seen.add(item)
@@ -76,7 +87,18 @@ def follow_chains(
     _promote_notable(found, parent.rank if parent else 0)
     if depth > 1:
         _demote_dead_ends(list(found))
+    _skip_relays(found)
     return list(_descendants(parent, list(found)))
+
+
+def _skip_relays(found: dict[Entry, Obstacle]) -> None:
+    """Of messages that are missing for want of each other, show only what stops the first."""
+    waiting = {entry for entry, obstacle in found.items() if obstacle.awaits_message}
+    nearest_child = {entry.parent: entry for entry in sorted(found, key=lambda entry: -entry.rank)}
+    for entry in waiting:
+        child = nearest_child.get(entry)
+        is_explained = child in nearest_child and nearest_child[child] not in waiting
+        entry.is_link = entry.parent in waiting or (child in waiting and is_explained)
 
 
 def _facts(obstacle: Obstacle) -> list[object]:

@@ -14,6 +14,7 @@ from conclave.engines.counterexamples.slicing.chains import EVENT, PAST, Obstacl
 from conclave.engines.counterexamples.slicing.events import inputs_of
 from conclave.engines.counterexamples.slicing.history import History
 from conclave.engines.counterexamples.slicing.obstacles import Obstacles, describe_state
+from conclave.engines.counterexamples.slicing.overrides import with_overrides
 from conclave.engines.counterexamples.slicing.selection import Entry
 from conclave.engines.counterexamples.slicing.wording import Wording
 from conclave.language.data.types import Plain
@@ -90,7 +91,8 @@ class _LivenessSlice:
         entries = self._obstacles.follow([*(setbacks or aims), *views], _MAX_LINKS)
         if not setbacks and not aims:
             entries += self._obstacles.follow(self._obstacles.of_disabled(self._is_awaited), _MAX_LINKS)
-        return (entries or self._unwritten(aims)) + self._ignored_messages(entries)
+        entries = (entries or self._unwritten(aims)) + self._ignored_messages(entries)
+        return with_overrides(entries, self._wording)
 
     def _ignored_messages(self, entries: list[Entry]) -> list[Entry]:
         """Return the ignored messages whose steps no entry shows."""

@@ -15,7 +15,15 @@ from time import thread_time
 from conclave.engines.counterexamples.slicing.addressing import ANY, Addressing
 from conclave.engines.counterexamples.slicing.aims import Aim, change_of, changes_of
 from conclave.engines.counterexamples.slicing.cells import cell_name, cell_value, show_cell
-from conclave.engines.counterexamples.slicing.chains import CONDITION, EVENT, PAST, REMOTE, Obstacle, follow_chains
+from conclave.engines.counterexamples.slicing.chains import (
+    CONDITION,
+    EVENT,
+    PAST,
+    REMOTE,
+    SKIPPED,
+    Obstacle,
+    follow_chains,
+)
 from conclave.engines.counterexamples.slicing.events import (
     Branch,
     BranchKind,
@@ -32,7 +40,7 @@ from conclave.engines.counterexamples.slicing.events import (
 from conclave.engines.counterexamples.slicing.history import StartCause
 from conclave.engines.counterexamples.slicing.possible_effects import EffectKind, PossibleEffect, possible_effects
 from conclave.engines.counterexamples.slicing.selection import Entry
-from conclave.engines.counterexamples.slicing.wording import Wording, is_trivial
+from conclave.engines.counterexamples.slicing.wording import Wording, is_trivial, reads_only_arguments, reads_state
 from conclave.language.data.types import Plain
 from conclave.language.data.values import to_view
 from conclave.language.model import Rule, RuleAction, State
@@ -46,7 +54,6 @@ from conclave.semantics.traces.trace import TraceStep
 
 _MAX_SECONDS = 0.8
 """A slice that overruns its budget is lost, so the search ends well before that."""
-_MAX_READINGS = 6
 _MAX_CANDIDATES = 1000
 _MAX_INSTANCES = 32
 """The steps of one rule that are tried for an aim."""
@@ -115,7 +122,12 @@ class Obstacles:
             value = show_cell(self._model, cell, self._trace.states[number])
             change = f"{cell_name(self._model, cell)} becomes {value}"
             text = f"{change} in step {number}, {self._wording.trigger(number)}"
-            yield Obstacle(text, self._lines_of(write, number), step.actor, distance, self._occasion(step, write))
+            lines = self._lines_of(write, number)
+            # The line that reads the cell names its value and this write, so these alone say nothing new.
+            read = {reading.name for line in lines if not line.is_detail for reading in line.readings}
+            is_plain = read <= {cell_name(self._model, cell)} and not lines[-1].readings
+            is_link = is_plain and number <= self._period.start and not self._wording.is_reset(cell, at)
+            yield Obstacle(text, lines, step.actor, distance, self._occasion(step, write), is_link=is_link)
 
     def _occasion(self, step: TraceStep, effect: Effect) -> Iterator[Aim | Obstacle]:
         """Yield what has led to an unwanted effect: a message, a timer that nothing restarts, or earlier writes."""
@@ -149,6 +161,7 @@ class Obstacles:
         branches = [*effect.controls, *_branches_behind(effect.sources)]
         telling = [one for one in branches if one.kind not in _SILENT_KINDS and not self._is_for_others(one)]
         telling = [one for one in telling if one.site.line != effect.site.line and not _picks_targets(one, effect)]
+        telling = [one for one in telling if not self._wording.only_arms(one, number)]
         calls = [DecidingLine(call.position, call.text, step=number) for call in effect.callers[-1:]]
         lines = (self._condition(branch, number - 1, number, branch in telling[-2:]) for branch in branches)
         return _without_repeats([*lines, *calls, self._wording.effect(effect, number)])
@@ -203,17 +216,19 @@ class Obstacles:
         event = self._event(step)
         distance = EVENT
         if number <= self._period.start:
-            distance = CONDITION if step.received else PAST
+            distance = PAST if effects else SKIPPED
 
         if not effects:
-            branch = line.stopped_by(recording)
+            branch = line.stopped_by(recording) or _choice_of_others(line, recording)
             if branch is not None and not self._is_for_others(branch):
                 omission = _omission(aim, line, recording)
                 text = f"{event} without effect, and {omission}" if _is_idle(recording) else f"{event}, but {omission}"
                 obstacle = self._stopped(text, branch, step.step, number - 1, number)
                 further = chain(self._content_origin(step, branch.deciding_values), obstacle.further)
                 is_ignored = step.received is not None and _is_idle(recording)
-                yield replace(obstacle, node=step.actor, distance=distance, further=further, is_notable=is_ignored)
+                cells = (value.cell for value in inputs_of(branch.deciding_values) if value.cell)
+                obstacle.is_notable = is_ignored or any(self._wording.is_from_fault(cell, number - 1) for cell in cells)
+                yield replace(obstacle, node=step.actor, distance=distance, further=further, subject=number)
         elif aim.cell is not None and isinstance(effects[-1], Write):
             yield from self._of_write(aim, aim.cell, effects[-1], step, distance)
         elif aim.handler is not None and isinstance(send := effects[-1], Send):
@@ -226,11 +241,16 @@ class Obstacles:
         number = step.number
         after = self._trace.states[number]
         if not aim.is_wanted(cell_value(self._model, cell, after)):
-            change = f"{cell_name(self._model, cell)} to {show_cell(self._model, cell, after)}"
+            name = cell_name(self._model, cell)
+            value = show_cell(self._model, cell, after)
+            change = f"sets {name} to {value}"
+            if self._history.last_change(cell, number).number < number:
+                change = f"leaves {name} at {value}"
+                distance *= 2
             last = next(filter(aim.is_target_of, reversed(self._history.recording(number).writes)), write)
             further = chain(self._content_origin(step, last.sources), self._premises(last, number))
-            text = f"{self._event(step)}, and sets {change}"
-            yield Obstacle(text, self._lines_of(last, number), step.actor, distance, further)
+            text = f"{self._event(step)}, and {change}"
+            yield Obstacle(text, self._lines_of(last, number), step.actor, distance, further, subject=number)
         elif number > self._period.start:
             yield from self._undoing(aim, cell)
 
@@ -251,9 +271,9 @@ class Obstacles:
 
     def _is_for_others(self, branch: Branch) -> bool:
         """Return whether a condition only reserves a line for another kind of message."""
-        reads_state = any(value.cell is not None for value in inputs_of(branch.deciding_values))
+        reads_cell = any(value.cell is not None for value in inputs_of(branch.deciding_values))
         tests = (operand.site.node for operand in branch.operands or [branch])
-        return not reads_state and all(map(self._addressing.is_dispatch, tests))
+        return not reads_cell and all(map(self._addressing.is_dispatch, tests))
 
     def _stopped(self, text: str, branch: Branch, step: Step, at: int, number: int | None = None) -> Obstacle:
         """Return a condition as an obstacle, with the aim of changing each cell that decides it."""
@@ -262,9 +282,12 @@ class Obstacles:
             return _decision(branch) not in map(_decision, self._history.recorder.step(state, step).branches)
 
         inner = sorted(_branches_behind(branch.deciding_values), key=lambda one: one.result != branch.result)
-        lines = [self._condition(branch, at, number), *(self._wording.condition(one, at, number) for one in inner)]
+        lines = [self._condition(branch, at, number)]
+        lines += (
+            self._condition(one, at, number, not is_trivial(one) and not reads_only_arguments(one)) for one in inner
+        )
         further = self._changes(branch.deciding_values, at, helps, branch.site)
-        return Obstacle(text, _without_repeats(_by_parts(lines)), further=further, starts_with_main=True)
+        return Obstacle(text, _without_repeats(lines), further=further, starts_with_main=True)
 
     # Rules and timeouts.
 
@@ -282,7 +305,9 @@ class Obstacles:
         actor = _actor(line.rule, step)
         could = f"{step} could {aim.action}, but"
         if self._stays_down(actor):
-            yield Obstacle(f"{could} {self._events.name(actor)} is down", node=actor, distance=REMOTE)
+            yield Obstacle(
+                f"{could} {self._events.name(actor)} is down", node=actor, distance=REMOTE, subject=("down", actor)
+            )
             return
 
         recordings = {at: self._history.recorder.step(self._trace.states[at], step) for at in self._period}
@@ -296,7 +321,7 @@ class Obstacles:
                 is_forever = self._trace.loop_start is not None
                 fairness = ", and has no fairness" if is_forever and not line.rule.is_fair else ""
                 text = f"{could} is not taken {self._during}{fairness}"
-                yield Obstacle(text, [_unexecuted(line)], actor, CONDITION if is_forever else REMOTE)
+                yield Obstacle(text, [_unexecuted(line)], actor, CONDITION if is_forever else REMOTE, subject=str(step))
             if (branch := line.stopped_by(recordings[enabled[-1]])) is not None:
                 text = (
                     f"if {step} runs {describe_state(enabled[-1])}, it {_omission(aim, line, recordings[enabled[-1]])}"
@@ -305,7 +330,7 @@ class Obstacles:
         elif not guards:
             is_paused = self._events.is_paused(self._trace.states[-1], actor)
             reason = f"{self._events.name(actor)} is paused" if is_paused else "cannot be taken"
-            yield Obstacle(f"{could} {reason} at the end", [_unexecuted(line)], actor, PAST)
+            yield Obstacle(f"{could} {reason} at the end", [_unexecuted(line)], actor, PAST, subject=str(step))
 
         latest = {_decision(guard): at for at, guard in guards.items()}
         for at in latest.values():
@@ -381,7 +406,7 @@ class Obstacles:
         since = f" after step {last_receipt}" if last_receipt else ""
         text = f"{line.rule.method} could {aim.action}, but {name} gets no {awaited}{since}"
         lines = [replace(_unexecuted(line), is_detail=True)]
-        yield Obstacle(text, lines, target, PAST if last_receipt else EVENT, [send])
+        yield Obstacle(text, lines, target, PAST if last_receipt else EVENT, [send], awaits_message=True)
 
     def _can_lead_to(self, line: PossibleEffect, arrow: Arrow, source: Plain, target: Plain) -> bool:
         message = arrow.message
@@ -479,15 +504,14 @@ def _omission(aim: Aim, line: PossibleEffect, recording: Recording) -> str:
     return f"does not {aim.action}"
 
 
-def _by_parts(lines: list[DecidingLine]) -> list[DecidingLine]:
-    """Show a condition that reads many values with the newest only, and then the small conditions in its helpers."""
-    whole, *inner = lines
-    parts = [line for line in inner if not line.is_detail and len(line.readings) <= _MAX_READINGS]
-    if len(whole.readings) <= _MAX_READINGS or not parts:
-        return lines
-    details = (replace(line, is_detail=True) for line in lines if line not in parts)
-    newest = sorted(whole.readings, key=lambda reading: -(reading.step or 0))[: _MAX_READINGS // 2]
-    return [replace(whole, readings=tuple(newest)), *parts, *details]
+def _choice_of_others(line: PossibleEffect, recording: Recording) -> Branch | None:
+    """Return the condition or the loop by which the state has made a line run only for other keys."""
+    controls = [branch for effect in line.effects_in(recording) for branch in effect.controls]
+    loops = [branch for branch in controls if branch.kind is BranchKind.LOOP]
+    skipping = [branch for branch in recording.branches if loops and line.is_skipped_by(branch)]
+    choices = list(filter(reads_state, skipping))
+    # Of several iterations that skip the line, it is unknown which one has the wanted keys.
+    return choices[0] if len(choices) == 1 else next(filter(reads_state, loops), None)
 
 
 def _without_repeats(lines: Iterable[DecidingLine]) -> list[DecidingLine]:

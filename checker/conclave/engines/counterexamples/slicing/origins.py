@@ -4,6 +4,7 @@ Each link adds to the rank of an entry, and the lowest rank is followed first. R
 entry is a fact of the run.
 """
 
+from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from time import thread_time
@@ -23,8 +24,8 @@ from conclave.engines.counterexamples.slicing.events import (
     inputs_of,
 )
 from conclave.engines.counterexamples.slicing.history import Writer
-from conclave.engines.counterexamples.slicing.selection import MAX_LINES, Entry
-from conclave.engines.counterexamples.slicing.wording import Wording, reads_state
+from conclave.engines.counterexamples.slicing.selection import LAST_RESORT, TARGET_ROWS, Entry
+from conclave.engines.counterexamples.slicing.wording import Wording, reads_only_arguments, reads_state
 from conclave.language.data.types import Plain
 from conclave.semantics.results.deciding_lines import DecidingLine
 
@@ -37,6 +38,8 @@ _RESET = 0.3
 _FLAG_RESET = 1.0
 _LAPSE = 0.5
 """A change to a value on which an effect has relied."""
+_DEADLINE = 0.6
+"""An instant that is computed from the clock and a setting."""
 _ACCUMULATION = 0.9
 """The previous addition to a set or a count."""
 _STALE = 1.1
@@ -48,16 +51,23 @@ _TIMER = 1.5
 # What a line adds to the rank of its entry.
 _READS_RESET = -0.4
 _SOUGHT_WRITE = -0.1
+_NAMED_CONDITION = -0.05
+"""The line that computes a flag says more than ``if flag``."""
+_THRESHOLD = 0.2
+"""A comparison with a parameter that a helper passes, however deep."""
 _OUTER_CONDITION = 0.25
 _PLAIN_CONDITION = 0.3
 """It reads a single value, or only initial ones."""
-_CONSTANT_WRITE = 0.35
 _HELPER = 0.45
 _EARLIER_WRITE = 0.8
 _STATELESS = 0.8
 _COMPUTED_WRITE = 0.9
 _COMPUTED_SEND = 1.2
-_EVIDENT = 3.0
+_ITERATION = 2.8
+"""One of several evaluations, as in ``any`` or a loop."""
+_ARMING = 2.8
+"""Such a guard shows only for want of another line, since the repair may be a further condition."""
+_EVIDENT = 3.5
 """A line that says little beyond its heading, such as the write of a constant."""
 
 
@@ -98,13 +108,18 @@ class Origins:
             check_deadlines()
             link = min(self._pending, key=lambda link: link.entry.rank)
             self._pending.remove(link)
-            is_late = len(self.entries) >= MAX_LINES and thread_time() > self._until
+            is_late = len(self.entries) >= TARGET_ROWS and thread_time() > self._until
             if link.depth and (is_late or link.effect in self._explained):
                 continue
-            self.entries.append(link.entry)
+            if link.entry not in self.entries:
+                self.entries.append(link.entry)
             if link.effect is not None:
                 self._explain(link, link.effect)
                 self._follow_lapses(link, link.effect)
+                is_routine = all(
+                    line.is_detail or link.entry.penalties.get(line, 0) >= LAST_RESORT for line in link.entry.lines
+                )
+                link.entry.is_link = link.depth > 0 and is_routine
             elif link.number:  # A method of Conclave has made the change.
                 guards = self.history.recording(link.number).guards
                 self.add_conditions(link.entry, guards, link.number - 1, link.number)
@@ -125,12 +140,19 @@ class Origins:
         self, entry: Entry, branches: Sequence[Branch], at: int, step: int | None, base: float = 0
     ) -> None:
         """Add nested conditions to an entry, each with those of its helpers. The innermost ranks first."""
+        evaluations = Counter(branch.site for branch in branches)
         for index, branch in enumerate(branches):
             penalty = base + _OUTER_CONDITION * min(sum(map(reads_state, branches[index + 1 :])), 2)
             line = self.wording.condition(branch, at, step)
-            if not reads_state(branch):
+            if step and self.wording.only_arms(branch, step):
+                penalty += _ARMING
+            elif evaluations[branch.site] > 1:
+                penalty += _ITERATION
+            elif not reads_state(branch) or all(reading.is_detail for reading in line.readings):
                 penalty += _STATELESS
-            elif base < _EVIDENT and any(self._is_reset(cell, at) for cell in cells_read(branch.deciding_values)):
+            elif base < _EVIDENT and any(
+                self.wording.is_reset(cell, at) for cell in cells_read(branch.deciding_values)
+            ):
                 penalty = base + _READS_RESET
             elif len(line.readings) == 1 or not any(reading.position for reading in line.readings):
                 penalty += _PLAIN_CONDITION
@@ -169,7 +191,7 @@ class Origins:
         self.add_conditions(entry, evident, at, link.number, _EVIDENT)
         self.add_conditions(entry, [one for one in effect.controls if one not in evident], at, link.number, base)
         line = self.wording.effect(effect, link.number)
-        self._add_line(entry, line, base + _effect_penalty(link, effect, line))
+        self._add_line(entry, line, base + self._effect_penalty(link, effect, line))
         if isinstance(effect, Send) and not any(map(reads_state, effect.controls)):
             self._show_dispatch(entry, effect)
         self._add_helpers(entry, effect.sources, at, link.number, base)
@@ -180,6 +202,18 @@ class Origins:
             self.follow_values(entry, effect.sources, at, link.depth, _OPERAND)
             self.follow_values(entry, values, at, link.depth)
 
+    def _effect_penalty(self, link: _Link, effect: Effect, line: DecidingLine) -> float:
+        is_sought = link.depth > 0 and effect is link.effect
+        if is_sought and isinstance(effect, Write):
+            if line.readings or self.wording.is_reset(effect.cell, link.number):
+                return _SOUGHT_WRITE
+            return _EVIDENT
+        if all(other.is_detail for other in link.entry.lines):
+            return 0
+        if not line.readings:
+            return _EVIDENT
+        return _COMPUTED_WRITE if isinstance(effect, Write) else _COMPUTED_SEND
+
     def _show_dispatch(self, entry: Entry, send: Send) -> None:
         """Show the test of the message for an answer that nothing else controls, since a condition may be missing."""
         tests = [branch.site.position for branch in send.controls if _reads_message(branch)]
@@ -188,13 +222,22 @@ class Origins:
     def _is_evident(self, branch: Branch, effect: Effect, entry: Entry) -> bool:
         return self._owners.get(branch, entry) is not entry or _guards_only_itself(branch, effect)
 
-    def _add_helpers(self, entry: Entry, values: Iterable[Value], at: int, step: int | None, penalty: float) -> None:
-        for depth, branch in _inner_branches(values):
+    def _add_helpers(self, entry: Entry, values: Sequence[Value], at: int, step: int | None, penalty: float) -> None:
+        inner = list(dict.fromkeys(_inner_branches(values)))
+        evaluations = Counter(branch.site for branch in {branch for _, branch in inner})
+        flags = {value.site.line for value in values if value.kind is ValueKind.LOCAL and value.site}
+        for depth, branch in inner:
             if branch.kind is BranchKind.OPERAND or any(branch.site.text in line.source for line in entry.lines):
                 continue
             line = self.wording.condition(branch, at, step)
             distance = depth * _HELPER
-            if not reads_state(branch):
+            if evaluations[branch.site] > 1 or reads_only_arguments(branch):
+                distance = _ITERATION
+            elif branch.kind is BranchKind.RESULT and branch.site.line in flags:
+                distance = _NAMED_CONDITION
+            elif any(value.kind is ValueKind.PARAMETER for value in branch.deciding_values) and branch.result:
+                distance = _THRESHOLD
+            elif not reads_state(branch) or all(reading.is_detail for reading in line.readings):
                 distance += _STATELESS
             elif len(line.readings) == 1 and not branch.operands:  # The caller's line has that value.
                 distance += 3 * _HELPER
@@ -230,7 +273,8 @@ class Origins:
 
     def _follow_lapses(self, link: _Link, effect: Effect) -> None:
         """Add the steps that change a premise of an effect before the effect is used."""
-        for cell, (number, lapse) in self._lapses(effect, link.number, link.used):
+        lapses = [*self._reversals(link), *self._lapses(effect, link.number, link.used)]
+        for cell, (number, lapse) in lapses:
             sequel = f"after step {link.number} has read it"
             if isinstance(effect, Write) and not self.wording.counts_down(effect.cell, number):
                 value = show_cell(self.model, effect.cell, self.trace.states[number])
@@ -241,7 +285,21 @@ class Origins:
                 is_built_in_fault = lapse is None and self.trace[number - 1].is_fault_of_environment
                 entry = self._child(link.entry, text, number, _VALUE if is_built_in_fault else _LAPSE)
                 entry.lines = [] if lapse is None else [self.wording.effect(lapse, number)]
+                entry.subject = "lapse", number
                 self.entries.append(entry)
+
+    def _reversals(self, link: _Link) -> Iterator[tuple[Cell, Writer]]:
+        """Yield the writes that take back a part of the step whose other write the property reads."""
+        if link.depth or link.used <= link.number:
+            return
+        for write in self.history.recording(link.number).writes:
+            writers = list(self.history.writers(write.cell, link.used))
+            for writer in reversed(writers):
+                value = cell_value(self.model, write.cell, self.trace.states[writer.number])
+                is_undone = writer.write is not None and writer.write.after == value == write.before != write.after
+                if writer.number > link.number and is_undone:
+                    yield write.cell, writer
+                    break
 
     def _lapses(self, effect: Effect, written: int, used: int) -> Iterator[tuple[Cell, Writer]]:
         """Yield the first later write to each cell that the conditions of an effect have read, and left as it was."""
@@ -260,15 +318,11 @@ class Origins:
     def _child(self, parent: Entry, text: str, number: int, distance: float) -> Entry:
         return Entry(text, rank=parent.rank + distance, node=self.node_of(number), parent=parent)
 
-    def _is_reset(self, cell: Cell, at: int) -> bool:
-        """Return whether the author's code has taken a cell back to an earlier value."""
-        number, write = self.history.last_change(cell, at)
-        earlier = (cell_value(self.model, cell, state) for state in self.trace.states[:number])
-        return write is not None and cell_value(self.model, cell, self.trace.states[at]) in earlier
-
     def _distance(self, write: Write, number: int, used: int) -> float:
-        if self._is_reset(write.cell, number):
+        if self.wording.is_reset(write.cell, number):
             return _FLAG_RESET if isinstance(write.after, bool) else _RESET
+        if {ValueKind.CLOCK, ValueKind.PARAMETER} <= {value.kind for value in inputs_of(write.sources)}:
+            return _DEADLINE
         return _STALE if any(self._lapses(write, number, used)) else _VALUE
 
 
@@ -290,16 +344,6 @@ def _guards_only_itself(branch: Branch, effect: Effect) -> bool:
     """Return whether a guard reads nothing but the cell that is written, as in ``when(not done)``."""
     read = {value.cell for value in inputs_of(branch.values) if value.kind is not ValueKind.ARGUMENT}
     return branch.kind is BranchKind.GUARD and isinstance(effect, Write) and read == {effect.cell}
-
-
-def _effect_penalty(link: _Link, effect: Effect, line: DecidingLine) -> float:
-    if all(other.is_detail for other in link.entry.lines):
-        return 0
-    if not isinstance(effect, Write):
-        return _COMPUTED_SEND if line.readings else _EVIDENT
-    if link.depth and effect is link.effect:
-        return _SOUGHT_WRITE if line.readings else _CONSTANT_WRITE
-    return _COMPUTED_WRITE if line.readings else _EVIDENT
 
 
 def _inner_branches(values: Iterable[Value]) -> Iterator[tuple[int, Branch]]:

@@ -23,10 +23,19 @@ from conclave.engines.counterexamples.confirm import Observer, atom_function
 from conclave.engines.counterexamples.slicing.aims import Aim, change_of
 from conclave.engines.counterexamples.slicing.cells import cell_type, cell_value
 from conclave.engines.counterexamples.slicing.chains import EVENT
-from conclave.engines.counterexamples.slicing.events import BranchKind, Cell, Recording, Site, Write
+from conclave.engines.counterexamples.slicing.events import (
+    BranchKind,
+    Cell,
+    Recording,
+    Site,
+    ValueKind,
+    Write,
+    inputs_of,
+)
 from conclave.engines.counterexamples.slicing.history import History, Writer
 from conclave.engines.counterexamples.slicing.obstacles import Obstacles, describe_state
 from conclave.engines.counterexamples.slicing.origins import Origins, cells_read, deciding_values
+from conclave.engines.counterexamples.slicing.overrides import with_overrides
 from conclave.engines.counterexamples.slicing.possible_effects import EffectKind
 from conclave.engines.counterexamples.slicing.selection import Entry, select_findings
 from conclave.engines.counterexamples.slicing.wording import Wording
@@ -49,6 +58,7 @@ _MAX_SECONDS = 1.0
 # What each kind of entry adds to the rank.
 _FURTHER_CELL = 0.5
 _BESIDE_LEADERS = 2.5
+_PROPERTY = 1.2
 _UNDOING = 0.1
 _RENEWAL = 1.3
 _PREVENTION = 0.6
@@ -151,16 +161,16 @@ class _Slice:
         nearest: dict[str, Entry] = {}  # Several aims may meet the same obstacle.
         for entry in sorted(self.entries, key=lambda entry: entry.rank):
             nearest.setdefault(entry.text, entry)
-        return select_findings(list(_depth_first([*self.origins.entries, *nearest.values()], None)))
+        entries = list(_depth_first([*self.origins.entries, *nearest.values()], None))
+        return select_findings(with_overrides(entries, self.wording))
 
     def _add_property(self, recording: Recording) -> None:
         """Add the lines of a predicate that the author has written, unless it only reads one value."""
         if len(self.wording.readings(recording.values, self.end)) > 1 and recording.branches:
-            entry = Entry(f"the property fails {describe_state(self.end)}")
+            entry = Entry(f"the property fails {describe_state(self.end)}", rank=_PROPERTY)
             last = recording.branches[-1]
             self.origins.add_conditions(entry, [*last.controls, last], self.end, None)
-            entry.penalties = {line: 2 * penalty for line, penalty in entry.penalties.items()}
-            self.origins.add(entry, 0, None)
+            self.origins.entries.append(entry)
 
     # Critical cells
 
@@ -186,6 +196,7 @@ class _Slice:
         leaders = self._leaders_by_cell(cells)
         others = [cell for cell in cells if cell not in leaders]
         headings: dict[Plain, Entry] = {}
+        steps: dict[Plain, int] = {}
         for cell in [*leaders, *others][:_MAX_CELLS]:
             number, write = writer = self.wording.writer(cell, self.end)
             text = self.origins.describe_write(cell, number)
@@ -194,6 +205,9 @@ class _Slice:
                 entry = Entry(text, rank=rank, node=self.origins.node_of(number))
             elif (node := leaders[cell]) not in headings:
                 entry = headings[node] = self._leader_entry(node, cell, number)
+                steps[node] = number
+            elif number and number == steps[node]:
+                entry = headings[node]
             elif number:
                 entry = Entry(text, rank=_FURTHER_CELL, node=node, parent=headings[node])
             else:
@@ -249,16 +263,19 @@ class _Slice:
         since = self.end
         while since and self._leads(node, self.trace.states[since - 1]):
             since -= 1
-        text = f"{self.wording.events.name(node)} leads " + (f"since step {since}" if since else "from the start")
+        name = self.wording.events.name(node)
+        text = f"{name} leads " + (f"since step {since}" if since else "from the start")
         if number != since:
             text += f"; {self.origins.describe_write(cell, number)}"
         elif number:
-            text += f", {self.wording.trigger(number)}"
+            text += ", " + self.wording.trigger(number).replace(f"when {name} ", "when it ")
 
         entry = Entry(text, node=node)
         recording = self._leadership(node)
         if len(self.wording.readings(recording.values, self.end)) > 1 or self.wording.counts_down(cell, self.end):
-            self.origins.add_conditions(entry, recording.branches[-1:], self.end, None, _FURTHER_CELL)
+            is_timed = any(value.kind is ValueKind.CLOCK for value in inputs_of(recording.values))
+            penalty = _FURTHER_CELL if is_timed or self.wording.counts_down(cell, self.end) else _PROPERTY
+            self.origins.add_conditions(entry, recording.branches[-1:], self.end, None, penalty)
         return entry
 
     # What happens after a write, and what does not
@@ -294,7 +311,7 @@ class _Slice:
         for entry in self._follow_in_time(aim, parent):
             is_timely = entry.parent is parent and all(line.step in steps for line in entry.lines[:1] if line.step)
             if entry.text not in known and (is_timely or entry.parent in entries):
-                if is_timely and entry.lines and entry.lines[0].step:
+                if is_timely and entry.lines and entry.lines[0].step and entry.lines[-1].result is not None:
                     entry.rank = min(entry.rank, parent.rank + EVENT)
                 entry.rank += distance + _weakness(entry, steps.start - 1)
                 entries.append(entry)
@@ -324,9 +341,9 @@ def _weakness(obstacle: Entry, written: int) -> float:
     lines = [line for line in obstacle.lines if not line.is_detail]
     if not obstacle.lines or any(line.step for line in lines):
         return 0
-    writers = {reading.step for line in lines for reading in line.readings if reading.origin}
+    writers = {reading.step for line in lines for reading in line.readings if reading.origin and not reading.is_detail}
     if writers == {written}:  # The write itself has disabled the step, as winning disables a campaign.
-        return 4 * _ABSENCE
+        return inf
     return _ABSENCE if lines else 3 * _ABSENCE
 
 

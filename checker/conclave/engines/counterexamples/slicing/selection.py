@@ -9,18 +9,23 @@ from math import inf
 
 from conclave.language.data.types import Plain
 from conclave.semantics.results.deciding_lines import DecidingLine, Finding, Reading
+from conclave.semantics.results.finding_rows import finding_rows, without_details
 from conclave.semantics.traces.trace_text import join_with_and
 
-MAX_LINES = 12
-"""Brief output ends at this number of headings and lines of source, or at ``_MAX_ROWS`` if they are long."""
-_MAX_ROWS = 16
-_ROW_WIDTH = 100
+TARGET_ROWS = 12
+"""Brief output ends once it has this many rows. Its last line may take it to ``_MAX_ROWS``."""
+_MAX_ROWS = 14
+_ROW_WIDTH = 116
+"""What a terminal of 120 columns leaves."""
+_MAX_CELLS = 4
+"""Of a line that reads more, brief output has the newest."""
+LAST_RESORT = 2.0
+"""A line with this penalty is shown only if its heading would be bare without it."""
 
 _REPETITION = 1.0
 """Added to the rank of a line of source that is shown already, with other values."""
 
 _FURTHER_LINE = 0.1
-_NO_NEW_VALUE = 0.4
 
 _STEP = re.compile(r"step \d+")
 
@@ -34,6 +39,9 @@ class Entry:
     node: the node that the entry is about, if entries about other nodes may be folded into it.
     parent: an entry without which this one is not shown.
     penalties: what single lines add to the rank.
+    subject: a step or a node about which one entry is enough.
+    is_link: whether it only leads to its children, which are then shown without it.
+    pinned: lines that are shown whatever the rank, and without the parent.
     """
 
     text: str
@@ -42,29 +50,16 @@ class Entry:
     node: Plain | None = None
     parent: Entry | None = None
     penalties: dict[DecidingLine, float] = field(default_factory=dict)
+    subject: Hashable = None
+    is_link: bool = False
+    pinned: list[DecidingLine] = field(default_factory=list)
 
 
 def select_findings(entries: Sequence[Entry]) -> tuple[Finding, ...]:
     """Return a finding for each entry, in the same order. Those that brief output leaves out are details."""
-    groups = _symmetric_groups(entries)
-    shown = _Selection(groups).choose()
-    findings = []
-    for entry in entries:
-        lines = tuple(_marked_lines(entry, shown.get(entry, [])))
-        text = entry.text + _likewise(groups[entry]) if entry in shown else entry.text
-        findings.append(Finding(text, lines, is_detail=entry not in shown))
-    return tuple(findings)
-
-
-def _marked_lines(entry: Entry, chosen: list[DecidingLine]) -> Iterator[DecidingLine]:
-    """Yield the lines of an entry, as details unless they are chosen. The chosen ones give each value once."""
-    given: set[Reading] = set()
-    for line in dict.fromkeys(entry.lines):
-        if line in chosen:
-            yield replace(line, readings=tuple(reading for reading in line.readings if reading not in given))
-            given.update(line.readings)
-        else:
-            yield replace(line, is_detail=True)
+    selection = _Selection(_symmetric_groups(entries))
+    selection.fill()
+    return selection.findings(entries)
 
 
 class _Selection:
@@ -75,45 +70,97 @@ class _Selection:
         self._representatives = {entry: first for first, group in groups.items() for entry in group}
         self._shown: dict[Entry, list[DecidingLine]] = {}
 
-    def choose(self) -> dict[Entry, list[DecidingLine]]:
-        while self._has_room():
-            best = min(self._candidates(), key=lambda candidate: candidate[0], default=None)
-            if best is None or best[0] == inf:
-                break
-            _, entry, line = best
-            self._shown.setdefault(entry, []).extend([line] if line else [])
-        return self._shown
+    def fill(self) -> None:
+        too_long: set[tuple[Entry, DecidingLine | None]] = set()
+        while self._count_rows() < TARGET_ROWS:
+            candidates = [one for one in self._candidates() if one[0] < inf and one[1:] not in too_long]
+            if not candidates:
+                return
+            _, entry, line = min(candidates, key=lambda candidate: candidate[0])
+            before = self._shown
+            self._shown = before | {entry: before.get(entry, []) + ([line] if line else [])}
+            if before and self._count_rows() > _MAX_ROWS:
+                self._shown = before
+                too_long.add((entry, line))
 
-    def _has_room(self) -> bool:
-        texts = [entry.text for entry in self._shown]
-        for entry, chosen in self._shown.items():
-            lines = (line for line in _marked_lines(entry, chosen) if not line.is_detail)
-            texts += (" ".join([line.source, *map(str, line.readings), line.note]) for line in lines)
-        return len(texts) < MAX_LINES and sum(1 + len(text) // _ROW_WIDTH for text in texts) < _MAX_ROWS
+    def findings(self, entries: Sequence[Entry]) -> tuple[Finding, ...]:
+        given: dict[str, Hashable] = {}
+        findings = []
+        for entry in entries:
+            chosen = self._shown.get(entry, [])
+            lines = tuple(
+                _brief_line(line, given) if line in chosen else replace(line, is_detail=True)
+                for line in dict.fromkeys(entry.lines)
+            )
+            text = entry.text + _likewise(self._groups[entry]) if entry in self._shown else entry.text
+            findings.append(Finding(text, lines, is_detail=entry not in self._shown))
+        return tuple(findings)
+
+    def _count_rows(self) -> int:
+        findings = self.findings([entry for entry in self._groups if entry in self._shown])
+        return len(finding_rows(without_details(findings), _ROW_WIDTH))
 
     def _candidates(self) -> Iterator[tuple[float, Entry, DecidingLine | None]]:
-        seen = {(line.position, line.result) for lines in self._shown.values() for line in lines}
+        shown = [line for lines in self._shown.values() for line in lines]
+        seen = {(line.position, line.result) for line in shown}
+        named = {reading.name for line in shown for reading in line.readings}
+        executed = {_execution(line) for line in shown if line.step}
         for entry, group in self._groups.items():
+            chosen = self._shown.get(entry, [])
+            yield from ((0, entry, line) for line in entry.pinned if line not in chosen)
             if not any(map(self._is_introduced, group)):
                 continue
             rank = min(member.rank for member in group)
-            chosen = self._shown.get(entry, [])
-            given = {reading for line in chosen for reading in line.readings}
+            if self._is_passed_over(entry):
+                # A condition of the same step on other values may be the one at fault.
+                conditions = (line for line in entry.lines if line.result is not None and not line.is_detail)
+                is_news = any(reading.name not in named for line in conditions for reading in line.readings)
+                rank += _REPETITION if is_news and not entry.is_link else inf
             lines = [line for line in entry.lines if not line.is_detail and line not in chosen]
             if entry not in self._shown:
                 lines = sorted(lines, key=lambda line: entry.penalties.get(line, 0))[:1]
                 if not lines or entry.parent is None:
                     yield rank, entry, next(iter(lines), None)
             for line in lines:
+                if chosen and entry.penalties.get(line, 0) >= LAST_RESORT:
+                    continue
                 penalty = entry.penalties.get(line, 0) + _FURTHER_LINE * len(chosen)
                 if (line.position, line.result) in seen:
                     penalty += _REPETITION
-                if chosen and given.issuperset(line.readings):
-                    penalty += _NO_NEW_VALUE
-                yield rank + penalty, entry, line
+                if _execution(line) not in executed:
+                    yield rank + penalty, entry, line
+
+    def _is_passed_over(self, entry: Entry) -> bool:
+        is_told = entry.subject is not None and any(other.subject == entry.subject for other in self._shown)
+        return entry not in self._shown and (entry.is_link or is_told)
 
     def _is_introduced(self, entry: Entry) -> bool:
-        return entry.parent is None or self._representatives.get(entry.parent) in self._shown
+        if entry.parent is None or self._representatives.get(entry.parent) in self._shown:
+            return True
+        return self._is_passed_over(entry.parent) and self._is_introduced(entry.parent)
+
+
+def _execution(line: DecidingLine) -> Hashable:
+    return line.position.file, line.position.line, line.step
+
+
+def _brief_line(line: DecidingLine, given: dict[str, Hashable]) -> DecidingLine:
+    """Make details of the values that earlier rows have ``given``, and add the others to these."""
+    fresh = [one for one in line.readings if not one.is_detail and given.get(one.name) != _version(one)]
+    cells = sorted((one for one in fresh if one.origin), key=_age)
+    kept = [one for one in fresh if one not in cells[_MAX_CELLS:]]
+    given.update((one.name, _version(one)) for one in kept)
+    readings = tuple(replace(one, is_detail=one not in kept) for one in line.readings)
+    return replace(line, readings=readings, is_detail=False)
+
+
+def _version(reading: Reading) -> Hashable:
+    return reading.value, reading.step, reading.position
+
+
+def _age(reading: Reading) -> float:
+    is_of_same_step = reading.position is not None and reading.step is None
+    return -inf if is_of_same_step else -(reading.step or 0)
 
 
 def _symmetric_groups(entries: Sequence[Entry]) -> dict[Entry, list[Entry]]:
@@ -130,7 +177,7 @@ def _shape(entry: Entry) -> Hashable:
     if isinstance(entry.node, int):
         own = re.compile(rf"(node |\w\[|\w\((?:\w+=)?){entry.node}\b")
         texts = [_STEP.sub("step", own.sub(r"\1*", text)) for text in texts]
-    return tuple(texts), tuple((line.position, line.result) for line in lines)
+    return tuple(texts), tuple((line.position, line.result) for line in [*lines, *entry.pinned])
 
 
 def _likewise(group: list[Entry]) -> str:

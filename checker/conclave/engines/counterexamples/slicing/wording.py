@@ -1,11 +1,13 @@
 """Words recorded conditions and effects as lines with their values and last writers."""
 
 import ast
+import re
+import sys
 from collections.abc import Iterable
 from pathlib import Path
 
 from conclave.engines.counterexamples.blame import FaultEvents
-from conclave.engines.counterexamples.slicing.cells import cell_name, show_cell
+from conclave.engines.counterexamples.slicing.cells import cell_name, cell_value, show_cell
 from conclave.engines.counterexamples.slicing.events import (
     Branch,
     BranchKind,
@@ -18,10 +20,19 @@ from conclave.engines.counterexamples.slicing.events import (
 )
 from conclave.engines.counterexamples.slicing.history import History, TimerStart, Writer
 from conclave.language.classes.bound_rules import Expiry
-from conclave.language.rules import Pace
+from conclave.language.diagnostics.source_positions import is_checker_file, is_environment_file
+from conclave.language.rules import Pace, RuleKind
+from conclave.language.steps import Message
 from conclave.semantics.results.deciding_lines import DecidingLine, Reading
 
 _TRUTH_VALUES = ("True", "False")
+
+
+class _BriefEvents(FaultEvents):
+    def describe_content(self, message: Message) -> str:
+        """Return the content alone, and ``ask (term=1)`` for a record that starts with its kind."""
+        text = super().describe_content(message).removeprefix("the message ")
+        return re.sub(r"^\((?:kind|type)=([A-Za-z]\w*), ", r"\1 (", text)
 
 
 class Wording:
@@ -31,14 +42,17 @@ class Wording:
         self.history = history
         self.trace = history.trace
         self.model = history.model
-        self.events = FaultEvents(history.trace)
+        self.events = _BriefEvents(history.trace)
+        classes = type(self.model).__mro__
+        built_in = {name for cls in classes if _is_built_in(cls) for name in vars(cls)}
+        self._own_names = {name for cls in classes for name in vars(cls)} - built_in
 
     def condition(self, branch: Branch, at: int, step: int | None = None, note: str = "") -> DecidingLine:
         """Describe a condition with the values that decide it. A trivial one is a detail."""
         site = branch.site
         readings = self.readings(branch.deciding_values, at, site)
         values = branch.deciding_values
-        if all(value.kind is ValueKind.ARGUMENT for value in values):  # as in ``sender < i``
+        if reads_only_arguments(branch):  # as in ``sender < i``
             readings = tuple(dict.fromkeys(Reading(value.name, value.shown) for value in values))
         result = None if branch.kind is BranchKind.LOOP else branch.result
         return DecidingLine(site.position, site.text, result, readings, step, note, is_detail=is_trivial(branch))
@@ -65,7 +79,7 @@ class Wording:
             elif value.cell is not None:
                 readings.append(self._with_writer(value.name, value.shown, value.cell, at, reader))
             elif _is_informative(value, is_direct=value in direct) and value.name not in self.model.declared_parties:
-                readings.append(Reading(value.name, value.shown))
+                readings.append(Reading(value.name, value.shown, is_detail=_is_evident(value)))
         return tuple(dict.fromkeys(readings))
 
     def cell(self, cell: Cell, at: int) -> Reading:
@@ -92,7 +106,37 @@ class Wording:
         if self.counts_down(cell, at):
             start = show_cell(self.model, cell, self.trace.states[number])
             origin = f"down from {start} {origin if number else 'at the start'}"
-        return Reading(name, shown, origin, number or None, write.site.position if write else None)
+        is_unnamed = reader is not None and f".{cell.variable}" not in reader.text
+        is_detail = not number and is_unnamed and cell.variable not in self._own_names
+        return Reading(name, shown, origin, number or None, write.site.position if write else None, is_detail)
+
+    def returned(self, value: Value, at: int, step: int | None) -> DecidingLine:
+        """Describe the return of a helper."""
+        site = value.site
+        assert site is not None
+        note = f"in {value.name}"
+        return DecidingLine(site.position, site.text, None, self.readings(value.sources, at, site), step, note)
+
+    def is_reset(self, cell: Cell, at: int) -> bool:
+        """Return whether the author's code has taken a cell back to an earlier value, other than to mend a fault."""
+        number, write = self.history.last_change(cell, at)
+        if write is None or self.is_from_fault(cell, number - 1):
+            return False
+        earlier = (cell_value(self.model, cell, state) for state in self.trace.states[:number])
+        return cell_value(self.model, cell, self.trace.states[at]) in earlier
+
+    def is_from_fault(self, cell: Cell, at: int) -> bool:
+        number = self.history.last_change(cell, at).number
+        return number > 0 and self.trace[number - 1].rule.kind is RuleKind.FAULT
+
+    def only_arms(self, branch: Branch, number: int) -> bool:
+        """Return whether a guard reads only initial values that its step replaces, as in ``when(not started)``."""
+        written = {write.cell for write in self.history.recording(number).writes}
+        read = [value for value in inputs_of(branch.deciding_values) if value.kind is not ValueKind.ARGUMENT]
+        return branch.kind is BranchKind.GUARD and all(
+            value.cell and value.cell in written and not self.history.last_change(value.cell, number - 1).number
+            for value in read
+        )
 
     def trigger(self, number: int) -> str:
         """Say what starts a step, as in "on ok from store, sent in step 18"."""
@@ -127,6 +171,10 @@ def reads_state(branch: Branch) -> bool:
     return any(value.kind in (ValueKind.CELL, ValueKind.CLOCK) for value in inputs_of(branch.deciding_values))
 
 
+def reads_only_arguments(branch: Branch) -> bool:
+    return all(value.kind is ValueKind.ARGUMENT for value in branch.deciding_values)
+
+
 def is_trivial(branch: Branch) -> bool:
     """Return whether a condition is a bound, or only dispatches, as on a message's kind or by ``j != i``."""
     if branch.kind is BranchKind.BOUND:
@@ -158,6 +206,23 @@ def _is_informative(value: Value, is_direct: bool) -> bool:
     if value.kind in (ValueKind.CALL, ValueKind.LOCAL):
         return is_direct and value.shown not in _TRUTH_VALUES
     return True
+
+
+def _is_evident(value: Value) -> bool:
+    """Return whether a heading has the value, as with the kind of a message, or it is the size of one that is shown."""
+    if value.kind is ValueKind.MESSAGE:
+        return not value.shown.isdigit()
+    if value.kind is ValueKind.LOCAL:
+        return not value.sources and value.shown.startswith("'")
+    return value.name.startswith(("len(", "min(", "max(")) and all(source.cell for source in value.sources)
+
+
+def file_of(cls: type) -> str:
+    return getattr(sys.modules.get(cls.__module__), "__file__", None) or ""
+
+
+def _is_built_in(cls: type) -> bool:
+    return is_checker_file(file_of(cls)) or is_environment_file(file_of(cls))
 
 
 def _is_part(cell: Cell, whole: Cell) -> bool:

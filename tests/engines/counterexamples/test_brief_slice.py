@@ -1,0 +1,100 @@
+"""What the brief output of *Why* keeps and drops."""
+
+from typing import Any
+
+import pytest
+
+from conclave import Election, Map, Network, Set, Var, check, fault, receive, rule, when
+from conclave.command.reports.why_text import SliceLayout
+
+pytestmark = pytest.mark.middle
+
+
+def brief(model: Any, prop: str, **parameters: Any) -> str:
+    rows = SliceLayout(116).rows(check(model, properties=prop, **parameters).verdict(prop))
+    assert len(rows) <= 15
+    return "\n".join(rows)
+
+
+def test_untouched_fault_variables_and_single_iterations_are_left_out():
+    text = brief("bully", "uniqueness", n=3, crashes=1, restarts=1)
+    assert "COORDINATOR from node 2 to node 1 is still in transit" in text
+    assert not [noise for noise in ("alive[", "broken[", "j = ", "None from") if noise in text]
+
+
+def test_a_result_stays_with_its_arrow_at_any_width():
+    verdict = check("bully", properties="uniqueness", n=3, crashes=1, restarts=1).verdict("uniqueness")
+    assert not [row for width in range(40, 120) for row in SliceLayout(width).rows(verdict) if row.endswith("→")]
+
+
+@pytest.mark.parametrize(
+    ("mistake", "prop", "faults", "line"),
+    [
+        ("latch-herd", "one wakes up", {"cuts": 1}, "return 0"),
+        ("raft-log-log-read-too-early", "leader completeness", {}, "return self.length_read[j] == 0"),
+    ],
+)
+def test_an_override_comes_before_inherited_lines(mistake, prop, faults, line):
+    assert line in brief(mistake, prop, n=3, **faults)
+
+
+class HalfUndone(Election):
+    is_taken = Var(bool)
+    works = Map(Election.Node, bool)
+    leads = Map(Election.Node, bool)
+
+    @rule(i=Election.Node)
+    def take(self, i):
+        when(not self.is_taken)
+        self.is_taken = True
+        self.works[i] = True
+        self.leads[i] = True
+
+    @rule(i=Election.Node)
+    def stop(self, i):
+        self.works[i] = False
+
+    @rule
+    def free(self):
+        when(not any(self.works[i] for i in self.Node))
+        self.is_taken = False
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+
+def test_a_step_that_undoes_only_a_part_of_a_takeover_is_shown():
+    assert "through stop(i=0), but leads[0] stays True" in brief(HalfUndone, "uniqueness", n=2)
+
+
+class Unsubscribed(Election):
+    listeners = Set(Election.Node, initial=lambda m: set(m.Node))
+    is_announced = Var(bool)
+    leads = Map(Election.Node, bool)
+    net = Network(Election.Node, carries=None)
+
+    @fault
+    def drop(self):
+        when(1 in self.listeners)
+        self.listeners.discard(1)
+
+    @rule
+    def announce(self):
+        when(not self.is_announced)
+        self.is_announced = True
+        for j in self.listeners:
+            if j != 0:
+                self.net.send(0, j, None)
+
+    @receive(net)
+    def on_news(self, i, sender, message):
+        self.leads[i] = True
+
+    def is_leader(self, i):
+        return i == 1 and self.leads[i]
+
+
+def test_a_loop_that_leaves_a_target_out_comes_before_the_disabled_step():
+    text = brief(Unsubscribed, "termination", n=3)
+    assert "listeners = {0, 2} since step 1" in text.partition("is disabled")[0]
+    assert "self.is_announced = True" not in text
