@@ -341,7 +341,9 @@ def _weakness(obstacle: Entry, written: int) -> float:
     lines = [line for line in obstacle.lines if not line.is_detail]
     if not obstacle.lines or any(line.step for line in lines):
         return 0
-    writers = {reading.step for line in lines for reading in line.readings if reading.origin and not reading.is_detail}
+    writers = {
+        reading.step for line in lines[:1] for reading in line.readings if reading.origin and not reading.is_detail
+    }
     if writers == {written}:  # The write itself has disabled the step, as winning disables a campaign.
         return inf
     return _ABSENCE if lines else 3 * _ABSENCE

@@ -107,7 +107,7 @@ class _Selection:
         executed = {_execution(line) for line in shown if line.step}
         for entry, group in self._groups.items():
             chosen = self._shown.get(entry, [])
-            yield from ((0, entry, line) for line in entry.pinned if line not in chosen)
+            yield from ((-inf, entry, line) for line in entry.pinned if line not in chosen)
             if not any(map(self._is_introduced, group)):
                 continue
             rank = min(member.rank for member in group)

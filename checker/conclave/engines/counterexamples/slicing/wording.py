@@ -1,4 +1,8 @@
-"""Words recorded conditions and effects as lines with their values and last writers."""
+"""Words recorded conditions and effects as lines with their values and last writers.
+
+A line has all the values that decide it. Those that say little, such as a fault variable that nothing has changed, are
+marked as details here; ``selection.py`` marks those that other lines show.
+"""
 
 import ast
 import re
