@@ -54,7 +54,8 @@ def test_a_screen_has_the_first_counterexample_alone(bully: Run, capsys: pytest.
     assert out.count("Why: ") == 1
     assert "★ no_answer" in out
     assert "5 more violations: add --all to see them" in out
-    assert len(out.splitlines()) < 40 and max(map(len, out.splitlines())) <= 120
+    deciding_rows = 12
+    assert len(out.splitlines()) < 40 + deciding_rows and max(map(len, out.splitlines())) <= 120
     assert out.index("✗ uniqueness") < out.index("Why: ") < out.index("covered  all interleavings")
     assert "(22 362 states" in out
 

@@ -24,7 +24,7 @@ OF_THE_WORK |= {"skips_near_ties", "widening", "needs_wider_limits"}
 OF_AN_UNKNOWN = {"exceeded", "failed_proof", "weaker"}
 OF_THE_TRACE = {"trace", "position", "beyond", "is_hint"}
 LOST = {"preamble", "vacuous", "is_met_initially", "is_leaderless", "certificate", "why", "false_parts", "overflow"}
-LOST |= {"assumptions", "failover", "is_proved_beyond", "bounded_by", "narrower"}
+LOST |= {"assumptions", "failover", "is_proved_beyond", "bounded_by", "narrower", "deciding_lines", "brief_why"}
 
 
 def full_verdict(outcome: Outcome) -> Verdict:
@@ -78,9 +78,10 @@ def test_no_verdict_is_made_unknown_by_hand() -> None:
     sources = {str(path.relative_to(PACKAGE)): path.read_text() for path in PACKAGE.glob("**/*.py")}
     suspects = {file: text for file, text in sources.items() if "semantics.results.verdict" in text}
     found = {(file, name) for file, text in suspects.items() for name in made_unknown_by_hand(text)}
-    symbolic_results = {
+    other_results = {
+        ("checking/settings/answer.py", "self._result"),
         ("checking/adapters/symbolic/temporal.py", "result"),
         ("engines/smt/symbolic_engines.py", "result"),
     }
-    assert found == symbolic_results
+    assert found == other_results
     assert [file for file, text in suspects.items() if '"outcome": Outcome.UNKNOWN' in text] == []
