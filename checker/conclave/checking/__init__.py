@@ -25,7 +25,8 @@ What nobody has asked for has a limit in ``budgets.py``. Give a new search ``max
 With a time limit, a slow machine may say *unknown* where a fast one has a verdict. Its speed has further effects:
 
 * It decides which easier scopes have an answer when the check ends, and whether the check settles for them.
-* It decides which verdicts a check has when it stops after a violation.
+* It decides which verdicts a check has when it stops after a violation, and how much *Why* says of a large model.
+* It decides whether ``conclave settings`` finds a formula for the failover.
 * If Z3 does not confirm a proof of ``bdd`` in time, the verdict is *holds*, "not wholly confirmed".
 * It decides which engine answers first, and how far proofs are tested in small instances
   (``adapters/every_n/small_instances.py``).

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from conclave import Election, Map, Network, Set, Var, check, fault, receive, rule, when
+from conclave import Election, Map, Network, Range, Set, Var, check, fault, receive, rule, when
 from conclave.command.reports.why_text import SliceLayout
 
 pytestmark = pytest.mark.middle
@@ -98,3 +98,44 @@ def test_a_loop_that_leaves_a_target_out_comes_before_the_disabled_step():
     text = brief(Unsubscribed, "termination", n=3)
     assert "listeners = {0, 2} since step 1" in text.partition("is disabled")[0]
     assert "self.is_announced = True" not in text
+
+
+class Lonely(Election):
+    """A node needs an answer to lead, even if nobody is left to ask."""
+
+    peers = Map(Election.Node, Set(Election.Node), initial=lambda m: [{1}, {0}])
+    has_asked = Map(Election.Node, bool)
+    leads = Map(Election.Node, bool)
+    net = Network(Election.Node, carries=Range(3))
+
+    @rule(i=Election.Node)
+    def ask(self, i):
+        when(not self.has_asked[i])
+        self.has_asked[i] = True
+        for j in self.peers[i]:
+            self.net.send(i, j, 2)
+
+    @receive(net)
+    def hear(self, i, sender, message):
+        self.leads[i] = True
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+
+def test_a_slice_that_ends_at_a_dead_node_shows_the_last_step_of_the_survivor():
+    assert "for j in self.peers[i]" in brief(Lonely, "termination", n=2, crashes=1)
+
+
+def test_a_number_is_called_a_message():
+    assert "on message 2 from node" in brief(Lonely, "uniqueness", n=2)
+
+
+def test_shipped_files_of_one_name_are_told_apart():
+    assert "plain/bully.py:49" in brief("bully", "uniqueness", n=3, crashes=1, restarts=1)
+
+
+def test_a_restart_that_makes_a_leader_is_told_once():
+    verdict = check("bully", properties="uniqueness", n=3, crashes=1, restarts=1).verdict("uniqueness")
+    assert "when it restarts" in verdict.why
+    assert "when it restarts" not in verdict.brief_why

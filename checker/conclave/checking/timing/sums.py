@@ -113,7 +113,7 @@ class Chains:
         if timer is None or not timer.timeout.has_deadline:
             return False
         longest = moment_of(self._interpreter, step.before).duration(timer).longest
-        return self.times[step.number] - self.times[start] > longest * self._timing.resolution
+        return bool(self.times[step.number] - self.times[start] > longest * self._timing.resolution)
 
     def _before(self, step: TraceStep) -> Iterator[TraceStep]:
         """Yield the earlier steps, the latest first."""

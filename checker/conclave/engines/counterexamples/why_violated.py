@@ -132,7 +132,7 @@ class _Explainer:
     def _explain_event(self, step: TraceStep, cells: list[StatePath]) -> str:
         event = self._describe_event(step, cells)
         causes = self._because_clause(step, cells)
-        if step.is_fault_of_environment:
+        if step.is_fault_of_environment and not self._new_leaders(step):
             return event + causes
         return Text(event, causes) if causes else _unless_sliced(event)
 

@@ -6,6 +6,7 @@ from pathlib import Path
 from textwrap import wrap
 
 from conclave.base.errors import Position
+from conclave.language.diagnostics.source_positions import SHIPPED_DIRS
 from conclave.semantics.results.deciding_lines import DecidingLine, Finding
 from conclave.semantics.traces.trace_text import printable
 
@@ -26,7 +27,10 @@ def _brief_lines(finding: Finding) -> Iterator[DecidingLine]:
 
 
 def short_place(position: Position) -> str:
-    return f"{Path(position.file).name}:{position.line}"
+    """Return text such as ``vote.py:22``. A shipped file keeps its subfolder, since its base may have the same name."""
+    path = Path(position.file)
+    folder = next(filter(position.file.startswith, SHIPPED_DIRS), path.parent)
+    return f"{path.relative_to(folder)}:{position.line}"
 
 
 def result_text(line: DecidingLine) -> str:

@@ -106,7 +106,9 @@ class History:
 
     def _changes(self, number: int, cell: Cell) -> bool:
         step = self.trace[number - 1]
-        return cell_value(self.model, cell, step.before) != cell_value(self.model, cell, step.state or step.before)
+        before = cell_value(self.model, cell, step.before)
+        after = cell_value(self.model, cell, step.state or step.before)
+        return bool(before != after)
 
     def _is_tick(self, number: int) -> bool:
         return number > 0 and self.trace[number - 1].rule.timing is Pace.TICK

@@ -105,6 +105,15 @@ class Obstacles:
                 distance = CONDITION if step.number > self._period.start else REMOTE
                 yield Obstacle(f"{self._event(step)} without effect", lines, step.actor, distance)
 
+    def of_last_steps(self) -> Iterator[Obstacle]:
+        """Yield the conditions and loops in the last step of each live node. The missing line may belong there."""
+        last_steps = {step.actor: step for step in self._trace if _is_own_rule(step.rule)}
+        for actor, step in last_steps.items():
+            if actor in self._trace.nodes and not self._stays_down(actor):
+                branches = filter(reads_state, self._history.recording(step.number).branches)
+                lines = _without_repeats(self._condition(one, step.number - 1, step.number) for one in branches)
+                yield Obstacle(f"{self._event(step)}, the last of {self._events.name(actor)}", lines, actor, REMOTE)
+
     def of_disabled(self, is_wanted: Callable[[Step], bool]) -> Iterator[Obstacle]:
         """Yield the guards that disable some steps in the last state."""
         state = self._trace.states[-1]

@@ -8,7 +8,6 @@ import ast
 import re
 import sys
 from collections.abc import Iterable
-from pathlib import Path
 
 from conclave.engines.counterexamples.blame import FaultEvents
 from conclave.engines.counterexamples.slicing.cells import cell_name, cell_value, show_cell
@@ -28,6 +27,7 @@ from conclave.language.diagnostics.source_positions import is_checker_file, is_e
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Message
 from conclave.semantics.results.deciding_lines import DecidingLine, Reading
+from conclave.semantics.results.finding_rows import short_place
 
 _TRUTH_VALUES = ("True", "False")
 
@@ -36,6 +36,8 @@ class _BriefEvents(FaultEvents):
     def describe_content(self, message: Message) -> str:
         """Return the content alone, and ``ask (term=1)`` for a record that starts with its kind."""
         text = super().describe_content(message).removeprefix("the message ")
+        if text.isdigit():
+            return f"message {text}"
         return re.sub(r"^\((?:kind|type)=([A-Za-z]\w*), ", r"\1 (", text)
 
 
@@ -235,4 +237,4 @@ def _is_part(cell: Cell, whole: Cell) -> bool:
 
 def _place(site: Site, reader: Site | None) -> str:
     is_same_file = reader is not None and reader.file == site.file
-    return f"line {site.line}" if is_same_file else f"{Path(site.file).name}:{site.line}"
+    return f"line {site.line}" if is_same_file else short_place(site.position)
