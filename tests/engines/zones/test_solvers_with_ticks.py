@@ -77,3 +77,9 @@ def test_an_inductive_property_is_proved_despite_too_many_zones(engine) -> None:
 
 def test_induction_proves_termination_with_a_long_latency() -> None:
     assert check(Appointed(n=2, latency=21, slow_links=0), engine="induction").verdict("termination").is_proof
+
+
+def test_liveness_that_gets_no_turn_says_how_to_ask_for_it(monkeypatch) -> None:
+    monkeypatch.setattr("conclave.checking.budgets.UNNAMED_LIVENESS_WORK", 1e-9)
+    verdict = check(Appointed(n=2, latency=21, slow_links=0), engine="induction").verdict("termination")
+    assert "--property" in verdict.reason

@@ -17,8 +17,9 @@ from conclave.engines.smt.translate import Translated, Translator
 from conclave.engines.smt.variables import flatten, state_vector
 from conclave.engines.timed_smt.system import TimedSystem, Transition
 from conclave.engines.zones.automaton import Automaton, Move
-from conclave.language.properties import Scope
+from conclave.language.properties import Property
 from conclave.semantics.transitions.expr import Expr, Op
+from conclave.specs.operation import leader_within
 
 _LINEAR: dict[Op, Callable[[Term, Term], Term]] = {
     Op.ADD: operator.add,
@@ -27,6 +28,12 @@ _LINEAR: dict[Op, Callable[[Term, Term], Term]] = {
     Op.LT: operator.lt,
     Op.LE: operator.le,
 }
+
+
+def forbidden_outage(automaton: Automaton, prop: Property) -> int:
+    """Return the shortest outage that violates a property, in ticks, or 0 if it is about something else."""
+    limit = automaton.timing.leader_within
+    return limit + 1 if prop.function is leader_within and limit is not None else 0
 
 
 class ClockTranslator(Translator):
@@ -87,8 +94,6 @@ class TimedEncoding:
         self.variables: list[Term] = [*chain(*cells.values())]
         self._first_index = dict(zip(cells, accumulate(map(len, cells.values()), initial=0), strict=False))
 
-        self.exists = [*map(self.translator.values, system.exists)]
-        self.outage = self.translator.integer(system.outage)
         self.is_urgent = self.translator.truth(automaton.is_urgent)
         self.error = self.translator.truth(system.error)
         self.is_cut_off = self.translator.truth(system.is_cut_off)
@@ -117,15 +122,14 @@ class TimedEncoding:
         clocks = [*self._ages.values()]
         return Substitution(clocks, [clock + ticks for clock in clocks])(term)
 
-    def after(self, term: Term, move: TimedMove) -> Term:
-        """Return the value of a term after a move."""
-        return Substitution([self.variables[index] for index in move.updates], [*move.updates.values()])(term)
-
-    def outage_reaches(self, ticks: int) -> Term:
-        return self.translator.truth(self.system.outage_reaches(ticks))
-
-    def in_scope(self, scope: Scope) -> Term:
-        return self.translator.truth(self.system.in_scope(scope))
+    def violation(self, prop: Property, place: int) -> Term:
+        """Return the condition that a property is false or fails. ``place`` is that of its predicate."""
+        terms = self.system.terms
+        predicate = self.automaton.system.predicates[place]
+        fails = terms.or_(predicate.error, terms.not_(predicate.value))
+        if outage := forbidden_outage(self.automaton, prop):
+            fails = self.system.outage_reaches(outage)
+        return self.translator.truth(terms.and_(self.system.in_scope(prop.scope), fails))
 
     def _encode(self, transition: Transition) -> TimedMove:
         translator = self.translator

@@ -22,7 +22,7 @@ from conclave.engines.smt.effort import BOUNDED
 from conclave.engines.smt.limits import Limits, z3_megabytes
 from conclave.engines.smt.solvers import session
 from conclave.engines.timed_smt.bmc import ANY_WORK, Failure, TimedSearch
-from conclave.engines.timed_smt.encoding import TimedEncoding
+from conclave.engines.timed_smt.encoding import TimedEncoding, forbidden_outage
 from conclave.engines.timed_smt.runs import PathFollower
 from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.undecided import Undecided
@@ -36,7 +36,6 @@ from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import NO_VIOLATION, Outcome, Run, Stop, Verdict, VerdictBuilder
 from conclave.semantics.traces.trace import with_waits
-from conclave.specs.operation import leader_within
 
 _FIRST_WORK = 18_000_000
 """In Z3's resource units, about six seconds. That finds the usual races of three nodes."""
@@ -185,19 +184,8 @@ class _DelayCheck:
         self._builder = VerdictBuilder(BOUNDED, self._model, extent, finds_shortest=False)
 
         encoding = TimedEncoding(self._automaton)
-        terms = system.terms
-        violations = {}
-        for prop, predicate in zip(self._properties.values(), system.predicates, strict=True):
-            fails = terms.or_(predicate.error, terms.not_(predicate.value))
-            if outage := self._forbidden_outage(prop):
-                fails = encoding.system.outage_reaches(outage)
-            violations[prop.name] = encoding.translator.truth(terms.and_(encoding.system.in_scope(prop.scope), fails))
+        violations = {prop.name: encoding.violation(prop, k) for k, prop in enumerate(self._properties.values())}
         return TimedSearch(encoding, violations)
-
-    def _forbidden_outage(self, prop: Property) -> int:
-        """Return the shortest outage that violates a property, in ticks, or 0 if it is about something else."""
-        limit = self._automaton.timing.leader_within
-        return limit + 1 if prop.function is leader_within and limit is not None else 0
 
     def _decide(self, work: int, limits: Limits) -> None:
         search = self._search = self._search or self._begin()
@@ -210,7 +198,7 @@ class _DelayCheck:
             self._accept_proofs()
 
     def _accept_violation(self, prop: Property, failure: Failure) -> None:
-        run = self._follower.run_to(failure, self._forbidden_outage(prop))
+        run = self._follower.run_to(failure, forbidden_outage(self._automaton, prop))
         if prop.scope is not Scope.ALWAYS:
             run.settle()
         self._accept(confirm_violation(self._builder, prop, run.trace()))
@@ -227,7 +215,7 @@ class _DelayCheck:
         reason = "all runs end, and all have been searched"
         for prop, predicate in zip(properties, self._automaton.system.predicates, strict=True):
             if prop.name in self.undecided:
-                is_trivial = predicate.is_always_true and not self._forbidden_outage(prop)
+                is_trivial = predicate.is_always_true and not forbidden_outage(self._automaton, prop)
                 vacuous = prop.lacking.missing if is_trivial and prop.lacking is not None else None
                 self._accept(self._builder.build(prop, Outcome.HOLDS, reason, vacuous=vacuous))
 

@@ -12,7 +12,6 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from conclave.base.cores import usable_cores
-from conclave.checking import budgets
 from conclave.checking.engine import Engine, PortfolioRole, timed_run
 from conclave.checking.questions import uses_delays
 from conclave.engines.smt.effort import BOUNDED, INDUCTION, REACHABILITY, Effort, Stage
@@ -170,7 +169,7 @@ class InductionEngine(ProvingEngine):
         from conclave.base.shared_work import sharing_work
         from conclave.checking.adapters.symbolic.lemma_verdicts import provable_formulas
         from conclave.checking.adapters.symbolic.lemmas_first import check_lemmas_first
-        from conclave.checking.adapters.symbolic.turns import with_decisions, within_work
+        from conclave.checking.adapters.symbolic.turns import with_quick_liveness
 
         with sharing_work(cores_for_proofs(request)):
             if request.is_beside_explorer:
@@ -192,7 +191,7 @@ class InductionEngine(ProvingEngine):
             by_lemmas = partial(check_lemmas_first, certificate=None, fallback=lambda _: by_zones)
             if _may_count_ticks(request):
                 return by_lemmas(request)
-            return with_decisions(by_zones, within_work(request, by_lemmas, budgets.UNNAMED_LIVENESS_WORK))
+            return with_quick_liveness(request, by_zones, by_lemmas)
 
     def _prove_from_lemmas(self, request: Request) -> Run:
         """Try only the proof from lemmas: ``bmc --try-proofs`` has the other methods."""

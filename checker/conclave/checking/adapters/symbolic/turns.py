@@ -9,25 +9,38 @@ from dataclasses import replace
 from conclave.base.deadline import Cause, OutOfTime, deadline_scope
 from conclave.base.work import Allowance, spending
 from conclave.checking import budgets
+from conclave.checking.asking.unknown import all_unknown
+from conclave.engines.smt.effort import INDUCTION
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.verdict import Outcome, Run
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.verdict import Outcome, Run, Stop
 
 Prover = Callable[[Request], Run]
 
 
 def prove_in_turns(request: Request, by_zones: Prover, by_short_proofs: Prover) -> Run:
     """Try few zones, short proofs, and then all zones, each on what is still undecided."""
-    result = within_work(request, by_zones, budgets.FIRST_ZONES_WORK)
+    result = _within_work(request, by_zones, budgets.FIRST_ZONES_WORK)
     if result is None:
         return by_zones(request)
     if rest := _rest(request, result, Cause.TIME, Cause.MEMORY, Cause.INCONCLUSIVE):
-        result = with_decisions(result, within_work(rest, by_short_proofs, budgets.SHORT_PROOFS_WORK))
+        result = _with_decisions(result, _within_work(rest, by_short_proofs, budgets.SHORT_PROOFS_WORK))
     if rest := _rest(request, result, Cause.TIME):
         result = _merged(result, by_zones(rest))
     return result
 
 
-def within_work(request: Request, prover: Prover, work: float) -> Run | None:
+def with_quick_liveness(request: Request, of_states: Run, by_lemmas: Prover) -> Run:
+    """Add the temporal properties that are proved with little work, and say how to ask for the others."""
+    reason = f"no quick proof in single ticks; name the property with --property, or use --engine {EXPLORER}"
+    unknown = all_unknown(request, INDUCTION, Stop(Cause.INCONCLUSIVE, reason))
+    temporal = {prop.name for prop, _ in request.selection.temporal}
+    untried = (verdict for verdict in unknown.verdicts if verdict.property in temporal)
+    result = replace(of_states, verdicts=(*of_states.verdicts, *untried))
+    return _with_decisions(result, _within_work(request, by_lemmas, budgets.UNNAMED_LIVENESS_WORK))
+
+
+def _within_work(request: Request, prover: Prover, work: float) -> Run | None:
     """Return what a prover finds in so many nominal seconds, or None if these end before it has any result."""
     with spending(Allowance(work), request.deadline.seconds) as deadline:
         deadline.started = request.deadline.started
@@ -38,7 +51,7 @@ def within_work(request: Request, prover: Prover, work: float) -> Run | None:
             return None
 
 
-def with_decisions(result: Run, attempt: Run | None) -> Run:
+def _with_decisions(result: Run, attempt: Run | None) -> Run:
     """Add what a further attempt has decided. The reason for an *unknown* stays that of ``result``."""
     if attempt is None:
         return result

@@ -211,14 +211,4 @@ def _encoding(request: Request) -> TimedEncoding:
 
 def _violation(encoding: TimedEncoding, properties: dict[int, Property]) -> Term:
     """Return the condition that one of the properties is false or fails. The keys are the places of the predicates."""
-    automaton = encoding.automaton
-    conditions = []
-    for k, prop in properties.items():
-        if prop.function is leader_within:
-            assert automaton.timing.leader_within is not None
-            conditions.append(encoding.outage_reaches(automaton.timing.leader_within + 1))
-        else:
-            predicate = automaton.system.predicates[k]
-            holds, fails = encoding.translator.values([predicate.value, predicate.error])
-            conditions.append(z3.And(encoding.in_scope(prop.scope), z3.Or(z3.Not(holds), fails)))
-    return z3.Or(conditions)
+    return z3.Or([encoding.violation(prop, k) for k, prop in properties.items()])
