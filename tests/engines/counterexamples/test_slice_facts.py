@@ -153,7 +153,7 @@ class NeverStepsDown(Election):
 
 def test_the_normal_end_of_a_lease_is_a_fact_and_no_cause() -> None:
     text = explanation(NeverStepsDown, "uniqueness")
-    assert "holder = None since step 2" in text
+    assert "holder = none since step 2" in text
     assert "because" not in text
 
 

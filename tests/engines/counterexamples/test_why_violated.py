@@ -110,8 +110,8 @@ def test_the_causes_of_real_mistakes(name: str, words: str) -> None:
 @pytest.mark.parametrize(
     ("name", "words"),
     [
-        large("raft-vote-forgotten", "voted_for[2] = None since step 5 (on_leader"),
-        ("lock-deletes-the-lock-of-others", "holder = None since step 11 (release"),
+        large("raft-vote-forgotten", "voted_for[2] = none since step 5 (on_leader"),
+        ("lock-deletes-the-lock-of-others", "holder = none since step 11 (release"),
     ],
 )
 def test_the_slice_shows_a_mistaken_reset(name: str, words: str) -> None:

@@ -125,6 +125,9 @@ class FaultEvents:
 
         return f"{self.describe_message(arrow.message)} is lost {self.wording.during(arrow.end)}{cause}"
 
+    def leads(self, state: State | None, node: Plain) -> bool:
+        return self.query(state, "is_leader", node) is True and self.query(state, "is_alive", node) is not False
+
     def lost_by(self, fault: TraceStep) -> list[Arrow]:
         """Return the messages that a crash or a partition loses."""
         end = len(self.trace) + 1

@@ -21,7 +21,6 @@ from conclave.engines.counterexamples.counterfactual import Counterfactual, Inte
 from conclave.engines.counterexamples.why_temporal import describe_random_choices, describe_zeno
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.types import Plain
-from conclave.language.model import State
 from conclave.language.properties import Property
 from conclave.language.rules import Pace
 from conclave.language.timeouts.expansion import slow_link
@@ -122,12 +121,10 @@ class _Explainer:
 
     # Events
 
-    def _leads(self, state: State | None, node: Plain) -> bool:
-        query = self.faults.query
-        return query(state, "is_leader", node) is True and query(state, "is_alive", node) is not False
-
     def _new_leaders(self, step: TraceStep) -> list[Plain]:
-        return [i for i in self.trace.nodes if self._leads(step.state, i) and not self._leads(step.before, i)]
+        return [
+            i for i in self.trace.nodes if self.faults.leads(step.state, i) and not self.faults.leads(step.before, i)
+        ]
 
     def _explain_event(self, step: TraceStep, cells: list[StatePath]) -> str:
         event = self._describe_event(step, cells)
@@ -202,8 +199,8 @@ class _Explainer:
 
         for before in undone:
             for node in self.trace.nodes:
-                leads = self._leads(step.state, node)
-                led = self._leads(before, node)
+                leads = self.faults.leads(step.state, node)
+                led = self.faults.leads(before, node)
                 if leads and not led:
                     term = query(step.state, "term_of", node)
                     in_term = f" in term {term}" if term else ""
@@ -229,13 +226,13 @@ class _Explainer:
         if not self._new_leaders(step):
             return ""
         for node in self.trace.nodes:
-            if all(self._leads(state, node) for state in self.trace.states):
+            if all(self.faults.leads(state, node) for state in self.trace.states):
                 may_expire = has_instants(self.trace.model)
                 return f"{self.faults.name(node)} {'has led from the start' if may_expire else 'never stops leading'}"
         actor_steps = [event.number for event in self.trace.steps[: step.number] if event.actor == step.actor]
         past = self.causes.causal_past(step.number) | self.causes.backward_slice(actor_steps)
         earlier = [event for event in events if event.number < step.number and event.number not in past]
-        leaders = [i for event in earlier for i in self._new_leaders(event) if self._leads(step.state, i)]
+        leaders = [i for event in earlier for i in self._new_leaders(event) if self.faults.leads(step.state, i)]
         names = [self.faults.name(i) for i in leaders]
         if not names or not self.causes.dependencies:
             return ""

@@ -53,10 +53,10 @@ def describe_step(model: Model, step: TraceStep) -> str:
     if rule.action is not RuleAction.METHOD or rule.function is None or rule.timing is Pace.TICK:
         return ""
     arguments = [to_view(argument.type, argument.value) for argument in step.step.arguments]
-    return describe_call(model, step.before, step.actor, rule.function, arguments)
+    return _describe_call(model, step.before, step.actor, rule.function, arguments)
 
 
-def describe_call(
+def _describe_call(
     model: Model, state: State, process: Plain, function: Callable[..., Any], arguments: Sequence[Any]
 ) -> str:
     """Return the instants and the clocks that a process reads in a method; empty if it reads no clock."""

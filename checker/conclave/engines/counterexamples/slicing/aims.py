@@ -5,11 +5,17 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 
 from conclave.base.errors import ConclaveError
-from conclave.engines.counterexamples.causality import with_values
-from conclave.engines.counterexamples.slicing.cells import cell_keys, cell_name, cell_type, cell_value
+from conclave.engines.counterexamples.slicing.cells import (
+    cell_fields,
+    cell_keys,
+    cell_name,
+    cell_type,
+    cell_value,
+    with_cell,
+)
 from conclave.engines.counterexamples.slicing.events import Cell, Effect, Restart, Send, Value, Write, inputs_of
 from conclave.engines.counterexamples.slicing.possible_effects import UNKNOWN, EffectKind, PossibleEffect
-from conclave.language.data.types import OptionalType, Plain, RecordType
+from conclave.language.data.types import Plain
 from conclave.language.data.values import to_plain
 from conclave.language.model import Model, State
 
@@ -47,7 +53,7 @@ class Aim:
             return None
         if self.cell is None:
             return self
-        wanted = list(_fields_to(model, self.cell))
+        wanted = cell_fields(model, self.cell)
         written = [selector for selector in line.path if isinstance(selector, str)]
         if any(one != other for one, other in zip(wanted, written, strict=False)):
             return None
@@ -60,16 +66,6 @@ class Aim:
             return self
         action = f"set {cell_name(model, self.cell)} to {value_type.show(value)}"
         return replace(self, action=action) if self.is_wanted(value) else None
-
-
-def _fields_to(model: Model, cell: Cell) -> Iterator[str]:
-    """Yield the names of the fields that lead to a cell, outermost first."""
-    for depth, index in enumerate(cell.path):
-        container = cell_type(model, Cell(cell.variable, cell.path[:depth]))
-        if isinstance(container, OptionalType):
-            container = container.element_type
-        if isinstance(container, RecordType):
-            yield container.names[index]
 
 
 def change_of(model: Model, cell: Cell, is_wanted: Callable[[Plain], bool], reader: Hashable = None) -> Aim:
@@ -91,9 +87,8 @@ def changes_of(
     def is_wanted(cell: Cell, value: Plain) -> bool:
         if value == cell_value(model, cell, state):
             return False
-        path = list(model.variables).index(cell.variable), *cell.path
         # One flag may be too few, as among votes.
-        return isinstance(value, bool) or helps(with_values(state, {path: value}))
+        return isinstance(value, bool) or helps(with_cell(model, cell, state, value))
 
     for cell in dict.fromkeys(value.cell for value in inputs_of(values) if value.cell is not None):
         if cell.variable not in model.networks:

@@ -5,6 +5,7 @@ from dataclasses import fields, is_dataclass
 from enum import Enum
 from typing import Any
 
+from conclave.engines.counterexamples.causality import with_values
 from conclave.engines.counterexamples.slicing.events import Cell
 from conclave.language.data.data_types import UnionType
 from conclave.language.data.types import INSTANT, MapType, OptionalType, Plain, RecordType, Type
@@ -60,6 +61,16 @@ def cell_name(model: Model, cell: Cell) -> str:
 def cell_keys(model: Model, cell: Cell) -> tuple[Plain, ...]:
     """Return the keys of the maps that contain a cell, outermost first."""
     return tuple(typ.keys[index] for typ, index in _levels(model, cell) if isinstance(typ, MapType))
+
+
+def cell_fields(model: Model, cell: Cell) -> list[str]:
+    """Return the names of the fields that lead to a cell, outermost first."""
+    return [typ.names[index] for typ, index in _levels(model, cell) if isinstance(typ, RecordType)]
+
+
+def with_cell(model: Model, cell: Cell, state: State, value: Plain) -> State:
+    path = list(model.variables).index(cell.variable), *cell.path
+    return with_values(state, {path: value})
 
 
 def cell_value(model: Model, cell: Cell, state: State) -> Plain:

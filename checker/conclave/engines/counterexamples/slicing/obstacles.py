@@ -13,7 +13,7 @@ from itertools import chain, islice
 from time import thread_time
 
 from conclave.engines.counterexamples.slicing.addressing import ANY, Addressing
-from conclave.engines.counterexamples.slicing.aims import Aim, change_of, changes_of
+from conclave.engines.counterexamples.slicing.aims import Aim, changes_of
 from conclave.engines.counterexamples.slicing.cells import cell_name, cell_value, show_cell
 from conclave.engines.counterexamples.slicing.chains import (
     CONDITION,
@@ -80,13 +80,6 @@ class Obstacles:
         self._during = "at the end"
         if len(self._period) > 1:
             self._during = "in the loop" if first == self._trace.loop_start else f"from step {first + 1} on"
-
-    def to_change(
-        self, cell: Cell, is_wanted: Callable[[Plain], bool] | None = None, depth: int = 1, parent: Entry | None = None
-    ) -> list[Entry]:
-        """Return what stops each step that could give a cell another value, up to ``depth`` links away."""
-        last = cell_value(self._model, cell, self._trace.states[-1])
-        return self.follow([change_of(self._model, cell, is_wanted or (lambda value: value != last))], depth, parent)
 
     def follow(self, starts: Iterable[Aim | Obstacle], depth: int, parent: Entry | None = None) -> list[Entry]:
         return follow_chains(starts, self._to_aim, depth, parent, self._until)

@@ -18,10 +18,9 @@ from typing import Any
 
 from conclave.base.deadline import Deadline, OutOfTime, check_deadlines, deadline_scope
 from conclave.base.errors import ModelFault, Position
-from conclave.engines.counterexamples.causality import with_values
 from conclave.engines.counterexamples.confirm import Observer, atom_function
 from conclave.engines.counterexamples.slicing.aims import Aim, change_of
-from conclave.engines.counterexamples.slicing.cells import cell_type, cell_value
+from conclave.engines.counterexamples.slicing.cells import cell_type, cell_value, with_cell
 from conclave.engines.counterexamples.slicing.chains import EVENT
 from conclave.engines.counterexamples.slicing.events import (
     BranchKind,
@@ -233,21 +232,16 @@ class _Slice:
         return any(self._holds_with(holds, cell, value) for value in islice(values, 2 * _MAX_VALUES))
 
     def _holds_with(self, holds: Callable[[State], bool], cell: Cell, value: Plain) -> bool:
-        path = (list(self.model.variables).index(cell.variable), *cell.path)
         try:
-            return holds(with_values(self.last, {path: value}))
+            return holds(with_cell(self.model, cell, self.last, value))
         except ModelFault:  # No run need reach the changed state.
             return False
 
     # Leaders
 
-    def _leads(self, node: Plain, state: State) -> bool:
-        query = self.wording.events.query
-        return query(state, "is_leader", node) is True and query(state, "is_alive", node) is not False
-
     def _leaders_by_cell(self, cells: list[Cell]) -> dict[Cell, Plain]:
         """Map each of the cells that ``is_leader`` reads to a leader, preferably to one that has none yet."""
-        nodes = [node for node in self.trace.nodes if self._leads(node, self.last)]
+        nodes = [node for node in self.trace.nodes if self.wording.events.leads(self.last, node)]
         read = {node: cells_read(self._leadership(node).values) for node in nodes}
         leaders: dict[Cell, Plain] = {}
         for cell in cells:
@@ -261,7 +255,7 @@ class _Slice:
 
     def _leader_entry(self, node: Plain, cell: Cell, number: int) -> Entry:
         since = self.end
-        while since and self._leads(node, self.trace.states[since - 1]):
+        while since and self.wording.events.leads(self.trace.states[since - 1], node):
             since -= 1
         name = self.wording.events.name(node)
         text = f"{name} leads " + (f"since step {since}" if since else "from the start")

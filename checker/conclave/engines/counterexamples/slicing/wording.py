@@ -53,7 +53,7 @@ class Wording:
         built_in = {name for cls in classes if _is_built_in(cls) for name in vars(cls)}
         self._own_names = {name for cls in classes for name in vars(cls)} - built_in
 
-    def condition(self, branch: Branch, at: int, step: int | None = None, note: str = "") -> DecidingLine:
+    def condition(self, branch: Branch, at: int, step: int | None = None) -> DecidingLine:
         """Describe a condition with the values that decide it. A trivial one is a detail."""
         site = branch.site
         readings = self.readings(branch.deciding_values, at, site)
@@ -61,14 +61,12 @@ class Wording:
         if reads_only_arguments(branch):  # as in ``sender < i``
             readings = tuple(dict.fromkeys(Reading(value.name, value.shown) for value in values))
         result = None if branch.kind is BranchKind.LOOP else branch.result
-        return DecidingLine(site.position, site.text, result, readings, step, note, is_detail=is_trivial(branch))
+        return DecidingLine(site.position, site.text, result, readings, step, is_detail=is_trivial(branch))
 
-    def effect(self, effect: Effect, number: int, note: str = "") -> DecidingLine:
+    def effect(self, effect: Effect, number: int) -> DecidingLine:
         """Describe a write, a send or a restart with the values that it is computed from."""
         site = effect.site
-        return DecidingLine(
-            site.position, site.text, None, self.readings(effect.sources, number - 1, site), number, note
-        )
+        return DecidingLine(site.position, site.text, None, self.readings(effect.sources, number - 1, site), number)
 
     def readings(self, values: Iterable[Value], at: int, reader: Site | None = None) -> tuple[Reading, ...]:
         """Describe the values, and the state that they come from through locals and helpers."""
