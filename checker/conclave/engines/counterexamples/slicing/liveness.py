@@ -92,7 +92,7 @@ class _LivenessSlice:
         if not setbacks and not aims:
             entries += self._obstacles.follow(self._obstacles.of_disabled(self._is_awaited), _MAX_LINKS)
         entries = (entries or self._unwritten(aims)) + self._ignored_messages(entries)
-        if all(line.is_detail for entry in entries for line in entry.lines):
+        if entries and all(line.is_detail for entry in entries for line in entry.lines):
             entries += self._obstacles.follow(self._obstacles.of_last_steps(), 1)
         return with_overrides(entries, self._wording)
 
