@@ -72,7 +72,7 @@ BLOCKS = """
 
 @pytest.mark.parametrize("can_win", [True, False])
 @pytest.mark.parametrize(
-    ("body", "blame"), [(RESTARTS, "never expires"), (BLOCKS, "same durations of stand")], ids=["restart", "draw"]
+    ("body", "blame"), [(RESTARTS, "hurry restarts it"), (BLOCKS, "same durations of stand")], ids=["restart", "draw"]
 )
 def test_timers_are_blamed_only_if_a_node_can_win(body, blame, can_win):
     run = check(load_class(HEAD + body.format(can_win=can_win)), engine="explorer", properties="termination")

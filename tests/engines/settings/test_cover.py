@@ -123,6 +123,7 @@ def test_a_cover_begins_at_the_given_setting_and_repeats_itself() -> None:
     assert first.asked == second.asked
 
 
+@pytest.mark.quick
 def test_what_is_read_from_a_cover() -> None:
     cover = covered(wedge())
     summary = summarize(cover)

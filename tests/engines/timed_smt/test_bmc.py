@@ -89,6 +89,7 @@ def test_silent_moves_are_no_steps_and_a_full_link_grows() -> None:
     assert len(verdict.trace) == 4  # each expiry follows a wait
 
 
+@pytest.mark.quick
 def test_runs_that_all_end_are_a_proof() -> None:
     assert bmc(Once, "ordered").outcome is Outcome.HOLDS
 
