@@ -139,3 +139,8 @@ def test_a_restart_that_makes_a_leader_is_told_once():
     verdict = check("bully", properties="uniqueness", n=3, crashes=1, restarts=1).verdict("uniqueness")
     assert "when it restarts" in verdict.why
     assert "when it restarts" not in verdict.brief_why
+
+
+def test_the_whole_slice_has_the_reset_that_an_override_allows():
+    verdict = check("lock-deletes-the-lock-of-others", properties="uniqueness", n=2, cuts=1).verdict("uniqueness")
+    assert "holder = none since step 11 (release" in "\n".join(SliceLayout(300, verbose=True).rows(verdict))
