@@ -14,6 +14,7 @@ Start with ``errors.py`` and ``deadline.py``, which are used everywhere.
 * Files are replaced in one step (``replace_file.py``), and a result is cached under a digest of everything that it
   depends on (``cache.py``). ``dataclass_cache.py`` shortens the start of the command with it.
 * ``exact.py`` computes with times without rounding, and ``open_time.py`` with times that have a range of values.
+  ``form_text.py`` writes such times as sums.
 * ``text.py`` keeps the parts of a sentence, so that it can be worded for each reader.
 * ``syntax.py`` reads the syntax trees of source files, and ``tracing.py`` records the lines that code executes.
 * Python versions differ in few places. Only ``annotations.py`` reads annotations and signatures, ``lazy_imports.py``

@@ -14,7 +14,8 @@ from numbers import Number, Real
 from typing import Any, NoReturn
 
 from conclave.base.errors import Position, UsageError
-from conclave.base.exact import OpenNumber, as_fraction, exact
+from conclave.base.exact import OpenNumber, as_fraction
+from conclave.base.form_text import form_text
 
 LinearForm = tuple[Fraction, ...]
 """A constant, followed by a factor for each open parameter."""
@@ -84,13 +85,6 @@ class OpenBox:
     def names_in(self, *forms: LinearForm) -> list[str]:
         return [name for k, name in enumerate(self.names, start=1) if any(form[k] for form in forms)]
 
-    def text_of(self, form: LinearForm) -> str:
-        constant, *factors = map(exact, form)
-        terms = [name if k == 1 else f"{k} × {name}" for k, name in zip(factors, self.names, strict=True) if k]
-        if constant or not terms:
-            terms.append(str(constant))
-        return " + ".join(terms).replace("+ -", "- ")
-
     def is_above(self, first: LinearForm, second: LinearForm) -> bool:
         """Return whether the first form exceeds the second. Only a validation may depend on the setting."""
         excess = difference(first, second)
@@ -98,7 +92,7 @@ class OpenBox:
         if least > 0 or greatest <= 0:
             return least > 0
         if not self._is_validating:
-            border = f"{self.text_of(first)} = {self.text_of(second)}"
+            border = f"{form_text(first, self.names)} = {form_text(second, self.names)}"
             use = f"it changes where {border}; narrow the ranges to one side of that"
             raise ChangesInBox(self.names_in(excess), use)
         is_above = value_at(excess, self.valid) > 0
@@ -153,7 +147,7 @@ class OpenTime(OpenNumber):
         if self.box.is_in_duration:
             self.refuse("it needs that value itself")
         self.box.last_shown = self.box.names_in(self.form)
-        return self.box.text_of(self.form)
+        return form_text(self.form, self.box.names)
 
     def __getattr__(self, name: str) -> NoReturn:
         if name.startswith("_") or not (hasattr(int, name) or hasattr(Fraction, name)):

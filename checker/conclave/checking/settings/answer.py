@@ -9,6 +9,7 @@ from fractions import Fraction
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible, on_each_poll
 from conclave.base.exact import exact
+from conclave.base.form_text import number_text
 from conclave.base.numerals import plural
 from conclave.base.open_time import value_at
 from conclave.base.stack import call_on_large_stack
@@ -22,7 +23,7 @@ from conclave.checking.settings.standstills import faces_against_standstills, ma
 from conclave.engines.settings.cover import Cover
 from conclave.engines.settings.failover import Failover, longest_failover
 from conclave.engines.settings.formula import Condition, Cube
-from conclave.engines.settings.notation import clause_text, cube_text, face_text, number_text
+from conclave.engines.settings.notation import clause_text, cube_text, face_text
 from conclave.engines.settings.oracle import Kind
 from conclave.engines.settings.polytope import Face, point_of, satisfies, setting_of
 from conclave.engines.settings.samples import Interval, room

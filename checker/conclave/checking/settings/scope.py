@@ -3,11 +3,11 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from conclave.base.form_text import form_text
 from conclave.base.text import Context, render
 from conclave.checking.cutoffs import cutoffs_of
 from conclave.checking.settings.standstills import may_stop_anywhere
 from conclave.checking.timing.assumptions import assumption_on_outages, assumptions_on_links
-from conclave.engines.settings.notation import form_text
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.language.timeouts.parameters import LONGEST_STALL
 from conclave.semantics.results.assumptions import AssumptionKind

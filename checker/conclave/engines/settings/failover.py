@@ -12,11 +12,12 @@ from fractions import Fraction
 from typing import NamedTuple
 
 from conclave.base.deadline import Cause, Deadline
+from conclave.base.form_text import form_text
 from conclave.base.open_time import LinearForm, value_at
 from conclave.engines.settings.confirmation import Region, in_any, in_none
 from conclave.engines.settings.cover import Cover, extended
 from conclave.engines.settings.formula import Condition, Cube, complexity, separate
-from conclave.engines.settings.notation import cube_text, form_text
+from conclave.engines.settings.notation import cube_text
 from conclave.engines.settings.oracle import Kind, Oracle
 from conclave.engines.settings.polytope import Face, Polytope, Setting, point_of, satisfies, setting_of
 
