@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from conclave import Model, Var, check, rule, temporal, when
+from conclave.engines.counterexamples.confirm import exit_after
 from conclave.engines.counterexamples.why_temporal import describe_failure, describe_false, describe_true
 from conclave.engines.liveness.ltl.lasso_check import ObservedRun, Position
 from conclave.language.formulas.formula import (
@@ -71,3 +73,31 @@ def test_affirming_and_denying() -> None:
     assert describe_false(P | ~Q) == "'p' does not hold and 'q' holds"
     assert describe_false(step("go")) == "the step go is not taken"
     assert describe_false(P & Q) == "'p & q' does not hold"
+
+
+class Fuse(Model):
+    is_blown = Var(bool)
+
+    @rule
+    def blow(self):
+        when(not self.is_blown)
+        self.is_blown = True
+
+    def conducts(self):
+        return not self.is_blown
+
+    @temporal
+    def recovers(self):
+        return always_eventually(self.conducts)
+
+
+def test_no_step_is_named_after_the_end_of_a_run() -> None:
+    verdict = check(Fuse, properties="recovers", engine="explorer").verdict("recovers")
+    assert verdict.reason == "After step 1 no step is enabled, and at the end, 'conducts' does not hold."
+    assert repr(verdict.trace) == "<run of 1 step, which ends: blow()>"
+
+
+@pytest.mark.parametrize("open_part", [always("p"), always_eventually("p"), eventually("r"), leads_to("p", "r")])
+def test_a_bad_prefix_blames_no_conjunct_that_may_still_hold(open_part: Formula) -> None:
+    prefix = exit_after([*run("pq", "p", loop_start=0).positions], 1)
+    assert describe_failure(prefix, open_part & always("q")) == "after step 1 'q' does not hold"

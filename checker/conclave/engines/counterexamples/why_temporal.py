@@ -8,9 +8,11 @@ These sentences only describe the run. Its causes are the subject of ``why_viola
 """
 
 from collections.abc import Sequence
+from functools import partial
 
 from conclave.engines.counterexamples.confirm import Observer, exit_after, observe_atoms, reachability_goal
 from conclave.engines.counterexamples.continuation import goals_of
+from conclave.engines.liveness.horizon.formulas import up_to_horizon
 from conclave.engines.liveness.ltl.lasso_check import ObservedRun, evaluate
 from conclave.language.data.counters import counter_minima
 from conclave.language.data.lifted_bounds import is_lifted
@@ -49,12 +51,13 @@ def explain_lasso(trace: Trace, run: ObservedRun, formula: Formula, wording: Rep
     """Describe what repeats forever, how that violates the formula, and the states of the loop."""
     observer = Observer(trace.model, loop_growth(trace))
     denormalized = with_absolute_counters(trace)
-    if trace.loop_start == len(trace):
+    has_ended = trace.loop_start == len(trace)
+    if has_ended:
         behavior = _describe_end(trace, observer, steps)
     else:
         behavior = _describe_loop(trace, observer, denormalized, steps)
 
-    problem = wording.problem(trace.model) or describe_failure(run, formula, steps)
+    problem = wording.problem(trace.model) or describe_failure(run, formula, steps, has_ended)
     if wording.told_by is None:
         return f"{behavior}, and {problem}"
     return f"{behavior}, and {problem}: {_describe_loop_states(denormalized, run, formula, wording, steps)}"
@@ -237,23 +240,30 @@ def explain_bad_prefix(trace: Trace, formula: Formula, wording: ReportHints, ste
     return f"{wording.problem(trace.model) or describe_failure(run, formula, steps)}, whatever happens next"
 
 
-def describe_failure(run: ObservedRun, formula: Formula, steps: StepWording = BY_NUMBER) -> str:
-    """Describe the violation by matching the formula against common patterns."""
+def describe_failure(
+    run: ObservedRun, formula: Formula, steps: StepWording = BY_NUMBER, has_ended: bool = False
+) -> str:
+    """Describe the violation by matching the formula against common patterns.
+
+    has_ended: whether the loop only repeats the last state, and so has no step to name.
+    """
+    describe = partial(describe_failure, run, steps=steps, has_ended=has_ended)
     match formula:
         case And(left, right):
-            return describe_failure(run, right if evaluate(run, left)[0] else left, steps)
+            may_hold = evaluate(run, up_to_horizon(left))[0]  # what follows a bad prefix refutes nothing
+            return describe(right if may_hold else left)
         case Implies(_, right):
-            return describe_failure(run, right, steps)
+            return describe(right)
         case Or(left, right) if not is_propositional(formula):
-            return f"{describe_failure(run, left, steps)}, nor otherwise: {describe_failure(run, right, steps)}"
+            return f"{describe(left)}, nor otherwise: {describe(right)}"
         case Eventually(Always(p)) if is_propositional(p):
             if any(evaluate(run, p)[run.loop_start :]):
                 return f"infinitely often, {describe_false(p)}"
-            return _never_from_loop_on(run, p, steps)
+            return _never_from_loop_on(run, p, steps, has_ended)
         case Eventually(p) if is_propositional(p):
             return f"at no moment {describe_true(p)}"
         case Always(Eventually(p)) if is_propositional(p):
-            return _never_from_loop_on(run, p, steps)
+            return _never_from_loop_on(run, p, steps, has_ended)
         case LeadsTo(p, q) | Always(Implies(p, Eventually(q))) if is_propositional(p) and is_propositional(q):
             unanswered = zip(evaluate(run, p), evaluate(run, Eventually(q)), strict=True)
             position = next(k for k, (requested, answered) in enumerate(unanswered) if requested and not answered)
@@ -264,10 +274,11 @@ def describe_failure(run: ObservedRun, formula: Formula, steps: StepWording = BY
     return f"'{formula}' does not hold of this run"
 
 
-def _never_from_loop_on(run: ObservedRun, p: Formula, steps: StepWording) -> str:
-    if run.loop_start:
-        return f"from {steps.name(run.loop_start + 1)} on, {describe_false(p)}"
-    return f"at no moment {describe_true(p)}"
+def _never_from_loop_on(run: ObservedRun, p: Formula, steps: StepWording, has_ended: bool) -> str:
+    if not run.loop_start:
+        return f"at no moment {describe_true(p)}"
+    when = "at the end" if has_ended else f"from {steps.name(run.loop_start + 1)} on"
+    return f"{when}, {describe_false(p)}"
 
 
 def describe_true(formula: Formula) -> str:

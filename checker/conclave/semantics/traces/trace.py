@@ -139,7 +139,11 @@ class Trace:
         return () if nodes is None else tuple(nodes.values())
 
     def __repr__(self) -> str:
-        loop = "" if self.loop_start is None else f", which repeats from step {self.loop_start + 1} on"
+        loop = ""
+        if self.loop_start == len(self):
+            loop = ", which ends"
+        elif self.loop_start is not None:
+            loop = f", which repeats from step {self.loop_start + 1} on"
         return f"<run of {plural(len(self), 'step')}{loop}: {', '.join(self.names)}>"
 
     def __str__(self) -> str:
