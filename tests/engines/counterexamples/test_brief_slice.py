@@ -1,10 +1,10 @@
 """What the brief output of *Why* keeps and drops."""
 
-from typing import Any
+from typing import Any, Literal
 
 import pytest
 
-from conclave import Election, Map, Network, Range, Set, Var, check, fault, receive, rule, when
+from conclave import Election, Map, Network, Optional, Param, Party, Range, Set, Var, check, fault, receive, rule, when
 from conclave.command.reports.why_text import SliceLayout
 
 pytestmark = pytest.mark.middle
@@ -144,3 +144,100 @@ def test_a_restart_that_makes_a_leader_is_told_once():
 def test_the_whole_slice_has_the_reset_that_an_override_allows():
     verdict = check("lock-deletes-the-lock-of-others", properties="uniqueness", n=2, cuts=1).verdict("uniqueness")
     assert "holder = none since step 11 (release" in "\n".join(SliceLayout(300, verbose=True).rows(verdict))
+
+
+class Reentrant(Election):
+    """Node 0 holds the lock twice, and releases it once."""
+
+    resignations = Param(1)
+    holder = Var(Optional(Election.Node), initial=0)
+    depth = Var(Range(3), initial=2)
+    has_resigned = Map(Election.Node, bool)
+
+    @rule(i=Election.Node)
+    def lock(self, i):
+        when(self.holder is None and not self.has_resigned[i])
+        self.holder = i
+        self.depth = 1
+
+    @fault(i=Election.Node)
+    def resignation(self, i):
+        when(self.holder == i)
+        self.has_resigned[i] = True
+        self.depth -= 1
+        self.holder = i if self.depth > 0 else None
+
+    def is_leader(self, i):
+        return self.holder == i and not self.has_resigned[i]
+
+
+def test_a_fault_that_writes_the_blocking_value_again_is_shown():
+    text = brief(Reentrant, "recovery", n=2)
+    assert "resignation(i=0) runs in step 1, and leaves holder at 0" in text
+    assert "depth = 1" in text
+
+
+class Unguarded(Election):
+    is_elected = Map(Election.Node, bool)
+    has_session = Map(Election.Node, bool, initial=True)
+
+    @rule(i=Election.Node)
+    def wake(self, i):
+        self.is_elected[i] = True
+
+    def is_leader(self, i):
+        return self.is_elected[i] and self.has_session[i]
+
+
+def test_the_line_of_is_leader_does_not_replace_an_unconditional_write():
+    assert "self.is_elected[i] = True" in brief(Unguarded, "uniqueness", n=2)
+
+
+class EarlyRelease(Election):
+    """A node that is told to stop frees the lock while it still works."""
+
+    store = Party("store")
+    holder = Var(Optional(Election.Node))
+    phase = Map(Election.Node, Literal["idle", "asked", "granted", "stopping", "stopped"])
+    works = Map(Election.Node, bool)
+    requests = Network(Election.Node, store, carries=Literal["take", "free"])
+    replies = Network(Election.Node, store, carries=bool)
+
+    @rule(i=Election.Node)
+    def acquire(self, i):
+        when(self.phase[i] == "idle")
+        self.phase[i] = "asked"
+        self.requests.send(i, self.store, "take")
+
+    @receive(requests, at=store)
+    def serve(self, store, sender, request):
+        if request == "take":
+            is_free = self.holder is None
+            if is_free:
+                self.holder = sender
+            self.replies.send(store, sender, is_free)
+        elif self.holder == sender:
+            self.holder = None
+
+    @receive(replies)
+    def on_reply(self, i, sender, is_granted):
+        self.phase[i] = "granted" if is_granted else "idle"
+        self.works[i] = is_granted
+
+    @rule(i=Election.Node)
+    def stop(self, i):
+        when(self.phase[i] == "granted")
+        self.phase[i] = "stopping"
+
+    @rule(i=Election.Node)
+    def release(self, i):
+        when(self.phase[i] == "stopping")
+        self.phase[i] = "stopped"
+        self.requests.send(i, self.store, "free")
+
+    def is_leader(self, i):
+        return self.works[i]
+
+
+def test_a_reset_on_request_leads_to_the_guard_of_the_request():
+    assert 'when(self.phase[i] == "stopping")' in brief(EarlyRelease, "uniqueness", n=2)

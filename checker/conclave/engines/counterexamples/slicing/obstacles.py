@@ -178,6 +178,18 @@ class Obstacles:
         if aim.cell is not None and not aim.is_wanted(cell_value(self._model, aim.cell, self._trace.states[-1])):
             # If no line can replace a value, its write is all there is to see.
             yield from self.last_change(aim.cell, self._period[-1], PAST if candidates else EVENT)
+            yield from self._of_rewriting_fault(aim, aim.cell)
+
+    def _of_rewriting_fault(self, aim: Aim, cell: Cell) -> Iterator[Obstacle]:
+        """Yield the last write of a cell if a fault has computed its old value again. Aims lead to no fault."""
+        end = self._period[-1]
+        number, write = self._history.last_assignment(cell, end)
+        if write is None or number == self._history.last_change(cell, end).number:
+            return
+        step = self._trace[number - 1]
+        is_computed = any(value.cell for value in inputs_of(write.sources))
+        if step.rule.kind is RuleKind.FAULT and is_computed:
+            yield from self._of_write(aim, cell, write, step, EVENT)
 
     def _of_line(self, aim: Aim, line: PossibleEffect) -> Iterator[Obstacle]:
         if aim.handler is not None and not self._addressing.can_trigger(line, aim.handler):

@@ -208,7 +208,7 @@ class Origins:
             if line.readings or self.wording.is_reset(effect.cell, link.number):
                 return _SOUGHT_WRITE
             return _EVIDENT
-        if all(other.is_detail for other in link.entry.lines):
+        if all(other.is_detail for other in link.entry.lines if other.step):
             return 0
         if not line.readings:
             return _EVIDENT
@@ -259,9 +259,8 @@ class Origins:
             events = self.wording.events
             message = sender.send.message
             text = f"{events.name(message.source)} sends {events.describe_content(message)} in step {sender.number}"
-            entry = self._child(link.entry, f"{text}, {self.wording.trigger(sender.number)}", sender.number, _MESSAGE)
-            if link.depth:
-                entry.rank += _MESSAGE
+            text += f", {self.wording.trigger(sender.number)}"
+            entry = self._child(link.entry, text, sender.number, self._distance_to_sender(link))
             self.add(entry, sender.number, sender.send, link.depth + 1, link.number - 1)
 
         start = self.wording.timer_start(link.number)
@@ -317,6 +316,13 @@ class Origins:
 
     def _child(self, parent: Entry, text: str, number: int, distance: float) -> Entry:
         return Entry(text, rank=parent.rank + distance, node=self.node_of(number), parent=parent)
+
+    def _distance_to_sender(self, link: _Link) -> float:
+        """The sender of a message that resets a value is near, since it has decided on that reset."""
+        if not link.depth:
+            return _MESSAGE
+        is_reset = isinstance(link.effect, Write) and self.wording.is_reset(link.effect.cell, link.number)
+        return _RESET if is_reset else 2 * _MESSAGE
 
     def _distance(self, write: Write, number: int, used: int) -> float:
         if self.wording.is_reset(write.cell, number):
