@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+import z3
 
 from conclave.engines.every_n.invariants import lemma_selection
 from conclave.engines.every_n.invariants.goals import translate_goal, translate_lemmas
@@ -37,3 +38,18 @@ def test_a_state_with_few_nodes_ends_the_search(monkeypatch: pytest.MonkeyPatch)
     found = prover.prove(uniqueness)
     assert isinstance(found, ProofGap)
     assert explained(Ring(restarts=1, crashes=1), found).example.is_confirmed  # also where messages carry sets
+
+
+def test_a_query_that_diverges_with_the_first_seeds_gets_further_ones(monkeypatch: pytest.MonkeyPatch) -> None:
+    solve = lemma_selection.try_unsat_core
+
+    def unlucky(query, attempt, names=()):
+        return None if attempt.seed in lemma_selection.SEEDS else solve(query, attempt, names)
+
+    monkeypatch.setattr(lemma_selection, "try_unsat_core", unlucky)
+    selector = LemmaSelector(translate_rules(Ring()))
+    flag = z3.Bool("flag")
+    assert selector.refute([flag, z3.Not(flag)], []) == []
+    assert selector.refute([flag], []) is None
+    assert lemma_selection.find_unsat_core("(assert false)") == []
+    assert lemma_selection.find_unsat_core("(assert true)") is None

@@ -24,6 +24,9 @@ from conclave.engines.smt.solvers import check, global_parameter, new_context
 
 SEEDS = (0, 1, 2)
 
+RESTART_SEEDS = range(3, 9)
+"""Model-based instantiation may diverge with every second seed, so a query that is probably unsatisfiable gets more."""
+
 EASY_RLIMIT = 200_000
 """Z3's resource limit for a query that is either easy or needs another strategy."""
 
@@ -106,9 +109,10 @@ class LemmaSelector:
             Attempt(relevant, use_mbqi=True, rlimit=LONG_RLIMIT),
         ]
         # Short attempts are promising only if the small instance has ruled some lemmas out.
-        if len(relevant) < len(lemmas):
-            return self._first_core(formulas, [*short, *long])
-        return self._first_core(formulas, [*long, *short])
+        attempts = [*short, *long] if len(relevant) < len(lemmas) else [*long, *short]
+        if is_small:
+            attempts += _restarts(relevant)
+        return self._first_core(formulas, attempts)
 
     def refute_quickly(self, formulas: Sequence[Term], lemmas: Sequence[Lemma], effort: int = 1) -> LemmaCore:
         """Like ``refute``, with two short attempts, for lemmas that are already selected."""
@@ -184,6 +188,10 @@ def _with_terms(attempt: Attempt) -> list[Attempt]:
     return [attempt._replace(adds_terms=True)] if names_a_node else []
 
 
+def _restarts(lemmas: Sequence[Lemma]) -> list[Attempt]:
+    return [Attempt(lemmas, use_mbqi=True, rlimit=FIRST_RLIMIT, seed=seed, is_lazy=True) for seed in RESTART_SEEDS]
+
+
 @lru_cache(maxsize=1024)
 def _premise(flag: str, lemma: Lemma) -> Term:
     return z3.Implies(z3.Bool(flag), lemma.closed)
@@ -196,7 +204,7 @@ def find_unsat_core(text: str, names: Sequence[str] = ()) -> Sequence[str] | Non
     lazy = [Attempt((), False, SHORT_RLIMIT, seed, is_lazy=True) for seed in SEEDS]
     with_terms = Attempt((), use_mbqi=False, rlimit=SHORT_RLIMIT, adds_terms=True)
     long = Attempt((), use_mbqi=False, rlimit=LONG_RLIMIT)
-    attempts = [easy, lazy[0], with_terms, *short[:2], *lazy[1:], long, *short[2:]]
+    attempts = [easy, lazy[0], with_terms, *short[:2], *lazy[1:], long, *short[2:], *_restarts(())]
     return next((core for attempt in attempts if (core := try_unsat_core(text, attempt, names)) is not None), None)
 
 
