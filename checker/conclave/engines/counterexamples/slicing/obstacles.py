@@ -184,7 +184,7 @@ class Obstacles:
         """Yield the last write of a cell if a fault has computed its old value again. Aims lead to no fault."""
         end = self._period[-1]
         number, write = self._history.last_assignment(cell, end)
-        if write is None or number == self._history.last_change(cell, end).number:
+        if write is None or number <= self._history.last_change(cell, end).number:
             return
         step = self._trace[number - 1]
         is_computed = any(value.cell for value in inputs_of(write.sources))
