@@ -65,17 +65,26 @@ def test_out_of_memory() -> None:
         limits.is_sat(solver)
 
 
-@pytest.mark.middle
-def test_many_queries_do_not_inflate_the_memory_count() -> None:
-    def count_after(questions: int) -> int:
-        for _ in range(questions):
-            solver = Limits().solver()
-            solver.add(z3.BitVec("a", 8) * z3.BitVec("b", 8) == 15)
-            assert Limits().is_sat(solver)
-        gc.collect()
-        return z3.Z3_get_estimated_alloc_size()
+MEMORY_COUNTS = """
+import gc, z3
+from conclave.engines.smt.limits import Limits
 
-    assert count_after(5) - count_after(100) < 1 << 20
+for queries in (5, 100):
+    for _ in range(queries):
+        solver = Limits().solver()
+        solver.add(z3.BitVec("a", 8) * z3.BitVec("b", 8) == 15)
+        assert Limits().is_sat(solver)
+    gc.collect()
+    print(z3.Z3_get_estimated_alloc_size())
+"""
+
+
+@pytest.mark.middle
+def test_the_memory_count_does_not_drift_over_many_queries() -> None:
+    """This needs a fresh process, since Z3 frees the solvers of earlier tests during later queries."""
+    printed = subprocess.check_output([sys.executable, "-c", MEMORY_COUNTS], text=True)
+    first, last = map(int, printed.split())
+    assert abs(last - first) < 1 << 20
 
 
 @pytest.mark.middle
@@ -169,9 +178,11 @@ def test_a_query_works_after_an_interruption() -> None:
 
 def test_nothing_is_left_behind() -> None:
     assert Limits().is_sat(Limits().solver())  # the thread of the solvers stays
-    threads, files = threading.active_count(), len(os.listdir("/proc/self/fd"))
+    gc.collect()  # garbage of earlier tests may hold files
+    threads, files = set(threading.enumerate()), len(os.listdir("/proc/self/fd"))
     for _ in range(3):
         limits = Limits()
         with interruptible(limits):
             assert limits.is_sat(limits.solver())
-    assert (threading.active_count(), len(os.listdir("/proc/self/fd"))) == (threads, files)
+    assert set(threading.enumerate()) <= threads
+    assert len(os.listdir("/proc/self/fd")) == files
