@@ -21,11 +21,13 @@ from conclave.engines.counterexamples.counterfactual import Counterfactual, Inte
 from conclave.engines.counterexamples.why_temporal import describe_random_choices, describe_zeno
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.types import Plain
+from conclave.language.faults.skew import without_offsets
 from conclave.language.properties import Property
 from conclave.language.rules import Pace
 from conclave.language.timeouts.expansion import slow_link
 from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.traces.clock_readings import describe_offsets
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.trace import Trace, TraceStep
 
@@ -56,7 +58,20 @@ def explain_violation(counterfactual: Counterfactual) -> tuple[str, Trace]:
 
     has_events = counterfactual.is_invariant and len(trace) in critical
     clauses = explainer.explain_events(critical) if has_events else explainer.explain_run()
-    return join_explanations(*map(_sentence, clauses)), trace
+    return join_explanations(*map(_sentence, clauses), _decisive_offsets(counterfactual)), trace
+
+
+def _decisive_offsets(counterfactual: Counterfactual) -> str:
+    """State the clock offsets, if the run keeps its invariant without them.
+
+    They are not called a cause, since the same bug may only take longer with equal clocks.
+    """
+    trace = counterfactual.trace
+    offsets = describe_offsets(trace)
+    if not offsets or not counterfactual.is_invariant:
+        return ""
+    equal_clocks = Intervention(initial=without_offsets(trace.model, trace.initial))
+    return offsets if counterfactual.is_prevented_by(equal_clocks) else ""
 
 
 class _Explainer:

@@ -135,6 +135,12 @@ def with_offsets(model: M, offsets: Iterable[int]) -> M:
     return copy_model(model, variant=replace(variant_of(model), offsets=tuple(sorted(new.union(tried)))))
 
 
+def without_offsets(model: Any, state: tuple[Plain, ...]) -> tuple[Plain, ...]:
+    """Return the state with every wall clock showing real time."""
+    values = zip(model.variables, state, strict=True)
+    return tuple((0,) * len(value) if name in OFFSET_VARIABLES else value for name, value in values)
+
+
 def offsets_for_reading(model: Any) -> tuple[int, ...]:
     """Return ``tried_offsets``. Raise ``ModelMistake`` if an initial value asks, since no offset is chosen by then."""
     is_initializing = "rules" in vars(model) and "initial_values" not in vars(model)

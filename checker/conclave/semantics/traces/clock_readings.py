@@ -36,7 +36,9 @@ def monotonic_reading(model: Any, process: Plain, state: State) -> int:
 def initial_offsets(trace: Trace) -> dict[str, int]:
     """Return by how much the wall clock of each process is ahead at first; empty without a skew."""
     model = trace.model
-    processes = processes_of(model) if skew_of(model) else []
+    if not skew_of(model):
+        return {}
+    processes = processes_of(model)
     real_time = ORIGIN + elapsed(model, trace.initial)
     return {node_name(model, one): wall_reading(model, one, trace.initial) - real_time for one in processes}
 
