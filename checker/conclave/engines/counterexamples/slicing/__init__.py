@@ -8,6 +8,7 @@ steps: it knows who wrote a cell (``cells.py``), sent a message, or started a ti
 ``safety.py`` slices backwards from a bad state, along the writes and messages that ``origins.py`` follows.
 For a missed goal, ``liveness.py`` finds the writes that the run lacks (``aims.py``). ``addressing.py`` chooses the
 steps that could make one, ``obstacles.py`` says what stops each, and ``chains.py`` follows and ranks the obstacles.
+``skipping.py`` finds the branch, and in a loop the iteration, that has left a line out.
 ``wording.py`` gives each line its values and last writers, and ``selection.py`` chooses the lines of brief output.
 ``overrides.py`` brings forward the lines that a model adds to a shipped one.
 """

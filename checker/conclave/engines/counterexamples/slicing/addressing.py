@@ -10,7 +10,7 @@ from contextlib import suppress
 from typing import Any
 
 from conclave.base.errors import ModelMistake
-from conclave.engines.counterexamples.slicing.events import Effect, Site
+from conclave.engines.counterexamples.slicing.events import Branch, Effect, Site
 from conclave.engines.counterexamples.slicing.possible_effects import EffectKind, Key, PossibleEffect
 from conclave.engines.counterexamples.slicing.rewriting import is_authored
 from conclave.language.data.data_types import UnionType
@@ -21,6 +21,9 @@ from conclave.semantics.interpreter.instrumented import user_functions
 
 ANY = object()
 """A key whose value is unknown or does not matter."""
+
+_Known = Mapping[tuple[int, str], Plain]
+"""The values of some local names, by the depth of their function below the rule."""
 
 _KindTest = tuple[set[str], bool]
 """Some kinds of messages, and whether a message has to be of one of them or of none."""
@@ -45,7 +48,20 @@ class Addressing:
 
         The keys are the indices of a write, the ends of a send, or the arguments of a timer.
         """
-        values = [self._value(key.expression, key.stack, arguments) for key in _keys_of(line)]
+        return self._fits(line, keys, {(0, name): value for name, value in arguments.items()})
+
+    def fits_iteration(self, line: PossibleEffect, keys: Sequence[Plain], branch: Branch) -> bool:
+        """Return whether a line can have these keys in the iterations to which a branch belongs."""
+        known = {
+            (len(loop.callers), name): value
+            for loop in branch.loops
+            if line.is_in(loop)
+            for name, value in loop.targets
+        }
+        return not known or self._fits(line, keys, known)
+
+    def _fits(self, line: PossibleEffect, keys: Sequence[Plain], known: _Known) -> bool:
+        values = [self._value(key.expression, key.stack, known) for key in _keys_of(line)]
         if line.kind is EffectKind.SEND and values == [keys[1], ANY]:
             return False  # an open target, as in a broadcast, is taken to be another party
         return all(value is ANY or key is ANY or value == key for value, key in zip(values, keys, strict=False))
@@ -80,18 +96,18 @@ class Addressing:
     def _function_around(self, site: Site) -> FunctionSource | None:
         return next((one for one in self._sources if one.file == site.file and _spans(one.tree, site.line)), None)
 
-    def _value(self, expression: ast.expr | None, stack: Sequence[Site], arguments: Mapping[str, Plain]) -> Plain:
+    def _value(self, expression: ast.expr | None, stack: Sequence[Site], known: _Known) -> Plain:
         """Evaluate an expression such as ``(i + 1) % self.n``. Return ``ANY`` if it may depend on the state."""
         if expression is None or any(map(self._may_vary, ast.walk(expression))):
             return ANY
         names: dict[str, Any] = {"self": self._model}
         for name in {node.id for node in _names_in(expression)} - {"self"}:
             if definition := self._definition(name, stack[-1]):
-                names[name] = self._value(definition, stack, arguments)
-            elif len(stack) == 1:
-                names[name] = arguments.get(name, ANY)
+                names[name] = self._value(definition, stack, known)
+            elif (len(stack) - 1, name) in known:
+                names[name] = known[len(stack) - 1, name]
             else:
-                names[name] = self._value(self._argument(name, stack), stack[:-1], arguments)
+                names[name] = self._value(self._argument(name, stack), stack[:-1], known)
             if names[name] is ANY:
                 return ANY
         if isinstance(expression, ast.Name):

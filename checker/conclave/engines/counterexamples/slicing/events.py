@@ -99,6 +99,7 @@ class Branch:
     controls: the branches that have led here, outermost first.
     callers: the calls that have led here, outermost first.
     skipped: the code of its function that this result leaves out.
+    targets: for an iteration of a loop, those of its variables that are whole numbers, such as nodes.
     """
 
     kind: BranchKind
@@ -109,6 +110,12 @@ class Branch:
     controls: tuple[Branch, ...] = field(default=(), repr=False)
     callers: tuple[Site, ...] = field(default=(), repr=False)
     skipped: tuple[ast.AST, ...] = field(default=(), repr=False)
+    targets: tuple[tuple[str, int], ...] = ()
+
+    @property
+    def loops(self) -> list[Branch]:
+        """The iterations that have led here, outermost first."""
+        return [branch for branch in self.controls if branch.kind is BranchKind.LOOP]
 
     @property
     def deciding_values(self) -> tuple[Value, ...]:

@@ -198,7 +198,8 @@ class Observer:
         if all(jumps_out_of(statement) <= {ast.Continue} for statement in site.node.body):
             del self._controls[start.controls :]
         notes = self._notes[start.notes :]
-        self._controls.append(self._branch(BranchKind.LOOP, site, True, notes, ((), ())))
+        numbers = tuple((name, content) for name, content in targets.items() if type(content) is int)
+        self._controls.append(self._branch(BranchKind.LOOP, site, True, notes, ((), ()), numbers))
         for name, content in targets.items():
             kind = ValueKind.LOCAL if _values(notes) else ValueKind.ARGUMENT
             value = Value(kind, name, self._show(content), None, None, site, _values(notes), _branches(notes))
@@ -270,14 +271,23 @@ class Observer:
         self._controls.append(self._branch(kind, site, bool(content), self._take(mark), skips))
         return content
 
-    def _branch(self, kind: BranchKind, site: Site, result: bool, notes: Sequence[_Note], skips: Skips) -> Branch:
+    def _branch(
+        self,
+        kind: BranchKind,
+        site: Site,
+        result: bool,
+        notes: Sequence[_Note],
+        skips: Skips,
+        targets: tuple[tuple[str, int], ...] = (),
+    ) -> Branch:
         operands = [note for note in notes if isinstance(note, Branch) and note.kind is BranchKind.OPERAND]
         values = _values([value for operand in operands for value in operand.values] or notes)
         # The last operand has the result. If it has cut the evaluation short, no other one has.
         deciding = [operand for operand in operands if operand.result == operands[-1].result]
         innermost = tuple(part for operand in deciding for part in operand.operands or [operand])
         skipped = (*skips[result], *(code for operand in operands for code in operand.skipped))
-        branch = Branch(kind, site, result, values, innermost, tuple(self._controls), self._frame.callers, skipped)
+        controls = tuple(self._controls)
+        branch = Branch(kind, site, result, values, innermost, controls, self._frame.callers, skipped, targets)
         if kind is not BranchKind.OPERAND:
             self._recording.branches.append(branch)
         return branch

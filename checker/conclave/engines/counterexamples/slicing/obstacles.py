@@ -40,6 +40,7 @@ from conclave.engines.counterexamples.slicing.events import (
 from conclave.engines.counterexamples.slicing.history import StartCause
 from conclave.engines.counterexamples.slicing.possible_effects import EffectKind, PossibleEffect, possible_effects
 from conclave.engines.counterexamples.slicing.selection import Entry
+from conclave.engines.counterexamples.slicing.skipping import skipping_branch
 from conclave.engines.counterexamples.slicing.wording import Wording, is_trivial, reads_only_arguments, reads_state
 from conclave.language.data.types import Plain
 from conclave.language.data.values import to_view
@@ -178,10 +179,13 @@ class Obstacles:
         if aim.cell is not None and not aim.is_wanted(cell_value(self._model, aim.cell, self._trace.states[-1])):
             # If no line can replace a value, its write is all there is to see.
             yield from self.last_change(aim.cell, self._period[-1], PAST if candidates else EVENT)
-            yield from self._of_rewriting_fault(aim, aim.cell)
+            yield from self._of_repeated_value(aim, aim.cell)
 
-    def _of_rewriting_fault(self, aim: Aim, cell: Cell) -> Iterator[Obstacle]:
-        """Yield the last write of a cell if a fault has computed its old value again. Aims lead to no fault."""
+    def _of_repeated_value(self, aim: Aim, cell: Cell) -> Iterator[Obstacle]:
+        """Yield a last write that leaves a cell as it was, if it is by a fault or by a node that is down.
+
+        Aims lead to all other such writes.
+        """
         end = self._period[-1]
         number, write = self._history.last_assignment(cell, end)
         if write is None or number <= self._history.last_change(cell, end).number:
@@ -190,6 +194,8 @@ class Obstacles:
         is_computed = any(value.cell for value in inputs_of(write.sources))
         if step.rule.kind is RuleKind.FAULT and is_computed:
             yield from self._of_write(aim, cell, write, step, EVENT)
+        elif _is_own_rule(step.rule) and self._stays_down(step.actor):
+            yield from self._of_write(aim, cell, write, step, PAST)
 
     def _of_line(self, aim: Aim, line: PossibleEffect) -> Iterator[Obstacle]:
         if aim.handler is not None and not self._addressing.can_trigger(line, aim.handler):
@@ -233,7 +239,7 @@ class Obstacles:
             distance = PAST if effects else SKIPPED
 
         if not effects:
-            branch = line.stopped_by(recording) or _choice_of_others(line, recording)
+            branch = skipping_branch(self._addressing, aim, line, recording)
             if branch is not None and not self._is_for_others(branch):
                 omission = _omission(aim, line, recording)
                 text = f"{event} without effect, and {omission}" if _is_idle(recording) else f"{event}, but {omission}"
@@ -308,58 +314,66 @@ class Obstacles:
     def _of_step(self, aim: Aim, line: PossibleEffect, step: Step) -> Iterator[Obstacle]:
         instance = _instance(line.rule, step)
         taken = [one for one in self._trace if one.state and _instance(one.rule, one.step) == instance]
+        is_the_prevented_step = any(one.number == aim.before for one in taken)
+        taken = [one for one in taken if aim.before is None or one.number < aim.before]
         repeated = [one for one in taken if one.number > self._period.start]
-        if not repeated:
+        if not repeated and not is_the_prevented_step:
             yield from self._of_absent_step(aim, line, step)
-        if not self._stays_down(_actor(line.rule, step)):
+        if not self._stays_down(_actor(line.rule, step), self._period_of(aim)):
             for execution in reversed(repeated[-_MAX_EVENTS:] or taken[-1:]):
                 yield from self._of_execution(aim, line, execution)
 
     def _of_absent_step(self, aim: Aim, line: PossibleEffect, step: Step) -> Iterator[Obstacle]:
         actor = _actor(line.rule, step)
+        period = self._period_of(aim)
         could = f"{step} could {aim.action}, but"
-        if self._stays_down(actor):
+        during = self._during
+        if aim.before is not None:
+            could = f"{step} could {aim.action} before step {aim.before}, but"
+            during = "then"
+        if self._stays_down(actor, period):
             yield Obstacle(
                 f"{could} {self._events.name(actor)} is down", node=actor, distance=REMOTE, subject=("down", actor)
             )
             return
 
-        recordings = {at: self._history.recorder.step(self._trace.states[at], step) for at in self._period}
+        recordings = {at: self._history.recorder.step(self._trace.states[at], step) for at in period}
         guards = {at: recording.false_guard for at, recording in recordings.items() if recording.false_guard}
         enabled = [at for at, recording in recordings.items() if recording.obstacle is None]
         if enabled:
             timer = self._history.timer_of(step)
             if timer is not None:
-                yield from self._of_timer(could, timer, actor)
+                yield from self._of_timer(could, timer, actor, period)
             elif not guards:
                 is_forever = self._trace.loop_start is not None
                 fairness = ", and has no fairness" if is_forever and not line.rule.is_fair else ""
-                text = f"{could} is not taken {self._during}{fairness}"
+                text = f"{could} is not taken {during}{fairness}"
                 yield Obstacle(text, [_unexecuted(line)], actor, CONDITION if is_forever else REMOTE, subject=str(step))
-            if (branch := line.stopped_by(recordings[enabled[-1]])) is not None:
+            if (branch := skipping_branch(self._addressing, aim, line, recordings[enabled[-1]])) is not None:
                 text = (
                     f"if {step} runs {describe_state(enabled[-1])}, it {_omission(aim, line, recordings[enabled[-1]])}"
                 )
                 yield replace(self._stopped(text, branch, step, enabled[-1]), node=actor, distance=PAST)
         elif not guards:
-            is_paused = self._events.is_paused(self._trace.states[-1], actor)
+            is_paused = self._events.is_paused(self._trace.states[period[-1]], actor)
             reason = f"{self._events.name(actor)} is paused" if is_paused else "cannot be taken"
-            yield Obstacle(f"{could} {reason} at the end", [_unexecuted(line)], actor, PAST, subject=str(step))
+            when = "at the end" if aim.before is None else during
+            yield Obstacle(f"{could} {reason} {when}", [_unexecuted(line)], actor, PAST, subject=str(step))
 
         latest = {_decision(guard): at for at, guard in guards.items()}
         for at in latest.values():
-            when = describe_state(at) if enabled or len(latest) > 1 else self._during
+            when = describe_state(at) if enabled or len(latest) > 1 else during
             obstacle = self._stopped(f"{could} is disabled {when}", guards[at], step, at)
             yield replace(obstacle, node=actor, distance=REMOTE if is_trivial(guards[at]) else CONDITION)
 
-    def _of_timer(self, could: str, timer: RuleTimer, actor: Plain) -> Iterator[Obstacle]:
+    def _of_timer(self, could: str, timer: RuleTimer, actor: Plain, period: range) -> Iterator[Obstacle]:
         """Yield the lines that restart a timer in the period, or else the time that it has left."""
-        starts = [start for at in self._period if (start := self._history.timer_start(timer, at))]
+        starts = [start for at in period if (start := self._history.timer_start(timer, at))]
         if not starts:
             return
         oldest = max(starts, key=lambda start: start.waited)
         needed = str(oldest.longest) if oldest.shortest == oldest.longest else f"{oldest.shortest} to {oldest.longest}"
-        again = [one for one in starts if one.number > self._period.start and one.cause is not StartCause.EXPIRY]
+        again = [one for one in starts if one.number > period.start and one.cause is not StartCause.EXPIRY]
         restarts = {one.effect.site: (one.number, one.effect) for one in again if one.effect is not None}
         progress = f"{could} its timer gets only to {oldest.waited} of {needed}"
         for number, effect in restarts.values():
@@ -371,7 +385,9 @@ class Obstacles:
         if not restarts:
             since = f"step {oldest.number}" if oldest.number else "the start"
             lines = self._duration(timer, oldest.number)
-            lines += [] if oldest.effect is None else [self._wording.effect(oldest.effect, oldest.number)]
+            if oldest.effect is not None:
+                note = "starts the timer" if isinstance(oldest.effect, Write) else ""
+                lines.append(replace(self._wording.effect(oldest.effect, oldest.number), note=note))
             text = f"{could} its timer has run for {oldest.waited} of {needed} since {since}"
             yield Obstacle(text, lines, actor, starts_with_main=True, is_notable=True)
 
@@ -384,8 +400,12 @@ class Obstacles:
         source = linecache.getline(position.file, position.line).strip()
         return [DecidingLine(position, source, readings=self._wording.readings(values, at))]
 
-    def _stays_down(self, party: Plain) -> bool:
-        return party is not None and all(self._events.is_down(self._trace.states[at], party) for at in self._period)
+    def _period_of(self, aim: Aim) -> range:
+        return self._period if aim.before is None else range(aim.before - 1, aim.before)
+
+    def _stays_down(self, party: Plain, period: range | None = None) -> bool:
+        states = (self._trace.states[at] for at in period or self._period)
+        return party is not None and all(self._events.is_down(state, party) for state in states)
 
     # Handlers.
 
@@ -493,7 +513,8 @@ def describe_state(at: int) -> str:
 
 
 def _decision(branch: Branch) -> object:
-    return branch.site, branch.result, tuple(operand.site for operand in branch.operands)
+    operands = tuple(operand.site for operand in branch.operands)
+    return branch.site, branch.result, operands, tuple(loop.targets for loop in branch.loops)
 
 
 def _branches_behind(values: Iterable[Value]) -> list[Branch]:
@@ -503,8 +524,7 @@ def _branches_behind(values: Iterable[Value]) -> list[Branch]:
 def _picks_targets(branch: Branch, effect: Effect) -> bool:
     """Return whether a condition is like the ``j != i`` of a broadcast."""
     kinds = {value.kind for value in inputs_of(branch.deciding_values)}
-    is_in_loop = any(control.kind is BranchKind.LOOP for control in branch.controls)
-    return isinstance(effect, Send) and is_in_loop and kinds <= {ValueKind.ARGUMENT, ValueKind.LOCAL}
+    return isinstance(effect, Send) and bool(branch.loops) and kinds <= {ValueKind.ARGUMENT, ValueKind.LOCAL}
 
 
 def _is_idle(recording: Recording) -> bool:
@@ -516,16 +536,6 @@ def _omission(aim: Aim, line: PossibleEffect, recording: Recording) -> str:
     if any(map(aim.is_target_of, recording.effects)):
         return f"skips line {line.site.line}, which would {aim.action}"
     return f"does not {aim.action}"
-
-
-def _choice_of_others(line: PossibleEffect, recording: Recording) -> Branch | None:
-    """Return the condition or the loop by which the state has made a line run only for other keys."""
-    controls = [branch for effect in line.effects_in(recording) for branch in effect.controls]
-    loops = [branch for branch in controls if branch.kind is BranchKind.LOOP]
-    skipping = [branch for branch in recording.branches if loops and line.is_skipped_by(branch)]
-    choices = list(filter(reads_state, skipping))
-    # Of several iterations that skip the line, it is unknown which one has the wanted keys.
-    return choices[0] if len(choices) == 1 else next(filter(reads_state, loops), None)
 
 
 def _without_repeats(lines: Iterable[DecidingLine]) -> list[DecidingLine]:

@@ -6,7 +6,7 @@ them stops a line.
 
 import ast
 import inspect
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from enum import Enum, auto
 from functools import lru_cache
@@ -62,14 +62,25 @@ class PossibleEffect:
     def stopped_by(self, recording: Recording) -> Branch | None:
         """Return the branch that has come closest to this line and left it out, or else the false guard."""
         skipping = [] if self.effects_in(recording) else filter(self.is_skipped_by, recording.branches)
-        return max(skipping, key=lambda branch: (len(branch.callers), branch.site.line), default=recording.false_guard)
+        return innermost(skipping) or recording.false_guard
 
     def is_skipped_by(self, branch: Branch) -> bool:
+        return self._is_within(branch, branch.skipped)
+
+    def is_in(self, loop: Branch) -> bool:
+        return self._is_within(loop, [loop.site.node])
+
+    def _is_within(self, branch: Branch, code: Iterable[ast.AST]) -> bool:
+        """Return whether the line, or the call that leads to it, is in some code of a branch's function."""
         depth = len(branch.callers)
         if branch.callers != self.callers[:depth]:
             return False
         node = (*self.callers, self.site)[depth].node
-        return any(node in ast.walk(code) for code in branch.skipped)
+        return any(node in ast.walk(part) for part in code)
+
+
+def innermost(branches: Iterable[Branch]) -> Branch | None:
+    return max(branches, key=lambda branch: (len(branch.callers), branch.site.line), default=None)
 
 
 def possible_effects(model: Model) -> list[PossibleEffect]:

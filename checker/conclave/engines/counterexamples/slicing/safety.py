@@ -286,7 +286,7 @@ class _Slice:
             since = self.history.last_change(cell, self.end).number
             if since < written:
                 change = change_of(self.model, cell, partial(ne, cell_value(self.model, cell, self.last)))
-                self._add_obstacles(parent, change, range(since + 1, written), _PREVENTION)
+                self._add_obstacles(parent, replace(change, before=written), range(since + 1, written), _PREVENTION)
 
     def _add_missing_restarts(self, parent: Entry, number: int) -> None:
         """If a timer expires in a step, add what stops the lines that restart it."""
@@ -295,7 +295,7 @@ class _Slice:
         start = self.wording.timer_start(number)
         if timer is not None and start is not None:
             keys = tuple(argument.value for argument in timer.arguments)
-            aim = Aim(EffectKind.RESTART, step.rule.method, keys, f"restart {step.step}")
+            aim = Aim(EffectKind.RESTART, step.rule.method, keys, f"restart {step.step}", before=number)
             self._add_obstacles(parent, aim, range(start.number + 1, number), _PREVENTION)
 
     def _add_obstacles(self, parent: Entry, aim: Aim, steps: range, distance: float) -> None:
