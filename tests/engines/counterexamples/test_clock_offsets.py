@@ -44,3 +44,23 @@ def test_an_offset_without_which_the_run_fails_too_is_omitted(violation) -> None
     why, _ = explain_violation(Counterfactual(trace, uniqueness))
     assert "Node 1 leads" in why
     assert "ahead" not in why
+
+
+class RowOfThree(Row):
+    """Node 2 never reads its clock."""
+
+    n = Param(3)
+
+    @timeout(i=Election.Node, after=lambda m, i: [100, 1050, 5000][i])
+    def acquire(self, i):
+        super().acquire(i)
+
+
+def test_an_offset_that_no_step_needs_is_omitted_beside_one_that_decides() -> None:
+    trace = check(RowOfThree, skew=50, properties=["uniqueness"]).verdict("uniqueness").trace
+    offsets = list(trace.model.variables).index("_node_offsets")
+    both_ahead = (*trace.initial[:offsets], (0, 1, 1), *trace.initial[offsets + 1 :])
+    trace = replay(trace.model, both_ahead, [step.step for step in trace])
+    uniqueness = select_properties(trace.model, ["uniqueness"]).states[0]
+    why, _ = explain_violation(Counterfactual(trace, uniqueness))
+    assert "At the start, node 1's clock is 50 ahead of real time." in why

@@ -336,7 +336,7 @@ def test_a_run_with_steps_of_drift_is_not_called_exact(capsys) -> None:
     main(["run", f"{__file__}:Handover", "hold=9500", "drift=500", "drift_rate=1%", "--property", "uniqueness"])
     output = capsys.readouterr().out
     assert "gain_tick" in output
-    assert "All clocks are exact" not in output
+    assert "needs no drift" not in output
 
 
 def test_reports_and_saved_runs_state_the_rates(tmp_path, capsys) -> None:

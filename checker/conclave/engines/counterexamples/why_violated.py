@@ -21,7 +21,7 @@ from conclave.engines.counterexamples.counterfactual import Counterfactual, Inte
 from conclave.engines.counterexamples.why_temporal import describe_random_choices, describe_zeno
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.types import Plain
-from conclave.language.faults.skew import without_offsets
+from conclave.language.faults.skew import clocks_ahead
 from conclave.language.properties import Property
 from conclave.language.rules import Pace
 from conclave.language.timeouts.expansion import slow_link
@@ -62,16 +62,24 @@ def explain_violation(counterfactual: Counterfactual) -> tuple[str, Trace]:
 
 
 def _decisive_offsets(counterfactual: Counterfactual) -> str:
-    """State the clock offsets, if the run keeps its invariant without them.
+    """State the clock offsets that the violation needs, if the run keeps its invariant without any.
 
     They are not called a cause, since the same bug may only take longer with equal clocks.
     """
     trace = counterfactual.trace
-    offsets = describe_offsets(trace)
+    offsets: list[StatePath] = [*clocks_ahead(trace.model, trace.initial)]
     if not offsets or not counterfactual.is_invariant:
         return ""
-    equal_clocks = Intervention(initial=without_offsets(trace.model, trace.initial))
-    return offsets if counterfactual.is_prevented_by(equal_clocks) else ""
+    equal_clocks = with_values(trace.initial, dict.fromkeys(offsets, 0))
+    if not counterfactual.is_prevented_by(Intervention(initial=equal_clocks)):
+        return ""
+
+    needed = trace.initial
+    for offset in offsets:
+        fewer = with_values(needed, {offset: 0})
+        if counterfactual.persists_with(Intervention(initial=fewer)):
+            needed = fewer
+    return describe_offsets(replace(trace, initial=needed))
 
 
 class _Explainer:

@@ -135,10 +135,11 @@ def with_offsets(model: M, offsets: Iterable[int]) -> M:
     return copy_model(model, variant=replace(variant_of(model), offsets=tuple(sorted(new.union(tried)))))
 
 
-def without_offsets(model: Any, state: tuple[Plain, ...]) -> tuple[Plain, ...]:
-    """Return the state with every wall clock showing real time."""
-    values = zip(model.variables, state, strict=True)
-    return tuple((0,) * len(value) if name in OFFSET_VARIABLES else value for name, value in values)
+def clocks_ahead(model: Any, state: tuple[Plain, ...]) -> Iterator[tuple[int, int]]:
+    """Yield the variable and the entry, as indices, of each offset that is not 0."""
+    for variable, name in enumerate(model.variables):
+        if name in OFFSET_VARIABLES:
+            yield from ((variable, entry) for entry, offset in enumerate(state[variable]) if offset)
 
 
 def offsets_for_reading(model: Any) -> tuple[int, ...]:

@@ -40,7 +40,7 @@ def _describe_rates(trace: Trace) -> str:
     if clocks.keys() == {1}:
         if any(step.rule.name in DRIFT_RULES for step in trace):
             return "The clocks drift only by the ticks that they gain or miss."
-        return "All clocks are exact: this run needs no drift."
+        return "This run needs no drift."
     clauses = (_clause(names, rate) for rate, names in sorted(clocks.items()))
     return f"Clocks: {'; '.join(clauses)}. Times are in real time."
 
