@@ -10,11 +10,13 @@ from contextlib import suppress
 from typing import Any
 
 from conclave.base.errors import ModelMistake
+from conclave.engines.counterexamples.false_parts.scope import stored_names
 from conclave.engines.counterexamples.slicing.events import Branch, Effect, Site
 from conclave.engines.counterexamples.slicing.possible_effects import EffectKind, Key, PossibleEffect
 from conclave.engines.counterexamples.slicing.rewriting import is_authored
 from conclave.language.data.data_types import UnionType
 from conclave.language.data.types import Plain
+from conclave.language.data.values import View
 from conclave.language.model import Model
 from conclave.semantics.frontend.source import FunctionSource, source_of
 from conclave.semantics.interpreter.instrumented import user_functions
@@ -48,23 +50,26 @@ class Addressing:
 
         The keys are the indices of a write, the ends of a send, or the arguments of a timer.
         """
-        return self._fits(line, keys, {(0, name): value for name, value in arguments.items()})
-
-    def fits_iteration(self, line: PossibleEffect, keys: Sequence[Plain], branch: Branch) -> bool:
-        """Return whether a line can have these keys in the iterations to which a branch belongs."""
-        known = {
-            (len(loop.callers), name): value
-            for loop in branch.loops
-            if line.is_in(loop)
-            for name, value in loop.targets
-        }
-        return not known or self._fits(line, keys, known)
-
-    def _fits(self, line: PossibleEffect, keys: Sequence[Plain], known: _Known) -> bool:
-        values = [self._value(key.expression, key.stack, known) for key in _keys_of(line)]
+        values = self._key_values(line, {(0, name): value for name, value in arguments.items()})
         if line.kind is EffectKind.SEND and values == [keys[1], ANY]:
             return False  # an open target, as in a broadcast, is taken to be another party
-        return all(value is ANY or key is ANY or value == key for value, key in zip(values, keys, strict=False))
+        return may_match(values, keys)
+
+    def skipped_keys(self, line: PossibleEffect, branch: Branch) -> list[Plain]:
+        """Return the keys that a line would have had in the iteration in which a branch has left it out.
+
+        Some may be ``ANY``. All are outside of a loop, where the branch leaves the line out for every key.
+        """
+        if not branch.loops:
+            return [ANY] * len(_keys_of(line))
+        outdated = {name for code in branch.skipped for name in stored_names(code)}
+        depth = len(branch.callers)
+        known = {(depth, name): ANY if name in outdated else content for name, content in branch.locals.items()}
+        return [ANY if value is None else value for value in self._key_values(line, known)]
+
+    def _key_values(self, line: PossibleEffect, known: _Known) -> list[Plain]:
+        values = (self._value(key.expression, key.stack, known) for key in _keys_of(line))
+        return [ANY if isinstance(value, View) else value for value in values]
 
     def can_trigger(self, send: PossibleEffect | Effect, line: PossibleEffect, text: str = "") -> bool:
         """Return whether the kind of message that ``send`` sends can lead a handler to ``line``.
@@ -102,12 +107,9 @@ class Addressing:
             return ANY
         names: dict[str, Any] = {"self": self._model}
         for name in {node.id for node in _names_in(expression)} - {"self"}:
-            if definition := self._definition(name, stack[-1]):
-                names[name] = self._value(definition, stack, known)
-            elif (len(stack) - 1, name) in known:
-                names[name] = known[len(stack) - 1, name]
-            else:
-                names[name] = self._value(self._argument(name, stack), stack[:-1], known)
+            names[name] = known.get((len(stack) - 1, name), ANY)
+            if names[name] is ANY:
+                names[name] = self._value_of_name(name, stack, known)
             if names[name] is ANY:
                 return ANY
         if isinstance(expression, ast.Name):
@@ -115,6 +117,16 @@ class Addressing:
         with suppress(Exception):  # a guard may exclude these arguments
             return eval(ast.unparse(expression), names)
         return ANY
+
+    def _value_of_name(self, name: str, stack: Sequence[Site], known: _Known) -> Plain:
+        if definition := self._definition(name, stack[-1]):
+            return self._value(definition, stack, known)
+        if argument := self._argument(name, stack):
+            return self._value(argument, stack[:-1], known)
+        function = self._function_around(stack[-1])
+        if function is None or name in function.local_names:
+            return ANY
+        return function.function.__globals__.get(name, ANY)
 
     def _definition(self, name: str, site: Site) -> ast.expr | None:
         """Return the value of a local variable that is assigned only once."""
@@ -196,6 +208,10 @@ class Addressing:
                     yield kinds, not result
             case ast.Call(ast.Name("isinstance")) | ast.pattern() if kinds := self._kinds_in(test):
                 yield kinds, result
+
+
+def may_match(values: Sequence[Plain], keys: Sequence[Plain]) -> bool:
+    return all(value is ANY or key is ANY or value == key for value, key in zip(values, keys, strict=False))
 
 
 def _keys_of(line: PossibleEffect) -> list[Key]:

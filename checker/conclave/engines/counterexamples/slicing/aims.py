@@ -28,7 +28,6 @@ class Aim:
     reader: for a write, the condition or function that needs it.
     handler: for a send, the line to which the message has to lead.
     is_wanted: for a write, whether a value of the cell is of use.
-    before: the step that the effect would have prevented, if any.
     """
 
     kind: EffectKind
@@ -39,7 +38,6 @@ class Aim:
     reader: Hashable = None
     handler: PossibleEffect | None = field(default=None, compare=False)
     is_wanted: Callable[[Plain], bool] = field(default=lambda _: True, compare=False)
-    before: int | None = None
 
     def is_target_of(self, effect: Effect) -> bool:
         if isinstance(effect, Restart):

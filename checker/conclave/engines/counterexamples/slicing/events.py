@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ast
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Any, NamedTuple
@@ -99,7 +99,7 @@ class Branch:
     controls: the branches that have led here, outermost first.
     callers: the calls that have led here, outermost first.
     skipped: the code of its function that this result leaves out.
-    targets: for an iteration of a loop, those of its variables that are whole numbers, such as nodes.
+    locals: the contents of the local variables of its function, which tell the iterations of a loop apart.
     """
 
     kind: BranchKind
@@ -110,7 +110,7 @@ class Branch:
     controls: tuple[Branch, ...] = field(default=(), repr=False)
     callers: tuple[Site, ...] = field(default=(), repr=False)
     skipped: tuple[ast.AST, ...] = field(default=(), repr=False)
-    targets: tuple[tuple[str, int], ...] = ()
+    locals: Mapping[str, Any] = field(default_factory=dict, repr=False)
 
     @property
     def loops(self) -> list[Branch]:

@@ -198,8 +198,7 @@ class Observer:
         if all(jumps_out_of(statement) <= {ast.Continue} for statement in site.node.body):
             del self._controls[start.controls :]
         notes = self._notes[start.notes :]
-        numbers = tuple((name, content) for name, content in targets.items() if type(content) is int)
-        self._controls.append(self._branch(BranchKind.LOOP, site, True, notes, ((), ()), numbers))
+        self._controls.append(self._branch(BranchKind.LOOP, site, True, notes, ((), ())))
         for name, content in targets.items():
             kind = ValueKind.LOCAL if _values(notes) else ValueKind.ARGUMENT
             value = Value(kind, name, self._show(content), None, None, site, _values(notes), _branches(notes))
@@ -271,15 +270,7 @@ class Observer:
         self._controls.append(self._branch(kind, site, bool(content), self._take(mark), skips))
         return content
 
-    def _branch(
-        self,
-        kind: BranchKind,
-        site: Site,
-        result: bool,
-        notes: Sequence[_Note],
-        skips: Skips,
-        targets: tuple[tuple[str, int], ...] = (),
-    ) -> Branch:
+    def _branch(self, kind: BranchKind, site: Site, result: bool, notes: Sequence[_Note], skips: Skips) -> Branch:
         operands = [note for note in notes if isinstance(note, Branch) and note.kind is BranchKind.OPERAND]
         values = _values([value for operand in operands for value in operand.values] or notes)
         # The last operand has the result. If it has cut the evaluation short, no other one has.
@@ -287,7 +278,8 @@ class Observer:
         innermost = tuple(part for operand in deciding for part in operand.operands or [operand])
         skipped = (*skips[result], *(code for operand in operands for code in operand.skipped))
         controls = tuple(self._controls)
-        branch = Branch(kind, site, result, values, innermost, controls, self._frame.callers, skipped, targets)
+        contents = {name: local.content for name, local in self._frame.locals.items()}
+        branch = Branch(kind, site, result, values, innermost, controls, self._frame.callers, skipped, contents)
         if kind is not BranchKind.OPERAND:
             self._recording.branches.append(branch)
         return branch

@@ -1,17 +1,21 @@
 """Finds what stops each step that could make a write, and then what keeps it stopped.
 
-The *period* is the end of the run in which the write is missing: the loop of a lasso, or the last states. An *obstacle*
-is a fact about one line and one step, such as a false guard or a lost message. It leads to further aims (``aims.py``):
-another value for a cell that the guard reads, or a send of the message that a handler waits for.
+The *period* is the part of the run in which the write is missing: the loop of a lasso, the last states, or the state
+before a step that the write would have prevented. An *obstacle* is a fact about one line and one step, such as a false
+guard or a lost message. It leads to further aims (``aims.py``): another value for a cell that the guard reads, or a
+send of the message that a handler waits for.
 """
 
+import ast
 import linecache
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from copy import copy
 from dataclasses import replace
 from functools import partial
 from itertools import chain, islice
 from time import thread_time
 
+from conclave.engines.counterexamples.false_parts.scope import stored_names
 from conclave.engines.counterexamples.slicing.addressing import ANY, Addressing
 from conclave.engines.counterexamples.slicing.aims import Aim, changes_of
 from conclave.engines.counterexamples.slicing.cells import cell_name, cell_value, show_cell
@@ -78,9 +82,24 @@ class Obstacles:
         self._addressing = Addressing(self._model)
         self._lines = [line for line in possible_effects(self._model) if _is_own_rule(line.rule)]
 
+        self._prevented: TraceStep | None = None
+        self._before = ""
         self._during = "at the end"
         if len(self._period) > 1:
             self._during = "in the loop" if first == self._trace.loop_start else f"from step {first + 1} on"
+
+    def before(self, number: int) -> "Obstacles":
+        """Return the obstacles to the effects that would have prevented a step."""
+        earlier = copy(self)
+        earlier._period = range(number - 1, number)
+        earlier._prevented = self._trace[number - 1]
+        earlier._before = f" before step {number}"
+        earlier._during = "then"
+        return earlier
+
+    @property
+    def _last_state(self) -> State:
+        return self._trace.states[self._period[-1]]
 
     def follow(self, starts: Iterable[Aim | Obstacle], depth: int, parent: Entry | None = None) -> list[Entry]:
         return follow_chains(starts, self._to_aim, depth, parent, self._until)
@@ -110,7 +129,7 @@ class Obstacles:
 
     def of_disabled(self, is_wanted: Callable[[Step], bool]) -> Iterator[Obstacle]:
         """Yield the guards that disable some steps in the last state."""
-        state = self._trace.states[-1]
+        state = self._last_state
         for rule in filter(_is_own_rule, self._model.rules):
             for step in islice(filter(is_wanted, self._interpreter.steps(state, [rule])), _MAX_INSTANCES):
                 if (guard := self._history.recorder.step(state, step).false_guard) is not None:
@@ -176,7 +195,7 @@ class Obstacles:
         candidates = [(of_line, line) for line in self._lines if (of_line := aim.at_line(self._model, line))]
         for of_line, line in candidates:
             yield from self._of_line(of_line, line)
-        if aim.cell is not None and not aim.is_wanted(cell_value(self._model, aim.cell, self._trace.states[-1])):
+        if aim.cell is not None and not aim.is_wanted(cell_value(self._model, aim.cell, self._last_state)):
             # If no line can replace a value, its write is all there is to see.
             yield from self.last_change(aim.cell, self._period[-1], PAST if candidates else EVENT)
             yield from self._of_repeated_value(aim, aim.cell)
@@ -299,7 +318,8 @@ class Obstacles:
         """Return a condition as an obstacle, with the aim of changing each cell that decides it."""
 
         def helps(state: State) -> bool:
-            return _decision(branch) not in map(_decision, self._history.recorder.step(state, step).branches)
+            branches = self._history.recorder.step(state, step).branches
+            return _decision(branch) not in (_decision(one) for one in branches if _is_same_iteration(one, branch))
 
         inner = sorted(_branches_behind(branch.deciding_values), key=lambda one: one.result != branch.result)
         lines = [self._condition(branch, at, number)]
@@ -313,41 +333,36 @@ class Obstacles:
 
     def _of_step(self, aim: Aim, line: PossibleEffect, step: Step) -> Iterator[Obstacle]:
         instance = _instance(line.rule, step)
-        taken = [one for one in self._trace if one.state and _instance(one.rule, one.step) == instance]
-        is_the_prevented_step = any(one.number == aim.before for one in taken)
-        taken = [one for one in taken if aim.before is None or one.number < aim.before]
+        past = self._trace[: self._period[-1]]
+        taken = [one for one in past if one.state and _instance(one.rule, one.step) == instance]
         repeated = [one for one in taken if one.number > self._period.start]
-        if not repeated and not is_the_prevented_step:
+        is_prevented = self._prevented and _instance(self._prevented.rule, self._prevented.step) == instance
+        if not repeated and not is_prevented:
             yield from self._of_absent_step(aim, line, step)
-        if not self._stays_down(_actor(line.rule, step), self._period_of(aim)):
+        if not self._stays_down(_actor(line.rule, step)):
             for execution in reversed(repeated[-_MAX_EVENTS:] or taken[-1:]):
                 yield from self._of_execution(aim, line, execution)
 
     def _of_absent_step(self, aim: Aim, line: PossibleEffect, step: Step) -> Iterator[Obstacle]:
         actor = _actor(line.rule, step)
-        period = self._period_of(aim)
-        could = f"{step} could {aim.action}, but"
-        during = self._during
-        if aim.before is not None:
-            could = f"{step} could {aim.action} before step {aim.before}, but"
-            during = "then"
-        if self._stays_down(actor, period):
+        could = f"{step} could {aim.action}{self._before}, but"
+        if self._stays_down(actor):
             yield Obstacle(
                 f"{could} {self._events.name(actor)} is down", node=actor, distance=REMOTE, subject=("down", actor)
             )
             return
 
-        recordings = {at: self._history.recorder.step(self._trace.states[at], step) for at in period}
+        recordings = {at: self._history.recorder.step(self._trace.states[at], step) for at in self._period}
         guards = {at: recording.false_guard for at, recording in recordings.items() if recording.false_guard}
         enabled = [at for at, recording in recordings.items() if recording.obstacle is None]
         if enabled:
             timer = self._history.timer_of(step)
             if timer is not None:
-                yield from self._of_timer(could, timer, actor, period)
+                yield from self._of_timer(could, timer, actor)
             elif not guards:
                 is_forever = self._trace.loop_start is not None
                 fairness = ", and has no fairness" if is_forever and not line.rule.is_fair else ""
-                text = f"{could} is not taken {during}{fairness}"
+                text = f"{could} is not taken {self._during}{fairness}"
                 yield Obstacle(text, [_unexecuted(line)], actor, CONDITION if is_forever else REMOTE, subject=str(step))
             if (branch := skipping_branch(self._addressing, aim, line, recordings[enabled[-1]])) is not None:
                 text = (
@@ -355,25 +370,25 @@ class Obstacles:
                 )
                 yield replace(self._stopped(text, branch, step, enabled[-1]), node=actor, distance=PAST)
         elif not guards:
-            is_paused = self._events.is_paused(self._trace.states[period[-1]], actor)
+            is_paused = self._events.is_paused(self._last_state, actor)
             reason = f"{self._events.name(actor)} is paused" if is_paused else "cannot be taken"
-            when = "at the end" if aim.before is None else during
+            when = self._during if self._prevented else "at the end"
             yield Obstacle(f"{could} {reason} {when}", [_unexecuted(line)], actor, PAST, subject=str(step))
 
         latest = {_decision(guard): at for at, guard in guards.items()}
         for at in latest.values():
-            when = describe_state(at) if enabled or len(latest) > 1 else during
+            when = describe_state(at) if enabled or len(latest) > 1 else self._during
             obstacle = self._stopped(f"{could} is disabled {when}", guards[at], step, at)
             yield replace(obstacle, node=actor, distance=REMOTE if is_trivial(guards[at]) else CONDITION)
 
-    def _of_timer(self, could: str, timer: RuleTimer, actor: Plain, period: range) -> Iterator[Obstacle]:
+    def _of_timer(self, could: str, timer: RuleTimer, actor: Plain) -> Iterator[Obstacle]:
         """Yield the lines that restart a timer in the period, or else the time that it has left."""
-        starts = [start for at in period if (start := self._history.timer_start(timer, at))]
+        starts = [start for at in self._period if (start := self._history.timer_start(timer, at))]
         if not starts:
             return
         oldest = max(starts, key=lambda start: start.waited)
         needed = str(oldest.longest) if oldest.shortest == oldest.longest else f"{oldest.shortest} to {oldest.longest}"
-        again = [one for one in starts if one.number > period.start and one.cause is not StartCause.EXPIRY]
+        again = [one for one in starts if one.number > self._period.start and one.cause is not StartCause.EXPIRY]
         restarts = {one.effect.site: (one.number, one.effect) for one in again if one.effect is not None}
         progress = f"{could} its timer gets only to {oldest.waited} of {needed}"
         for number, effect in restarts.values():
@@ -400,12 +415,8 @@ class Obstacles:
         source = linecache.getline(position.file, position.line).strip()
         return [DecidingLine(position, source, readings=self._wording.readings(values, at))]
 
-    def _period_of(self, aim: Aim) -> range:
-        return self._period if aim.before is None else range(aim.before - 1, aim.before)
-
-    def _stays_down(self, party: Plain, period: range | None = None) -> bool:
-        states = (self._trace.states[at] for at in period or self._period)
-        return party is not None and all(self._events.is_down(state, party) for state in states)
+    def _stays_down(self, party: Plain) -> bool:
+        return party is not None and all(self._events.is_down(self._trace.states[at], party) for at in self._period)
 
     # Handlers.
 
@@ -423,13 +434,14 @@ class Obstacles:
                 yield from ((source, target) for source in sources if source != target)
 
     def _of_handler(self, aim: Aim, line: PossibleEffect, source: Plain, target: Plain) -> Iterator[Obstacle]:
-        arrows = [arrow for arrow in self._history.arrows if self._can_lead_to(line, arrow, source, target)]
+        arrows = [arrow for arrow in self._arrows() if self._can_lead_to(line, arrow, source, target)]
         latest = {(arrow.message, arrow.outcome): arrow for arrow in arrows}
         for arrow in sorted(latest.values(), key=lambda arrow: -arrow.sent)[:_MAX_EVENTS]:
             yield from self._of_message(aim, line, arrow)
 
         last_receipt = max((arrow.end or 0 for arrow in arrows if arrow.outcome is MessageOutcome.RECEIVED), default=0)
-        if last_receipt > self._period.start:
+        is_too_late = self._prevented is not None and any(arrow.end is None for arrow in arrows)
+        if last_receipt > self._period.start or is_too_late:
             return
         kind = " or ".join(sorted(self._addressing.awaited(line)))
         name = self._events.name(target)
@@ -438,9 +450,18 @@ class Obstacles:
         origin = "" if source is ANY else f" from {self._events.name(source)}"
         awaited = f"message {kind}{origin}" if kind else f"message{origin} for line {line.site.line}"
         since = f" after step {last_receipt}" if last_receipt else ""
-        text = f"{line.rule.method} could {aim.action}, but {name} gets no {awaited}{since}"
+        text = f"{line.rule.method} could {aim.action}{self._before}, but {name} gets no {awaited}{since}"
         lines = [replace(_unexecuted(line), is_detail=True)]
         yield Obstacle(text, lines, target, PAST if last_receipt else EVENT, [send], awaits_message=True)
+
+    def _arrows(self) -> Iterator[Arrow]:
+        """Yield the messages as they stand at the end of the period, but for one that the prevented step takes."""
+        end = self._period[-1]
+        for arrow in self._history.arrows:
+            if self._prevented is None or 0 < (arrow.end or 0) <= end:
+                yield arrow
+            elif arrow.sent <= end and arrow.end != self._prevented.number:
+                yield replace(arrow, end=None, outcome=MessageOutcome.UNDERWAY)
 
     def _can_lead_to(self, line: PossibleEffect, arrow: Arrow, source: Plain, target: Plain) -> bool:
         message = arrow.message
@@ -473,15 +494,17 @@ class Obstacles:
         content = to_view(self._model.networks[message.network].carries, message.content)
         drawn = (to_view(parameter.type, next(iter(parameter.values()))) for parameter in rule.parameters)
         arguments = message.target, message.source, content, *drawn
-        states = self._trace.states[at], self._trace.states[-1]
+        states = self._trace.states[at], self._last_state
         return any(line.effects_in(self._history.recorder.call(rule.function, state, *arguments)) for state in states)
 
     def _of_message_in_transit(self, line: PossibleEffect, arrow: Arrow) -> Iterator[Obstacle]:
         if self._trace.loop_start is not None and arrow.sent > self._trace.loop_start:
             return  # it may arrive in the next round
         message = arrow.message
-        state = self._trace.states[-1]
-        obstacle = Obstacle(f"{self._events.describe_message(message)} is still in transit")
+        state = self._last_state
+        is_taken_later = self._prevented is not None and arrow not in self._history.arrows
+        when = self._before if is_taken_later else ""
+        obstacle = Obstacle(f"{self._events.describe_message(message)} is still in transit{when}")
         obstacle.distance = CONDITION if self._would_reach(line, message, arrow.sent) else REMOTE
         for step in self._interpreter.steps(state, [line.rule]):
             is_delivery = [a.value for a in step.arguments[:3]] == [message.target, message.source, message.content]
@@ -513,8 +536,13 @@ def describe_state(at: int) -> str:
 
 
 def _decision(branch: Branch) -> object:
-    operands = tuple(operand.site for operand in branch.operands)
-    return branch.site, branch.result, operands, tuple(loop.targets for loop in branch.loops)
+    return branch.site, branch.result, tuple(operand.site for operand in branch.operands)
+
+
+def _is_same_iteration(one: Branch, other: Branch) -> bool:
+    loops = (loop.site.node for loop in other.loops if isinstance(loop.site.node, ast.For))
+    names = {name for loop in loops for name in stored_names(loop.target)}
+    return all(one.locals.get(name) == other.locals.get(name) for name in names)
 
 
 def _branches_behind(values: Iterable[Value]) -> list[Branch]:

@@ -286,7 +286,7 @@ class _Slice:
             since = self.history.last_change(cell, self.end).number
             if since < written:
                 change = change_of(self.model, cell, partial(ne, cell_value(self.model, cell, self.last)))
-                self._add_obstacles(parent, replace(change, before=written), range(since + 1, written), _PREVENTION)
+                self._add_obstacles(parent, change, range(since + 1, written), _PREVENTION, before=written)
 
     def _add_missing_restarts(self, parent: Entry, number: int) -> None:
         """If a timer expires in a step, add what stops the lines that restart it."""
@@ -295,14 +295,17 @@ class _Slice:
         start = self.wording.timer_start(number)
         if timer is not None and start is not None:
             keys = tuple(argument.value for argument in timer.arguments)
-            aim = Aim(EffectKind.RESTART, step.rule.method, keys, f"restart {step.step}", before=number)
-            self._add_obstacles(parent, aim, range(start.number + 1, number), _PREVENTION)
+            aim = Aim(EffectKind.RESTART, step.rule.method, keys, f"restart {step.step}")
+            self._add_obstacles(parent, aim, range(start.number + 1, number), _PREVENTION, before=number)
 
-    def _add_obstacles(self, parent: Entry, aim: Aim, steps: range, distance: float) -> None:
-        """Add what stops the steps that serve an aim. Of those that the run has taken, only ``steps`` count."""
+    def _add_obstacles(self, parent: Entry, aim: Aim, steps: range, distance: float, before: int = 0) -> None:
+        """Add what stops the steps that serve an aim. Of those that the run has taken, only ``steps`` count.
+
+        before: the step that the aim would have prevented, if any.
+        """
         known = {entry.text for entry in self.origins.entries}
         entries: list[Entry] = []
-        for entry in self._follow_in_time(aim, parent):
+        for entry in self._follow_in_time(aim, parent, before):
             is_timely = entry.parent is parent and all(line.step in steps for line in entry.lines[:1] if line.step)
             if entry.text not in known and (is_timely or entry.parent in entries):
                 if is_timely and entry.lines and entry.lines[0].step and entry.lines[-1].result is not None:
@@ -310,6 +313,8 @@ class _Slice:
                 entry.rank += distance + _weakness(entry, steps.start - 1)
                 entries.append(entry)
 
+        if before:
+            _lift_senders(entries)
         entries.sort(key=lambda entry: entry.rank)
         for place, entry in enumerate(entries):
             entry.rank += place * _FURTHER_OBSTACLE
@@ -317,11 +322,12 @@ class _Slice:
                 entry.rank = inf
         self.entries += entries
 
-    def _follow_in_time(self, aim: Aim, parent: Entry) -> list[Entry]:
+    def _follow_in_time(self, aim: Aim, parent: Entry, before: int) -> list[Entry]:
         """Return the obstacles to an aim; none if time runs out, which must not cost the rest of the slice."""
         with suppress(OutOfTime), deadline_scope(Deadline(is_needless=lambda: thread_time() > self.until)):
             check_deadlines()
-            return self.obstacles.follow([aim], _LINKS, parent)
+            obstacles = self.obstacles.before(before) if before else self.obstacles
+            return obstacles.follow([aim], _LINKS, parent)
         check_deadlines()
         return []
 
@@ -341,6 +347,15 @@ def _weakness(obstacle: Entry, written: int) -> float:
     if writers == {written}:  # The write itself has disabled the step, as winning disables a campaign.
         return inf
     return _ABSENCE if lines else 3 * _ABSENCE
+
+
+def _lift_senders(obstacles: list[Entry]) -> None:
+    """Show a sender that is too slow, or has left a receiver out, without the weak fact that no message comes."""
+    for obstacle in obstacles:
+        above = obstacle.parent
+        is_active = any(line.step or line.result is None for line in obstacle.lines[:1])
+        if is_active and above in obstacles and all(line.is_detail for line in above.lines):
+            obstacle.parent = above.parent
 
 
 def _depth_first(entries: list[Entry], parent: Entry | None) -> Iterator[Entry]:

@@ -2,9 +2,8 @@
 
 import ast
 
-from conclave.engines.counterexamples.slicing.addressing import Addressing
+from conclave.engines.counterexamples.slicing.addressing import ANY, Addressing, may_match
 from conclave.engines.counterexamples.slicing.aims import Aim
-from conclave.engines.counterexamples.slicing.control_flow import jumps_out_of
 from conclave.engines.counterexamples.slicing.events import Branch, BranchKind, Recording
 from conclave.engines.counterexamples.slicing.possible_effects import PossibleEffect, innermost
 from conclave.engines.counterexamples.slicing.wording import reads_state
@@ -15,24 +14,33 @@ def skipping_branch(addressing: Addressing, aim: Aim, line: PossibleEffect, reco
     effects = line.effects_in(recording)
     if any(map(aim.is_target_of, effects)):
         return None
-    skipping = list(filter(line.is_skipped_by, recording.branches))
-    own = [branch for branch in skipping if addressing.fits_iteration(line, aim.keys, branch)]
-    if not effects and (own or not skipping):
-        return innermost(own) or recording.false_guard
+    skipping = {one: addressing.skipped_keys(line, one) for one in recording.branches if line.is_skipped_by(one)}
+    if not effects and not skipping:
+        return recording.false_guard
+
+    fitting = [branch for branch, keys in skipping.items() if may_match(keys, aim.keys)]
+    nearest = innermost(fitting)
+    if nearest is not None:
+        is_repeated = sum(branch.site == nearest.site for branch in fitting) > 1
+        has_open_key = any(
+            value is ANY and key is not ANY for value, key in zip(skipping[nearest], aim.keys, strict=False)
+        )
+        # With an open key, it is unknown which of several iterations is the wanted one.
+        if not (is_repeated and has_open_key):
+            return nearest
 
     loops = [branch for branch in recording.branches if branch.kind is BranchKind.LOOP and line.is_in(branch)]
-    choices = list(filter(reads_state, own)) if loops else []
-    # If the keys depend on the state, several iterations fit, and it is unknown which one has the wanted keys.
-    if len(choices) == 1:
-        return choices[0]
-    if not own and skipping and _may_end_loop(skipping[-1], loops):
-        return skipping[-1]
-    return next(filter(reads_state, loops), None)
+    exits = [branch for branch in recording.branches if _ends_loop(branch, loops)]
+    return exits[-1] if exits and nearest is None else next(filter(reads_state, loops), None)
 
 
-def _may_end_loop(branch: Branch, loops: list[Branch]) -> bool:
-    """Return whether a branch decides on a ``break`` or a ``return`` in the last iteration."""
-    if not loops or loops[-1] not in branch.loops or branch.callers != loops[-1].callers:
+def _ends_loop(branch: Branch, loops: list[Branch]) -> bool:
+    """Return whether a branch leads straight to a ``break`` or a ``return`` in one of these iterations."""
+    loop = next(reversed(branch.loops), None)
+    if loop is None or loop not in loops or loop.callers != branch.callers:
         return False
-    choices = (node for node in ast.walk(loops[-1].site.node) if isinstance(node, ast.If))
-    return any(choice.test is branch.site.node and jumps_out_of(choice) - {ast.Continue} for choice in choices)
+    for node in ast.walk(loop.site.node):
+        if isinstance(node, ast.If) and node.test is branch.site.node:
+            block = node.body if branch.result else node.orelse
+            return any(isinstance(statement, ast.Break | ast.Return) for statement in block)
+    return False
