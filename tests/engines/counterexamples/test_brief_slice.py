@@ -182,7 +182,7 @@ class Unguarded(Election):
     has_session = Map(Election.Node, bool, initial=True)
 
     @rule(i=Election.Node)
-    def wake(self, i):
+    def claim(self, i):
         self.is_elected[i] = True
 
     def is_leader(self, i):

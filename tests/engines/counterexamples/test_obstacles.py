@@ -40,7 +40,7 @@ class LateWatch(Election):
         self.phase[i] = "watching"
 
     @rule(i=Election.Node)
-    def wake(self, i):
+    def take_turn(self, i):
         when(self.phase[i] == "watching" and self.has_event[i])
         self.phase[i] = "holding"
 
@@ -379,7 +379,7 @@ class Handover(Election):
         self.leads[i] = False
 
     @rule(by=None)
-    def wake(self):
+    def take_turn(self):
         successor = self.successor
         if successor is not None:
             self.leads[successor] = True
