@@ -31,6 +31,7 @@ from conclave.semantics.compiler.methods import method_of, methods_of
 from conclave.semantics.compiler.records import missing_field
 from conclave.semantics.compiler.special_methods import as_builtin
 from conclave.semantics.compiler.symbolic_values import (
+    NOTHING,
     Aggregate,
     Alias,
     Box,
@@ -87,7 +88,7 @@ def attribute(evaluator: Evaluator, base: Any, name: str, node: Node) -> Any:
     if cls is not None and (name not in methods_of(content) or name in user_attributes(cls)):
         member = inspect.getattr_static(cls, name, _ABSENT)
         if member is _ABSENT:
-            raise missing_field(cls.__name__, name, field_names(cls), node)
+            return _read_missing(evaluator, cls, name, node)
         return _read_member(evaluator, member, name, evaluator.to_object(base, node), cls, node)
 
     if has_type(content, types.RecordType) and name != "copy":
@@ -176,6 +177,20 @@ class BoundProperty:
     """A property bound to an instance. Its getter is inlined at every read."""
 
     getter: Method
+
+
+def _read_missing(evaluator: Evaluator, cls: type, name: str, node: Node) -> Any:
+    """Raise for an attribute that a class lacks, or make it a model error if another class of message has it.
+
+    A handler of timestamps is compiled for each class by itself, also for one that never reaches this line.
+    """
+    from conclave.language.timestamps import alternatives_to
+
+    mistake = missing_field(cls.__name__, name, field_names(cls), node)
+    if not any(name in field_names(other) or hasattr(other, name) for other in alternatives_to(evaluator.model, cls)):
+        raise mistake
+    evaluator.check(evaluator.terms.false, mistake.problem, node)
+    return NOTHING
 
 
 def _read_member(evaluator: Evaluator, value: Any, name: str, instance: Any, cls: type, node: Node) -> Any:

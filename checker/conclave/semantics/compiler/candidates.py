@@ -65,7 +65,7 @@ def _candidates_of_links(model: Model, number: int, ranges: Sequence[Sequence[Ar
                     yield Candidate(number, (*ends, Argument(message_name, links.carries, message), *chosen), k)
             elif links.timestamps is not None:
                 places = range(links.capacity if links.overtakes else 1)
-                kinds = range(links.timestamps.kinds if rule.action is RuleAction.METHOD else 1)
+                kinds = range(len(links.timestamps.kinds) if rule.action is RuleAction.METHOD else 1)
                 for place, kind in product(places, kinds):
                     yield Candidate(number, (*ends, *chosen), place=place, kind=kind)
             elif links.overtakes and links.carries.size > 1:

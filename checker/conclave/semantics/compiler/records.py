@@ -14,6 +14,7 @@ from types import UnionType
 from typing import Any, get_args
 
 from conclave.base.annotations import signature_of
+from conclave.base.errors import ModelMistake
 from conclave.language.data import types
 from conclave.language.data.counters import counters_in
 from conclave.language.data.data_types import (
@@ -53,10 +54,9 @@ _COPY_HOOKS = [
 ]
 
 
-def missing_field(owner: str, name: str, names: tuple[str, ...], node: Node) -> Exception:
-    return node.would_raise(
-        f"{owner} has no field {name}{did_you_mean(name, names)}", f"its fields are {', '.join(names)}"
-    )
+def missing_field(owner: str, name: str, names: tuple[str, ...], node: Node) -> ModelMistake:
+    remedy = f"its fields are {', '.join(names)}" if names else "it has no fields"
+    return node.would_raise(f"{owner} has no field {name}{did_you_mean(name, names)}", remedy)
 
 
 def make_record(

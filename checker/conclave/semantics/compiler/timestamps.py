@@ -41,9 +41,10 @@ def guards_read_message(cells: Cells, links: Links, queue: int, guards: Sequence
     terms = cells.terms
     head = unpack(terms, links.carries, terms.item(cells.read(queue, set()), terms.int(0)))
     conditions = set()
-    for kind in range(links.timestamps.kinds):
+    for kind in range(len(links.timestamps.kinds)):
         is_taken = terms.or_(*(guard for own_kind, guard in guards if own_kind == kind))
-        conditions.add(substitute(terms, is_taken, {}, {_has_kind(terms, links.timestamps, head, kind): terms.true}))
+        known = dict.fromkeys(_tag_tests(terms, links.timestamps, head, kind), terms.true)
+        conditions.add(substitute(terms, is_taken, {}, known))
 
     read = {cells.cells[cell].variable for cell in cells_in(conditions)}
     reads_timestamp = not read.isdisjoint(links.timestamps.variables)
@@ -51,9 +52,12 @@ def guards_read_message(cells: Cells, links: Links, queue: int, guards: Sequence
 
 
 def _has_kind(terms: Terms, timestamps: Timestamps, message: Value, kind: int) -> Expr:
-    if timestamps.tag is None:
-        return terms.true
-    return terms.eq(terms.number(message.leaves[timestamps.tag]), terms.int(kind))
+    return terms.and_(*_tag_tests(terms, timestamps, message, kind))
+
+
+def _tag_tests(terms: Terms, timestamps: Timestamps, message: Value, kind: int) -> list[Expr]:
+    tags = timestamps.kinds[kind].tags
+    return [terms.eq(terms.number(message.leaves[leaf]), terms.int(value)) for leaf, value in tags]
 
 
 class LinkTimestamps:
@@ -97,8 +101,8 @@ class LinkTimestamps:
         timestamps = self._timestamps
         self._context.guard(_has_kind(terms, self._timestamps, bare, kind))
         leaves = [*bare.leaves]
-        if timestamps.tag is not None:
-            leaves[timestamps.tag] = terms.int(kind)
+        for tag, value in timestamps.kinds[kind].tags:
+            leaves[tag] = terms.int(value)
         for column in timestamps.columns:
             if column.kind == kind:
                 is_present = terms.truth(bare.leaves[column.leaf]) if column.zero else terms.true

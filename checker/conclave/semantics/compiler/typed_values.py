@@ -9,7 +9,7 @@ other way, from a Python constant to the kind of symbolic value that behaves lik
 from collections import Counter, OrderedDict
 from collections.abc import Callable, Collection, Sequence
 from enum import Enum
-from functools import lru_cache, reduce
+from functools import cache, lru_cache, reduce
 from itertools import combinations
 from numbers import Number
 from typing import Any
@@ -30,7 +30,7 @@ from conclave.language.data.data_types import (
 from conclave.language.data.types import FifoLeaf, ScalarLeaf, Type
 from conclave.semantics.compiler.kinds import cases_of, is_instance_type
 from conclave.semantics.compiler.symbolic_values import NONE, SET, Aggregate, Box, Opaque, Static, Value, from_cases
-from conclave.semantics.transitions.expr import Expr, Sort, Terms
+from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms
 
 _BOOL = types.BoolType()
 _enum_type: Callable[[Any], types.EnumType] = lru_cache(maxsize=1024)(types.EnumType)
@@ -208,8 +208,29 @@ def unwrap(terms: Terms, value: Value) -> tuple[Value, Expr]:
 
     # A scalar encodes None as 0, and every other value as its ordinal plus 1.
     present = terms.not_(terms.eq(value.leaf, terms.int(0)))
-    index = terms.narrow(terms.sub(value.leaf, terms.int(1)), 0, max(value.leaf.high, value_type.element_type.size) - 1)
+    leaf = value.leaf
+    if types.holds_instants(value_type):
+        # Zones follow each case of an instant, and None would decode to a time that none of them can hold.
+        leaf = _without_none(terms, leaf) or constant(terms, value_type, 0).leaf
+    index = terms.narrow(terms.sub(leaf, terms.int(1)), 0, max(leaf.high, value_type.element_type.size) - 1)
     return Value(value_type.element_type, (from_index(terms, value_type.element_type, index),)), present
+
+
+def _without_none(terms: Terms, leaf: Expr) -> Expr | None:
+    """Return an optional scalar with another of its cases in place of each constant None, if it has another."""
+
+    @cache
+    def pruned(expr: Expr) -> Expr | None:
+        if expr.op not in (Op.ITE, Op.PICK):
+            return None if expr is terms.int(0) else expr
+        choice, *branches = expr.args
+        other = next(filter(None, map(pruned, branches)), None)
+        if other is None:
+            return None
+        cases = [pruned(branch) or other for branch in branches]
+        return terms.ite(choice, *cases) if expr.op is Op.ITE else terms.pick(choice, cases)
+
+    return pruned(leaf)
 
 
 def field_of(value: Value, k: int) -> Value:
