@@ -59,6 +59,20 @@ INVARIANT = """
     def avoids{0}{1}{2}(self):
         return not (self.phase[0] == {0} and self.phase[1] == {1} and (self.heard[0] or self.heard[1]) == bool({2}))
 """
+LEASE = """
+    lease = Timer(most={length}, initial={length})
+
+    @rule
+    def renew(self):
+        when(self.lease > {margin} and self.phase[{node}] < 2)
+        self.lease = {length}
+        self.phase[{node}] += 1
+
+    @rule(prompt={prompt})
+    def expire(self):
+        when(self.lease == 0 and not self.heard[0])
+        self.heard[0] = True
+"""
 STATES = list(product(PHASES, PHASES, range(2)))
 
 
@@ -73,11 +87,17 @@ def race(random, states):
     return "".join([HEAD, *timeouts, RECEIVE, *reactions, *(INVARIANT.format(*state) for state in states)])
 
 
-def compare(seed, folder):
+def lease(random):
+    """Return further rules, which make time discrete."""
+    choices = {"length": [3, 4, 5], "margin": [0, 1], "node": [0, 1], "prompt": [True, True, False]}
+    return LEASE.format(**{name: random.choice(values) for name, values in choices.items()})
+
+
+def compare(seed, folder, has_lease=False):
     """Return how many borders the model's formulas have."""
     random = Random(seed)
     states = random.sample(STATES, 8)
-    (folder / f"race_{seed}.py").write_text(race(random, states))
+    (folder / f"race_{seed}.py").write_text(race(random, states) + (lease(random) if has_lease else ""))
     properties = ["avoids{}{}{}".format(*state) for state in states]
     words = f"race_{seed} n=2 slow_links=0 a=1..7 b=1..7 latency=0..3 {FAULTS[seed % len(FAULTS)]}"
     opened = Opened(words, properties, folder)
@@ -98,3 +118,8 @@ def compare(seed, folder):
 @batches(1, middle=6, full=66)
 def test_generated_races(seeds, tmp_path) -> None:
     assert sum(compare(seed, tmp_path) for seed in seeds) > len(seeds)
+
+
+@batches(1, middle=2, full=30)
+def test_generated_races_with_a_lease(seeds, tmp_path) -> None:
+    assert sum(compare(seed, tmp_path, has_lease=True) for seed in seeds) >= len(seeds)

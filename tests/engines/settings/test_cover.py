@@ -16,6 +16,7 @@ from conclave.engines.settings.confirmation import Region
 from conclave.engines.settings.cover import Cover
 from conclave.engines.settings.failover import longest_failover
 from conclave.engines.settings.formula import Condition, Cube
+from conclave.engines.settings.lattice import DENSE, Lattice
 from conclave.engines.settings.notation import clause_text, cube_text
 from conclave.engines.settings.oracle import Kind, Oracle, Part
 from conclave.engines.settings.polytope import Face, Point, Polytope, point_of, satisfies, setting_of
@@ -33,6 +34,7 @@ class Cells:
     unsafe: Sequence[Cube]
     noise: Sequence[Face] = ()
     directions: Sequence[int] = ()
+    lattice: Lattice = DENSE
     ctrl_c_after: int | None = None
     asked: list[Point] = field(default_factory=list)
 
@@ -53,6 +55,7 @@ class Cells:
 class Scripted:
     answer: Callable[..., tuple[Kind | None, list[Face]]]
     directions: Sequence[int] = ()
+    lattice: Lattice = DENSE
 
     def decide(self, point: Point, domain: Polytope) -> Part | None:
         kind, faces = self.answer(*setting_of(point))
@@ -131,14 +134,19 @@ def test_what_is_read_from_a_cover() -> None:
     assert [clause_text(clause, "ab") for clause in summary.safe.clauses] == ["a > 2 × b"]
     assert cover.shares()[Kind.SAFE] == pytest.approx(0.25, abs=0.01)
     assert [(one.safe, one.unsafe) for one in borders(summary, SQUARE, [1, 1], own)] == [((21, 10), (20, 10))]
-    assert [tuple(one or ()) for one in room(cover, own)] == [(20, 100, False, True), (0, 30, True, False)]
+    assert [tuple(one or ()) for one in room(summary.safe, SQUARE, own)] == [
+        (20, 100, False, True),
+        (0, 30, True, False),
+    ]
     assert polygons(summary.unsafe, SQUARE, own, (0, 1)) == [[(0, 0), (100, 50), (100, 100), (0, 100)]]
 
 
 def test_room_ends_at_a_single_unsafe_value() -> None:
     cover = covered(Cells([(Face((-40, 1, 0)), Face((40, -1, 0)))]))
-    assert room(cover, setting_of((1, 60, 10)))[0] == Interval(Fraction(40), Fraction(100), False, True)
-    assert room(cover, setting_of((1, 40, 10)))[1] is None
+    assert room(summarize(cover).safe, SQUARE, setting_of((1, 60, 10)))[0] == Interval(
+        Fraction(40), Fraction(100), False, True
+    )
+    assert room(summarize(cover).safe, SQUARE, setting_of((1, 40, 10)))[1] is None
 
 
 @pytest.mark.parametrize(("form", "has_one"), [((1, -3, 7), True), ((1, -2, 2), False)])

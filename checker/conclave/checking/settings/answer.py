@@ -23,7 +23,7 @@ from conclave.checking.settings.standstills import faces_against_standstills, ma
 from conclave.engines.settings.cover import Cover
 from conclave.engines.settings.failover import Failover, longest_failover
 from conclave.engines.settings.formula import Condition, Cube
-from conclave.engines.settings.notation import clause_text, cube_text, face_text
+from conclave.engines.settings.notation import clause_text, cube_text, face_text, lattice_texts
 from conclave.engines.settings.oracle import Kind
 from conclave.engines.settings.polytope import Face, point_of, satisfies, setting_of
 from conclave.engines.settings.samples import Interval, room
@@ -86,7 +86,11 @@ class _Answer:
             domain=parametric.domain,
             own=question.named(question.own),
             moved=question.moved,
-            requirements=tuple(face_text(face, self._names) for face in parametric.conditions),
+            requirements=(
+                *(face_text(face, self._names) for face in parametric.conditions),
+                *lattice_texts(parametric.lattice, self._names),
+            ),
+            lattice=parametric.lattice,
             notes=question.notes,
             warnings=tuple(warnings_of(parametric.model)),
         )
@@ -204,7 +208,8 @@ class _Answer:
             plural(len(self._cover.of_kind(Kind.UNSAFE)), "replayed run"),
             plural(checked, "spot check"),
         ]
-        intervals = zip(self._names, room(self._cover, self._question.own, self._time_passes), strict=True)
+        rooms = room(safe.restricted(self._time_passes), parametric.domain, self._question.own)
+        intervals = zip(self._names, rooms, strict=True)
         vacuous = (
             f"{one.property} is vacuous at a safe setting: {one.vacuous}" for one in proved.verdicts if one.vacuous
         )
@@ -227,7 +232,7 @@ class _Answer:
         # An outage may go on beyond a bound. And without a safe setting, no ◐ names the limit of a default stall.
         is_limited = self._oracle.horizon or (result.clauses is None and parametric.default_stall is not None)
         formula = None if is_limited else self._failover_formula(settings)
-        if formula is not None and (confirmed := checks.confirm_failover(formula, typical)):
+        if formula is not None and (confirmed := checks.confirm_failover(formula, settings, typical)):
             self._result = replace(result, failover=FailoverFormula(confirmed.text(self._names), confirmed.is_exact))
         elif result.clauses is not None:
             command = self._question.command_at(typical, "recovery")

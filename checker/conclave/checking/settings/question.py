@@ -13,6 +13,8 @@ from conclave.base.exact import as_fraction, exact
 from conclave.base.open_time import CannotOpen, TooWide
 from conclave.checking.settings.opening import open_around, open_model
 from conclave.checking.settings.ranges import Box, Commands
+from conclave.engines.settings.confirmation import existing_point
+from conclave.engines.settings.notation import lattice_texts
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.engines.settings.polytope import Setting, point_of, setting_of
 from conclave.engines.settings.samples import round_setting
@@ -21,7 +23,6 @@ from conclave.language.parameter_text import instantiate, parse_parameters, show
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import Scope
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION, has_durations
-from conclave.language.timeouts.waits import has_phases
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.outage import TIME_LIMIT
 
@@ -99,18 +100,35 @@ def open_question(request: Request, box: Box) -> Question:
     names = parametric.names
     own = tuple(as_fraction(model.parameters[name]) for name in names)
     wanted = [_default(type(model), name) for name in names] if box else own
-    step = _coarsest_step([*own, *(end for ends in parametric.ranges.values() for end in ends)])
-    precisions = [Fraction(1)] if has_phases(model) else [step / factor for factor in _REFINEMENTS]
-    steps = [[precision] * len(names) for precision in precisions]
-    if point_of(own) not in parametric.domain:
-        valid = [round_setting(parametric.domain, precision, own) for precision in steps]
-        own = next(filter(None, valid), setting_of(parametric.domain.corners[0]))
+    steps = _precisions(parametric, own)
+    own = _nearest_valid(parametric, steps, own)
     moved = tuple(name for name, value, default in zip(names, own, wanted, strict=True) if value != default)
 
     fixed = {name: text for name, text in shown_parameters(model).items() if name not in names}
     notes = [f"{name} keeps its value: {refusal}" for name, refusal in refusals.items()]
     notes += [f"{name} has no effect in this configuration" for name in parametric.unused]
     return Question(request, parametric, Commands(request.name, fixed), own, moved, steps, tuple(notes))
+
+
+def _precisions(parametric: ParametricAutomaton, own: Setting) -> list[list[Fraction]]:
+    if parametric.lattice.steps:
+        return [[*map(Fraction, parametric.lattice.steps)]]
+    step = _coarsest_step([*own, *(end for ends in parametric.ranges.values() for end in ends)])
+    return [[step / factor] * len(own) for factor in _REFINEMENTS]
+
+
+def _nearest_valid(parametric: ParametricAutomaton, precisions: list[list[Fraction]], wanted: Setting) -> Setting:
+    domain = parametric.domain
+    if point_of(wanted) in domain and point_of(wanted) in parametric.lattice:
+        return wanted
+    for steps in precisions:
+        if setting := round_setting(domain, steps, wanted):
+            return setting
+    point = existing_point(domain, parametric.lattice)
+    if point is None:
+        needed = " and ".join(lattice_texts(parametric.lattice, parametric.names))
+        raise UsageError(f"these ranges have no valid setting in which {needed}: widen them")
+    return setting_of(point)
 
 
 def _invariants(request: Request) -> tuple[str, ...]:

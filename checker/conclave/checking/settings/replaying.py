@@ -14,7 +14,7 @@ from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.settings.oracle import Kind, Part
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.engines.settings.paths import TimedPath
-from conclave.engines.settings.polytope import Point, Polytope, Setting
+from conclave.engines.settings.polytope import Point, Polytope, Setting, setting_of
 from conclave.engines.settings.samples import round_setting
 from conclave.engines.settings.zone_oracle import ZoneOracle
 from conclave.engines.zones.space import ZoneSpace
@@ -52,6 +52,7 @@ class ReplayingOracle:
         self._memory = question.request.memory // 3  # for the locations, a search, and an ordinary check
         self.parametric = question.parametric
         self.directions = self.parametric.directions
+        self.lattice = self.parametric.lattice
         self.horizon: list[Limit] = []
         """The bounds that may have cut off a step of a proof."""
         self.obstacles: list[str] = []
@@ -132,7 +133,11 @@ class ReplayingOracle:
         return None
 
     def _models_in(self, part: Part) -> Iterator[tuple[Setting, Model]]:
-        """Yield models with ever shorter ticks, since each strict guard on the path needs one."""
+        """Yield models with ever shorter ticks, since each strict guard on the path needs one in dense time."""
+        if self.lattice.steps:
+            whole = round_setting(part.region, self.lattice.steps, self._question.own) or setting_of(part.point)
+            yield whole, self.parametric.model_at(whole)
+            return
         for steps in self._question.steps:
             if setting := round_setting(part.region, steps, self._question.own):
                 model = self.parametric.model_at(setting)

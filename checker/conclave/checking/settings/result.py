@@ -10,6 +10,7 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import UsageError
 from conclave.base.exact import as_fraction
 from conclave.checking.settings.ranges import box_text, setting_text
+from conclave.engines.settings.lattice import DENSE, Lattice
 from conclave.engines.settings.polytope import Face, Polytope, point_of, satisfies
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.parameter_text import format_title
@@ -100,6 +101,7 @@ class SafeSettings:
     cause: Cause | None = None
     notes: tuple[str, ...] = ()
     warnings: tuple[ModelWarning, ...] = ()
+    lattice: Lattice = DENSE
 
     @property
     def title(self) -> str:
@@ -124,7 +126,7 @@ class SafeSettings:
         if strangers := values.keys() - self.box.keys():
             raise UsageError(f"{min(strangers)} has no range; the open parameters are {', '.join(self.box)}")
         point = point_of([as_fraction(values.get(name, self.own[name])) for name in self.box])
-        if point not in self.domain:
+        if point not in self.domain or point not in self.lattice:
             return Outcome.UNKNOWN
         truths = (any(satisfies(point, [face]) for face in clause.faces) for clause in self.clauses or ())
         if self.clauses is not None and all(truths):

@@ -81,10 +81,20 @@ class SpotChecks:
         is_violated = any(verdict.outcome is Outcome.VIOLATED for verdict in run_engine(request, AUTO).verdicts)
         return question.commands.at(values, request.properties) if is_violated else None
 
-    def confirm_failover(self, formula: Failover, setting: Setting) -> Failover | None:
+    def confirm_failover(self, formula: Failover, region: Condition, typical: Setting) -> Failover | None:
+        """Check each term of the formula at a setting of the region where it gives the value."""
+        regimes = (Condition((*region.clauses, *regime.clauses)) for regime in formula.regimes())
+        for setting in [*filter(None, map(self.setting_within, regimes))] or [typical]:
+            confirmed = self._confirm_failover_at(formula, setting)
+            if confirmed is None:
+                return None
+            formula = confirmed
+        return formula
+
+    def _confirm_failover_at(self, formula: Failover, setting: Setting) -> Failover | None:
         """Return the formula if ``conclave run`` prints its value, and as an upper bound if that prints less.
 
-        A clock that shows whole units may not attain the supremum. A time that leaves out ties is another figure.
+        Ticks may not attain a supremum of dense time. A time that leaves out ties is another figure.
         """
         request = self._request_at(setting)
         deadline = share_of(request.deadline, _SHARE_OF_EXACT_FAILOVER if formula.is_exact else _SHARE_OF_BOUND)

@@ -20,6 +20,7 @@ from numpy.typing import NDArray
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, check_deadlines, deadline_scope, interruptible
 from conclave.base.errors import InternalError
+from conclave.engines.settings.confirmation import Region, existing_point
 from conclave.engines.settings.formula import Condition, Cube, complexity, separate, split
 from conclave.engines.settings.oracle import Kind, Oracle, Part
 from conclave.engines.settings.polytope import Face, Point, Polytope, Setting, dot, point_of, reduced, satisfies
@@ -56,6 +57,7 @@ class Cover:
     def __init__(self, oracle: Oracle, domain: Polytope, leanings: Sequence[int] | None = None) -> None:
         self.oracle = oracle
         self.domain = domain
+        self.lattice = oracle.lattice
         self.parts: list[Part] = []
         self.cubes: dict[Part, Cube] = {}
         """The faces that cut each part from the domain."""
@@ -84,7 +86,16 @@ class Cover:
 
     @cached_property
     def sample(self) -> Sample:
-        return Sample(self.domain)
+        return Sample(self.domain, self.lattice)
+
+    def region(self, *formulas: str) -> Region:
+        """Return the settings of the domain that satisfy the formulas, for Z3."""
+        return Region(self.domain, *formulas, lattice=self.lattice)
+
+    def occupied(self, pieces: Iterable[Polytope]) -> list[Polytope]:
+        """Return the pieces that have a setting, trimmed to the lattice."""
+        trimmed = filter(None, map(self.lattice.trimmed, pieces))
+        return [piece for piece in trimmed if not self.lattice.steps or existing_point(piece, self.lattice)]
 
     def shares(self) -> dict[Kind, float]:
         """Estimate each kind's share of the domain. Undecided settings count as unknown."""
@@ -99,7 +110,7 @@ class Cover:
     def run(self, deadline: Deadline, start: Setting | None = None) -> None:
         """Cover the domain, beginning at ``start``. Return early if the time ends or the user interrupts."""
         with self.until(deadline):
-            if start is not None and point_of(start) in self.domain:
+            if start is not None and point_of(start) in self.domain and point_of(start) in self.lattice:
                 self.start = point_of(start)
                 self.decide(self.start)
             if deadline.seconds is not None:
@@ -144,13 +155,13 @@ class Cover:
 
     def ranked(self, faces: Iterable[Face]) -> list[Face]:
         """Sort the faces of runs: first those that a tile touches from the other side, and then the simple ones."""
-        touched = {face.opposite for cube in self.cubes_of(Kind.SAFE) for face in cube}
+        touched = {self.lattice.tightened(face.opposite) for cube in self.cubes_of(Kind.SAFE) for face in cube}
         return sorted(set(faces), key=lambda face: (face not in touched, complexity(face), face))
 
     def fill(self, pieces: Iterable[Polytope], max_runs: float = inf, max_parts: float = inf) -> list[Polytope]:
         """Decide the pieces until there are so many new runs or parts, and return the pieces that are left."""
         arrival = count()
-        waiting = sorted((-spread(piece), next(arrival), piece) for piece in pieces)
+        waiting = sorted((-spread(piece), next(arrival), piece) for piece in self.occupied(pieces))
         skipped = []
         runs = parts = skips_in_a_row = 0
         while waiting and runs < max_runs and parts < max_parts and skips_in_a_row < _SKIPS_IN_A_ROW:
@@ -167,7 +178,7 @@ class Cover:
                 skips_in_a_row = 0
                 parts += 1
                 runs += part.kind is Kind.UNSAFE
-            for rest in piece.minus(self.cubes[part]):
+            for rest in self.occupied(piece.minus(self.cubes[part])):
                 heapq.heappush(waiting, (-spread(rest), next(arrival), rest))
         return skipped + [piece for _, _, piece in waiting]
 
@@ -177,6 +188,11 @@ class Cover:
         return self._known_part(piece, point) or self.decide(point)
 
     def _choose(self, piece: Polytope, leanings: Sequence[int]) -> Point:
+        point = existing_point(piece, self.lattice, self._inner_point(piece, leanings))
+        assert point is not None, "the piece has no setting"
+        return point
+
+    def _inner_point(self, piece: Polytope, leanings: Sequence[int]) -> Point:
         """Return a point in the relative interior of the piece, close to the border that it leans to."""
         scale = max(corner[0] for corner in piece.corners)
         weights = [self._random.randrange(500, 1000) * (scale // corner[0]) * 256 for corner in piece.corners]
@@ -219,8 +235,17 @@ class Cover:
             for axis, sign in enumerate(self.oracle.directions, 1):
                 if sign:
                     part = replace(part, region=extended(part.region, self.domain, axis, -sign))
+        part = self._trimmed(part)
         self._record(part)
         return part
+
+    def _trimmed(self, part: Part) -> Part:
+        """Move the faces of a part to its outermost settings, so that no formula depends on what lies between."""
+        if not self.lattice.steps:
+            return part
+        region = self.domain.meet(map(self.lattice.tightened, part.faces_within(self.domain)))
+        assert region is not None
+        return replace(part, region=region)
 
     def _record(self, part: Part) -> None:
         # If the faces with monotonic parameters cut last, more pieces reach to the harsh end of their ranges.

@@ -6,15 +6,16 @@ reaches and those that none does. If that border has too many faces, a single fo
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from fractions import Fraction
+from math import ceil
 from typing import NamedTuple
 
 from conclave.base.deadline import Cause, Deadline
 from conclave.base.form_text import form_text
-from conclave.base.open_time import LinearForm, value_at
-from conclave.engines.settings.confirmation import Region, in_any, in_none
+from conclave.base.open_time import LinearForm, difference, value_at
+from conclave.engines.settings.confirmation import in_any, in_none
 from conclave.engines.settings.cover import Cover, extended
 from conclave.engines.settings.formula import Condition, Cube, complexity, separate
 from conclave.engines.settings.notation import cube_text
@@ -48,6 +49,10 @@ class Case(NamedTuple):
         guard = (Face(form[:-1], is_strict) for form, is_strict in cube if not form[-1])
         return cls(tuple(_solved(face) for face in cube if face.form[-1]), tuple(guard))
 
+    def reaching(self, time: LinearForm) -> Cube:
+        """Return the settings at which the case applies, and is at least so long."""
+        return *self.guard, *(Face.of(difference(duration, time)) for duration in self.durations)
+
     def text(self, names: Sequence[str]) -> str:
         minimum = _call_text("min", [form_text(duration, names) for duration in self.durations])
         return f"{minimum} if {cube_text(self.guard, names)}" if self.guard else minimum
@@ -66,6 +71,14 @@ class Failover:
         cases = (case for case in self.cases if satisfies(point_of(setting), case.guard))
         return max(min(value_at(duration, setting) for duration in case.durations) for case in cases)
 
+    def regimes(self) -> Iterator[Condition]:
+        """Yield for each duration the settings at which it alone gives the value."""
+        for case in self.cases:
+            for duration in case.durations:
+                is_least = (Face.of(difference(other, duration), True) for other in case.durations if other != duration)
+                rivals = (other.reaching(duration) for other in self.cases if other is not case)
+                yield Condition.outside(rivals).restricted([*case.guard, *is_least])
+
     def text(self, names: Sequence[str]) -> str:
         return _call_text("max", [case.text(names) for case in self.cases])
 
@@ -74,7 +87,9 @@ def longest_failover(
     oracle: Oracle, domain: Polytope, safe: Condition, highest_limit: Fraction | int, deadline: Deadline
 ) -> Failover | None:
     """Return a formula for the ``safe`` settings, or None if no short one below the highest limit is proved."""
-    search = _LimitSearch(oracle, domain, safe, Fraction(highest_limit))
+    search = _LimitSearch(
+        oracle, domain, safe, Fraction(ceil(highest_limit) if oracle.lattice.steps else highest_limit)
+    )
     if not search.pieces:
         return None
     remaining = deadline.remaining
@@ -97,12 +112,12 @@ class _LimitSearch:
         self.prism = domain.with_range(0, highest)
         self.at_highest = Face.of([-highest, *(0 for _ in domain.axes), 1])
         self.excluded = [tuple(Face((*form, 0), is_strict) for form, is_strict in cube) for cube in safe.excluded]
-        self.pieces = Condition.outside(self.excluded).pieces(self.prism)
         # From above, a proof leads straight to the border. From below, each run is only a little longer than the last.
         self.cover = Cover(oracle, self.prism, leanings=[*oracle.directions[:-1], 1])
+        self.pieces = self.cover.occupied(Condition.outside(self.excluded).pieces(self.prism))
 
     def _within_pieces(self, cubes: Sequence[Cube]) -> list[Polytope]:
-        return [region for cube in cubes for piece in self.pieces if (region := piece.meet(cube))]
+        return self.cover.occupied(region for cube in cubes for piece in self.pieces if (region := piece.meet(cube)))
 
     def _runs(self) -> list[Cube]:
         """Return the settings of each run, with all lower limits."""
@@ -131,7 +146,7 @@ class _LimitSearch:
 
     def _result(self, cubes: Sequence[Cube], is_exact: bool) -> Failover:
         """Have Z3 confirm that no run reaches a limit outside the cubes, and if exact, that runs reach all others."""
-        region = Region(self.prism, in_none(self.excluded))
+        region = self.cover.region(in_none(self.excluded))
         reached = cubes if is_exact else ()
         region.confirm(Condition.outside(cubes), reached, self.cover.cubes_of(Kind.SAFE), self._runs())
         assert region.excludes(in_any(cubes), in_any([(self.at_highest,)]))
@@ -145,7 +160,8 @@ class _LimitSearch:
         """Return whether at some setting, each case is negative or does not apply."""
         closed = [tuple(Face(face.form) if face.form[-1] else face for face in cube) for cube in cubes]
         at_zero = Face.of([*(0 for _ in self.prism.axes), -1])
-        return bool(Condition.outside([*self.excluded, *closed]).restricted([at_zero]).pieces(self.prism))
+        uncovered = Condition.outside([*self.excluded, *closed]).restricted([at_zero])
+        return bool(self.cover.occupied(uncovered.pieces(self.prism)))
 
     def exact(self, max_runs: int) -> Failover | None:
         """Return the border, if so many further runs complete it and it is short."""
@@ -170,7 +186,9 @@ class _LimitSearch:
 
     def _lowest_ceiling(self) -> Face | None:
         """Return the known bound on the limit that no run exceeds, and that is lowest on average."""
-        faces = [face.opposite for cube in self.cover.cubes_of(Kind.SAFE) for face in cube]
+        faces = [
+            self.cover.lattice.tightened(face.opposite) for cube in self.cover.cubes_of(Kind.SAFE) for face in cube
+        ]
         faces += [face for cube in self.cover.cubes_of(Kind.UNSAFE) for face in cube]
         runs = self._within_pieces(self.cover.cubes_of(Kind.UNSAFE))
         settings = {setting_of(corner)[:-1] for piece in self.pieces for corner in piece.corners}

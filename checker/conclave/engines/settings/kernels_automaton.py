@@ -8,7 +8,6 @@ one kind of obligation: that these are disabled.
 from __future__ import annotations
 
 from conclave.engines.settings.kernels_bounds import (
-    BELOW_ZERO,
     MAX_NUMBER,
     NO_BOUND,
     BoundTable,
@@ -78,6 +77,7 @@ class OpenAutomaton(Struct):
     awaits_deadline: Bytes  # by slot: whether a guard waits for U, whatever L is
     coded: Ints  # by code: its bound
     unit: int  # the bound "<= 1"
+    before: int  # turns "<= c" into "before c" if it is added: "<= -1" in discrete time, and else "< 0"
     outage_limit: int  # a bound; NO_BOUND if outages do not count
 
     opened: Longs  # by the number of a location: its ``OpenLocation``, or 0
@@ -160,7 +160,7 @@ def add_transition(automaton: OpenAutomaton, source: OpenLocation, leads: int) -
 
 @kernel
 def add_guard(automaton: OpenAutomaton, transition: Transition) -> None:
-    """Give a transition the guard of its label. An upper bound of one tick less than c stands for "< c"."""
+    """Give a transition the guard of its label. An upper bound of one tick less than c stands for "before c"."""
     space = automaton.space
     source = transition.source
     location = source.location
@@ -179,7 +179,7 @@ def add_guard(automaton: OpenAutomaton, transition: Transition) -> None:
 
 @kernel
 def add_upper_bound(automaton: OpenAutomaton, transition: Transition, clock: int, bound: int) -> None:
-    """Add v[clock] < bound to a guard. Only a phase can get two such bounds, and those are constants."""
+    """Let a guard hold only before a clock reaches a bound. Only a phase can get two, and those are constants."""
     if bound == NO_BOUND:
         return
     if transition.uppers == 1:
@@ -187,7 +187,7 @@ def add_upper_bound(automaton: OpenAutomaton, transition: Transition, clock: int
         transition.upper = Ints(new_record(automaton, 4 * transition.uppers))
         for other in range(1, transition.uppers):
             transition.upper[other] = NO_BOUND
-    transition.upper[clock] = tighter_bound(automaton.table, transition.upper[clock], bound, BELOW_ZERO)
+    transition.upper[clock] = tighter_bound(automaton.table, transition.upper[clock], bound, automaton.before)
 
 
 @kernel

@@ -16,7 +16,7 @@ transitions without a target, so they are disabled.
 
 The values at the searched setting only guide the choices. So the argument needs neither canonical DBMs nor a correct
 search. It does need locations and edges that are the same at all settings, and durations that are not negative.
-A run in ticks of any length is also one in dense time.
+A run in ticks is also one in dense time.
 """
 
 from __future__ import annotations

@@ -8,6 +8,7 @@ from math import gcd
 
 from conclave.base.form_text import form_text
 from conclave.engines.settings.formula import Clause, Cube
+from conclave.engines.settings.lattice import Lattice
 from conclave.engines.settings.polytope import Face
 
 _MIRRORED = {">": "<", "≥": "≤", "=": "=", "≠": "≠"}
@@ -51,3 +52,9 @@ def clause_text(clause: Clause, names: Sequence[str]) -> str:
 
 def cube_text(cube: Cube, names: Sequence[str]) -> str:
     return " and ".join(_comparisons(cube, names, is_clause=False)) or "true"
+
+
+def lattice_texts(lattice: Lattice, names: Sequence[str]) -> list[str]:
+    """Return the conditions under which a setting exists."""
+    multiples = [f"{names[k]} is a multiple of {step}" for k, step in enumerate(lattice.steps) if step > 1]
+    return ["all values are whole", *multiples] if 1 in lattice.steps else multiples

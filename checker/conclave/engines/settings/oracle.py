@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from enum import Enum
 from typing import Any, Protocol
 
+from conclave.engines.settings.lattice import Lattice
 from conclave.engines.settings.polytope import Face, Point, Polytope
 
 
@@ -41,6 +42,10 @@ class Oracle(Protocol):
     @property
     def directions(self) -> Sequence[int]:
         """For each parameter, 1 if a higher value keeps all runs, -1 if a lower one does, and otherwise 0."""
+
+    @property
+    def lattice(self) -> Lattice:
+        """The settings that exist. A part says nothing about its other points."""
 
     def decide(self, point: Point, domain: Polytope) -> Part | None:
         """Search at a point of the domain. Return None if this search is too large, though others may not be.

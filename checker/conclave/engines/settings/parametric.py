@@ -9,11 +9,14 @@ from contextlib import contextmanager
 from dataclasses import replace
 from fractions import Fraction
 from functools import cached_property
+from math import lcm
 from typing import Any
 
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import as_fraction
+from conclave.base.form_text import form_text
 from conclave.base.open_time import CannotOpen, ChangesInBox, LinearForm, NeedsValue, OpenBox, Ranges, TooWide, value_at
+from conclave.engines.settings.lattice import DENSE, Lattice
 from conclave.engines.settings.polytope import Face, Polytope
 from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.space import ZoneSpace
@@ -38,7 +41,7 @@ class ParametricAutomaton:
     """The automaton of a model for all settings in a box.
 
     In ``automaton``, each L bound, deadline and lower guard is an index into ``forms``. An upper guard v stands for
-    x < forms[v + 1]. Only the slots of phases have plain numbers.
+    "before forms[v + 1]", as ``Bound`` defines it. Only the slots of phases have plain numbers.
     """
 
     def __init__(self, model: Model, ranges: Ranges, properties: Sequence[Property]) -> None:
@@ -65,6 +68,7 @@ class ParametricAutomaton:
         self.forms = clock.forms
         self.default_stall = clock.default_stall if self.automaton.clocks.stalls or clock.pauses else None
         self._compare_with_own_durations()
+        self.lattice = self._whole_settings() if self.automaton.is_discrete else DENSE
 
     @cached_property
     def conditions(self) -> list[Face]:
@@ -88,9 +92,9 @@ class ParametricAutomaton:
 
         A run stays one if the range of a timer widens. The latency and the length of a stall are only upper limits,
         too: with a longer latency, the same run needs its stall later, or not at all. So the model must not see
-        its stalls.
+        its stalls. And time must be dense, since a tile may end between two whole settings, where no stall can begin.
         """
-        if self.automaton.clocks.stalls and self.control.inspected_networks:
+        if self.automaton.clocks.stalls and (self.control.inspected_networks or self.automaton.is_discrete):
             return (0,) * len(self.names)
         return tuple(map(self._direction, range(1, len(self.names) + 1)))
 
@@ -140,6 +144,16 @@ class ParametricAutomaton:
         if self.automaton.clocks.stalls:
             durations.add(Duration(0, clock.longest_stall))
         return sorted(durations)
+
+    def _whole_settings(self) -> Lattice:
+        """Return the whole settings at which each term of each duration is whole."""
+        forms = [self.forms[code] for duration in self._durations for code in duration]
+        for form in forms:
+            if form[0].denominator != 1:
+                problem = f"clocks show whole units, but the duration {form_text(form, self.names)} adds a fraction"
+                raise CannotOpen(self._box.names_in(form), problem)
+        axes = range(1, len(self.names) + 1)
+        return Lattice(tuple(lcm(*(form[axis].denominator for form in forms)) for axis in axes))
 
     def _compare_with_own_durations(self) -> None:
         """Refuse a duration that tells an open time from a number, as by its type. No operation shows that."""

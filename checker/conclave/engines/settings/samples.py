@@ -9,8 +9,7 @@ from math import atan2, floor
 from statistics import mean
 from typing import NamedTuple
 
-from conclave.engines.settings.cover import Cover
-from conclave.engines.settings.oracle import Kind
+from conclave.engines.settings.formula import Condition
 from conclave.engines.settings.polytope import Face, Polytope, Setting, point_of, setting_of
 from conclave.engines.settings.summary import Summary
 
@@ -132,16 +131,16 @@ class Interval(NamedTuple):
         return self.includes_high if value == self.high else self.low < value < self.high
 
 
-def room(cover: Cover, setting: Setting, within: Sequence[Face] = ()) -> list[Interval | None]:
-    """Return for each parameter the proved interval around its value, or else the nearest, if it alone changes."""
-    tiles = [(*cube, *within) for cube in cover.cubes_of(Kind.SAFE)]
+def room(safe: Condition, domain: Polytope, setting: Setting) -> list[Interval | None]:
+    """Return for each parameter the safe interval around its value, or else the nearest, if it alone changes."""
+    pieces = [piece.faces for piece in safe.pieces(domain)]
 
     def nearest(axis: int) -> Interval | None:
         value = setting[axis - 1]
-        intervals = _merged(_sections(tiles, cover.domain, setting, [axis]))
+        intervals = _merged(_sections(pieces, domain, setting, [axis]))
         return min(intervals, key=lambda interval: max(interval.low - value, value - interval.high), default=None)
 
-    return [nearest(axis) for axis in cover.domain.axes]
+    return [nearest(axis) for axis in domain.axes]
 
 
 def _merged(segments: Iterable[Polytope]) -> list[Interval]:

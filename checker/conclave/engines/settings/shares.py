@@ -10,6 +10,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.engines.settings.formula import Cube
+from conclave.engines.settings.lattice import Lattice
 from conclave.engines.settings.polytope import Face, Point, Polytope
 
 _SAMPLE_SIZE = 20_000
@@ -32,10 +33,12 @@ def spread(polytope: Polytope) -> float:
 class Sample:
     """Uniform random points of a domain, the same each time. A set of them is an integer with a bit for each."""
 
-    def __init__(self, domain: Polytope) -> None:
+    def __init__(self, domain: Polytope, lattice: Lattice) -> None:
         random = np.random.default_rng(0)
         corners = as_floats(domain.corners)
         points = random.uniform(corners.min(axis=0), corners.max(axis=0), (_SAMPLE_SIZE, corners.shape[1]))
+        if lattice.steps:
+            points[:, 1:] = np.round(points[:, 1:] / lattice.steps) * lattice.steps
         forms = np.array([face.form for face in domain.faces], float)
         self._points = points[(points @ forms.T >= -1e-9).all(axis=1)]
         if not len(self._points):  # the domain is too thin to be hit
@@ -45,7 +48,8 @@ class Sample:
     def _satisfying(self, face: Face) -> int:
         if face not in self._by_face:
             values = self._points @ np.array(face.form, float)
-            self._by_face[face] = int.from_bytes(np.packbits(values >= 0, bitorder="little").tobytes(), "little")
+            are_inside = values > 0 if face.is_strict else values >= 0
+            self._by_face[face] = int.from_bytes(np.packbits(are_inside, bitorder="little").tobytes(), "little")
         return self._by_face[face]
 
     def inside(self, cube: Cube) -> int:

@@ -7,7 +7,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 
 from conclave.base.deadline import Deadline, OutOfTime, deadline_scope
-from conclave.engines.settings.confirmation import Region, in_any, in_none
+from conclave.engines.settings.confirmation import in_any, in_none
 from conclave.engines.settings.cover import NOT_SAFE, Cover
 from conclave.engines.settings.formula import Condition, Cube, complexity, fewest_faces, is_covered
 from conclave.engines.settings.oracle import Kind, Part
@@ -33,7 +33,7 @@ def summarize(cover: Cover) -> Summary:
     """Return the exact formula if runs and tiles cover the domain, and otherwise a short subset of each."""
     tiles = cover.cubes_of(Kind.SAFE)
     runs = cover.cubes_of(Kind.UNSAFE)
-    domain = Region(cover.domain)
+    domain = cover.region()
     is_exact = cover.is_complete and (len(tiles + runs) == len(cover.parts) or domain.excludes(in_none(tiles + runs)))
     if is_exact:
         safe = cover.separating_condition(Kind.UNSAFE)
@@ -41,6 +41,8 @@ def summarize(cover: Cover) -> Summary:
     else:
         safe = _sufficient_condition(cover)
         unsafe = tuple(_large_cubes(cover, Kind.UNSAFE))
+    safe = Condition.outside(map(cover.lattice.with_round_numbers, safe.excluded))
+    unsafe = tuple(map(cover.lattice.with_round_numbers, unsafe))
     domain.confirm(safe, unsafe, tiles, runs)
     return Summary(safe, unsafe, is_exact)
 
@@ -72,7 +74,7 @@ def _sufficient_condition(cover: Cover) -> Condition:
     proved = [Condition.inside(cube) for cube in _large_cubes(cover, Kind.SAFE)]
     with _optional(Deadline(_SECONDS_TO_SIMPLIFY)):
         conjecture = cover.separating_condition(*NOT_SAFE)
-        unproved = Region(cover.domain, in_none(cover.cubes_of(Kind.SAFE)))
+        unproved = cover.region(in_none(cover.cubes_of(Kind.SAFE)))
         if is_short(conjecture) and unproved.excludes(in_none(conjecture.excluded)):
             proved.append(conjecture)
     return max(proved, key=merit)
@@ -85,7 +87,7 @@ def _large_cubes(cover: Cover, kind: Kind) -> list[Cube]:
         return []
 
     sample = cover.sample
-    outside = Region(cover.domain, in_none(cover.cubes_of(kind)))
+    outside = cover.region(in_none(cover.cubes_of(kind)))
     decided = sample.inside_any(cover.cubes_of(kind))
     faces = sorted({face for cube in cover.cubes_of(kind) for face in cube}, key=lambda face: (complexity(face), face))
     weakest_first = sorted(faces, key=lambda face: (decided & ~sample.inside((face,))).bit_count())

@@ -29,7 +29,7 @@ from conclave.engines.settings.kernels_automaton import (
     OpenLocation,
     Transition,
 )
-from conclave.engines.settings.kernels_bounds import BOUND_BUCKETS, MAX_NUMBER, NO_BOUND, BoundTable
+from conclave.engines.settings.kernels_bounds import BELOW_ZERO, BOUND_BUCKETS, MAX_NUMBER, NO_BOUND, BoundTable
 from conclave.engines.settings.kernels_search import OpenSearch, OpenZone
 from conclave.engines.settings.kernels_tile import Derivation, Tiling
 from conclave.engines.settings.machine_code import settings_kernels
@@ -89,6 +89,7 @@ class ZoneOracle:
         asks_failover: bool = False,
     ) -> None:
         self.directions = [*parametric.directions]
+        self.lattice = parametric.lattice
         self._space = space
         self._turn = threshold(_FIRST_TURN, low=100)
         self._asks_failover = asks_failover
@@ -97,9 +98,11 @@ class ZoneOracle:
 
         zeros = [Fraction(0)] * len(parametric.names)
         self._code_of_unit = len(parametric.forms)
-        forms = [*parametric.forms, (Fraction(1), *zeros)]
+        self._code_of_minus_unit = self._code_of_unit + 1
+        forms = [*parametric.forms, (Fraction(1), *zeros), (Fraction(-1), *zeros)]
         if asks_failover:
             self.directions.append(-1)
+            self.lattice = self.lattice.with_time()
             forms = [(*form, Fraction(0)) for form in forms]
             forms.append((Fraction(0), *zeros, Fraction(1)))
         self._scale = lcm(*(factor.denominator for form in forms for factor in form))
@@ -167,6 +170,7 @@ class ZoneOracle:
         self._is_demanded[: self._table.count] = False
         self._kernels.reset_bounds(self._table, np.array(self._forms), np.array(values), len(values), coded)
         self._search.set(free=self._base, work=0, has_hulls=has_hulls, unit=coded[self._code_of_unit])
+        self._search.before = coded[self._code_of_minus_unit] if self._space.automaton.is_discrete else BELOW_ZERO
         self._search.outage_limit = coded[-1] if self._asks_failover else NO_BOUND
         self._kernels.begin_search(self._search, self._initial, self._initial.size)
         return self._finish(self._kernels.continue_search, self._search, max_work)

@@ -47,7 +47,11 @@ class Kind(Enum):
 
 
 class Bound(NamedTuple):
-    """A clock constraint: x >= ticks, or x <= ticks, for the oldest clock x of a slot. An empty slot satisfies it."""
+    """A clock constraint: x >= ticks, or x <= ticks, for the oldest clock x of a slot. An empty slot satisfies it.
+
+    Each upper bound is one tick before some time c. If ``Automaton.is_discrete``, that tick is one unit of the model.
+    Otherwise it may be arbitrarily short, and the bound means x < c.
+    """
 
     slot: Slot
     ticks: Expr
@@ -119,6 +123,11 @@ class Automaton:
             cut_off=(),
         )
 
+    @property
+    def is_discrete(self) -> bool:
+        """Whether steps happen only at whole times, because the model reads clocks that show whole units."""
+        return self.phases is not None
+
     def guard_of(self, move: Move) -> tuple[Bound, ...]:
         """Return the whole clock guard of a move. A crossing comes before all other moves of its instant."""
         return move.bounds if move.kind is Kind.CROSSING else (*move.bounds, *self._before_cuts.values())
@@ -178,7 +187,7 @@ class Automaton:
             elif self.timing.released_by(rule) is not None:
                 (stall,) = (slot for cell, slot in self.clocks.stalls.items() if cell in step.own_updates)
                 self._ended_by_step.add(stall)
-                before_deadline = Bound(stall, terms.sub(stall.invariant, terms.int(1)), is_upper=True)
+                before_deadline = Bound(stall, self._tick_before(stall.invariant), is_upper=True)
                 yield move._replace(bounds=(before_deadline,))
             elif self.is_unsent(move):
                 yield move._replace(instance=self._unsent(step))
@@ -215,7 +224,7 @@ class Automaton:
             return
         slot = self.clocks.timers[timer]
         if rule.expiry is Expiry.EARLY:
-            yield Bound(slot, terms.sub(slot.l_bound, terms.int(1)), is_upper=True)
+            yield Bound(slot, self._tick_before(slot.l_bound), is_upper=True)
             return
 
         yield Bound(slot, slot.l_bound)
@@ -261,10 +270,14 @@ class Automaton:
         marks = {link.ripe: terms.ite(is_ripe, clocks.cells[link.ripe], ripened)}
         return self._move(Kind.STEP, move.block, guard, {**move.instance.own_updates, **marks}, *bounds)
 
+    def _tick_before(self, time: Expr) -> Expr:
+        """Return the ``ticks`` of an upper ``Bound``."""
+        return self._terms.sub(time, self._terms.int(1))
+
     def _not_due(self, slot: Slot, *conditions: Expr) -> Bound:
         """Return the constraint x < U for a slot. It applies only if the slot stops time and the conditions hold."""
         terms = self._terms
-        latest = terms.sub(slot.invariant, terms.int(1))
+        latest = self._tick_before(slot.invariant)
         applies = terms.and_(*conditions, slot.stops_time)
         return Bound(slot, terms.ite(applies, latest, terms.int(UNBOUNDED)), is_upper=True)
 
