@@ -3,16 +3,19 @@
 import json
 import re
 import shlex
+import signal
 import subprocess
 import sys
 from dataclasses import replace
+from itertools import count
 from pathlib import Path
+from pkgutil import resolve_name
 from typing import Any
 
 import pytest
 
 from conclave import Model, Param, Range, Var, check, find_settings, invariant, timeout, when, within
-from conclave.base.deadline import Deadline, OutOfTime
+from conclave.base.deadline import Deadline, OutOfTime, check_deadlines
 from conclave.base.errors import InternalError
 from conclave.checking.dispatch import dispatch
 from conclave.checking.settings.replaying import ReplayingOracle
@@ -168,6 +171,52 @@ def test_a_border_without_a_check_is_not_exact(monkeypatch: pytest.MonkeyPatch) 
     monkeypatch.setattr("conclave.checking.settings.spot_checks.dispatch", without_time)
     safe = find_settings(Watchdog, patience=(1, 5000))
     assert (safe.outcome, safe.formula) == (Outcome.UNKNOWN, None)
+
+
+@pytest.mark.parametrize(
+    ("place", "calls_before", "bugs", "is_noted"),
+    [
+        ("answer.open_question", 0, 0, False),
+        ("replaying.ReplayingOracle.decide", 1, 0, True),
+        ("answer.summarize", 0, 1, True),
+        ("spot_checks.dispatch", 0, 1, True),
+        ("spot_checks.run_engine", 0, 1, True),
+    ],
+)
+def test_after_ctrl_c_nothing_is_searched_and_only_the_confirmed_is_claimed(
+    place: str, calls_before: int, bugs: int, is_noted: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    target = f"conclave.checking.settings.{place}"
+    original = resolve_name(target)
+    calls = count()
+
+    def pressing(*arguments: Any) -> Any:
+        if next(calls) == calls_before:
+            signal.raise_signal(signal.SIGINT)
+            check_deadlines()
+        return original(*arguments)
+
+    monkeypatch.setattr(target, pressing)
+    monkeypatch.setattr("conclave.checking.settings.answer._GRACE_SECONDS", 900)
+    status, output = command("settings", FISCHER, *BOX, "--json")
+    answer = json.loads(output)
+    assert (status, answer["cause"], answer["exact"]) == (EXIT_FAILED, "interrupt", False)
+    assert (answer["formula"], answer["shares"].get("holds", 0), len(answer["unsafe"])) == (None, 0, bugs)
+    assert any(re.match("unconfirmed.* if wait > write", note) for note in answer["notes"]) == is_noted
+
+
+@pytest.mark.parametrize(("place", "bugs"), [("open_question", 0), ("summarize", 1)])
+def test_a_stage_without_time_leaves_a_result_and_its_page(
+    place: str, bugs: int, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    def too_slow(*_: Any) -> None:
+        raise OutOfTime
+
+    monkeypatch.setattr(f"conclave.checking.settings.answer.{place}", too_slow)
+    status, output = command("settings", FISCHER, "n=2", "--report", str(tmp_path / "safe.html"))
+    assert (status, output.count("conclave run")) == (EXIT_FAILED, bugs)
+    assert "? uniqueness  no setting is proved safe" in output
+    assert "out of time" in (tmp_path / "safe.html").read_text()
 
 
 def test_without_time_nothing_is_claimed() -> None:

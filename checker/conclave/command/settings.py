@@ -6,7 +6,8 @@ The exit status is 0 only if the whole box is decided, and some setting in it is
 import argparse
 import json
 
-from conclave.base.deadline import Deadline
+from conclave.base.deadline import Deadline, GaveUp, time_limit
+from conclave.base.errors import UsageError
 from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration
 from conclave.command.write_reports import announce_report, check_targets, write_file
 from conclave.semantics.results.verdict import Outcome
@@ -39,7 +40,7 @@ def add_to(commands: Subcommands) -> None:
 
 def run(args: argparse.Namespace) -> int:
     from conclave.checking.loading.find_model import find_model
-    from conclave.checking.settings.answer import DEFAULT_SECONDS, safe_settings
+    from conclave.checking.settings.answer import DEFAULT_SECONDS, safe_settings, with_grace
     from conclave.checking.settings.question import bind_in_box
     from conclave.checking.settings.ranges import split_assignments
     from conclave.command.progress import load_kernels, progress_display
@@ -50,9 +51,13 @@ def run(args: argparse.Namespace) -> int:
     deadline = Deadline(DEFAULT_SECONDS if args.seconds is None else args.seconds)
     check_targets(args)
     memory = parse_memory(args.memory) if args.memory else default_memory()
-    model = find_model(args.model)
-    values, box = split_assignments(model, args.parameters)
-    bound = bind_in_box(model, values, box)
+    try:
+        with time_limit(with_grace(deadline)):
+            model = find_model(args.model)
+            values, box = split_assignments(model, args.parameters)
+            bound = bind_in_box(model, values, box)
+    except GaveUp as problem:
+        raise UsageError(f"{problem}, while {args.model} was being loaded; give more with --seconds") from None
     with deadline.paused():
         load_kernels(quiet=args.json)
 
@@ -66,7 +71,7 @@ def run(args: argparse.Namespace) -> int:
         if args.report:
             from conclave.command.reports.settings_page import settings_report
 
-            write_file(args.report, settings_report(result))
+            write_file(args.report, settings_report(result, deadline))
     announce_report(args)
     lacks_proof = args.require_proof and result.bounded_by
     return EXIT_OK if result.outcome is Outcome.HOLDS and result.cause is None and not lacks_proof else EXIT_FAILED

@@ -3,32 +3,44 @@
 The result begins without claims, and each stage adds only what it has confirmed. So it is true whenever the time ends.
 """
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from fractions import Fraction
 
-from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible, on_each_poll
+from conclave.base.deadline import (
+    Cause,
+    Deadline,
+    GaveUp,
+    Interrupted,
+    OutOfTime,
+    interruptible,
+    on_each_poll,
+    time_limit,
+)
 from conclave.base.exact import exact
 from conclave.base.form_text import number_text
 from conclave.base.numerals import plural
-from conclave.base.open_time import value_at
+from conclave.base.open_time import CannotOpen, value_at
 from conclave.base.stack import call_on_large_stack
-from conclave.checking.settings.question import Question, open_question, share_of
+from conclave.checking.settings.question import Question, invariants_of, open_question, share_of
 from conclave.checking.settings.ranges import Box
 from conclave.checking.settings.replaying import Replay, ReplayingOracle
-from conclave.checking.settings.result import Bug, Clause, FailoverFormula, SafeSettings, shares_text
+from conclave.checking.settings.result import Bug, Clause, FailoverFormula, SafeSettings, conjuncts, shares_text
 from conclave.checking.settings.scope import assumed_in_box, covered_runs, cutoffs_in_box
 from conclave.checking.settings.spot_checks import SpotChecks
 from conclave.checking.settings.standstills import faces_against_standstills, may_stop_anywhere, standstill_in_tiles
 from conclave.engines.settings.cover import Cover
 from conclave.engines.settings.failover import Failover, longest_failover
 from conclave.engines.settings.formula import Condition, Cube
+from conclave.engines.settings.machine_code import settings_kernels
 from conclave.engines.settings.notation import clause_text, cube_text, face_text, lattice_texts
 from conclave.engines.settings.oracle import Kind
-from conclave.engines.settings.polytope import Face, point_of, satisfies, setting_of
+from conclave.engines.settings.polytope import Face, Polytope, point_of, satisfies, setting_of
 from conclave.engines.settings.samples import Interval, room
 from conclave.engines.settings.summary import Summary, summarize
 from conclave.language.diagnostics.warnings import warnings_of
+from conclave.language.parameter_text import shown_parameters
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.property_selection import existing_properties
 from conclave.semantics.requests.request import Request
@@ -37,10 +49,11 @@ from conclave.semantics.results.verdict import Outcome, Run
 DEFAULT_SECONDS = 60.0
 
 _REPORT_SECONDS = 0.5
-_SHARE_OF_COVER = 0.85
+_SHARE_OF_COVER = 0.75
 """Of the time. The rest is for the ordinary checks."""
 _SHARE_OF_FAILOVER = 1 / 20
-_GRACE_SECONDS = 15.0
+_GRACE_SECONDS = 1.0
+"""After the time limit or Ctrl-C. An ordinary check adds its own grace, and both together stay below 3 s."""
 _LONGEST_FAILOVER = 16
 """Times the longest duration. A longer outage most likely has no end."""
 _OUTCOMES = {
@@ -49,6 +62,7 @@ _OUTCOMES = {
     Kind.MODEL_ERROR: Outcome.MODEL_ERROR,
     Kind.UNKNOWN: Outcome.UNKNOWN,
 }
+_EARLY_ENDS = (GaveUp, KeyboardInterrupt, MemoryError)
 _ENDINGS = {
     Cause.TIME: "out of time; give more --seconds, or fewer or narrower ranges",
     Cause.MEMORY: "out of memory; give more --memory, or narrower ranges",
@@ -60,11 +74,37 @@ def safe_settings(request: Request, box: Box) -> SafeSettings:
     """Decide the invariants of a request for all settings in a box, or without one, around the model's own."""
 
     def find() -> SafeSettings:
-        with interruptible(_with_grace(request.deadline)):
-            answer = _Answer(open_question(request, box))
+        deadline = with_grace(request.deadline)
+        try:
+            with _ending_at(deadline):
+                question = open_question(request, box)
+            with request.deadline.paused(), deadline.paused():
+                settings_kernels()  # only the first use compiles them
+            with _ending_at(deadline):
+                answer = _Answer(question)
+        except _EARLY_ENDS as problem:
+            return _unopened(request, box, deadline.cause_of(problem), problem)
         return answer.find()
 
     return call_on_large_stack(find)
+
+
+def _unopened(request: Request, box: Box, cause: Cause, problem: BaseException) -> SafeSettings:
+    """Return the result of work that has ended before the first search."""
+    properties = tuple(request.properties)
+    with suppress(CannotOpen):
+        properties = invariants_of(request)
+    ending = "out of time; give more --seconds, or fewer nodes" if cause is Cause.TIME else _ENDINGS.get(cause, problem)
+    return SafeSettings(
+        model=request.name,
+        parameters={name: text for name, text in shown_parameters(request.model).items() if name not in box},
+        properties=properties,
+        box={name: (exact(low), exact(high)) for name, (low, high) in box.items()},
+        domain=Polytope.box(box.values()),
+        own={name: exact(request.model.parameters[name]) for name in box},
+        reason=f"while compiling the model: {ending}",
+        cause=cause,
+    )
 
 
 class _Answer:
@@ -75,6 +115,7 @@ class _Answer:
         self._names = parametric.names
         self._oracle = ReplayingOracle(question)
         self._cover = Cover(self._oracle, parametric.domain)
+        self._summary: Summary | None = None
         self._time_passes: list[Face] = []
         self._stage = ""
         self._last_report = 0.0
@@ -96,19 +137,45 @@ class _Answer:
         )
 
     def find(self) -> SafeSettings:
+        deadline = with_grace(self._deadline)
         try:
             with on_each_poll(self._report_progress):
-                self._cover.run(share_of(self._deadline, _SHARE_OF_COVER), self._question.own)
+                self._search()
                 self._stage = "confirming the result"
-                with self._deadline.paused(), interruptible(_with_grace(self._deadline)):
-                    summary = summarize(self._cover)
-                self._add_bugs(summary, {})
-                self._confirm(summary)
-        except (GaveUp, KeyboardInterrupt, MemoryError) as problem:
-            cause = self._deadline.cause_of(problem)
-            reason = f"while {self._stage}: {_ENDINGS.get(cause, problem)}"
-            self._result = replace(self._result, cause=cause, reason=reason)
+                self._confirm(self._summarize(deadline), deadline)
+        except _EARLY_ENDS as problem:
+            self._end_early(deadline.cause_of(problem), problem)
         return replace(self._result, shares=self._stated_shares())
+
+    def _search(self) -> None:
+        deadline = share_of(self._deadline, _SHARE_OF_COVER)
+        with suppress(OutOfTime), time_limit(deadline):
+            self._cover.run(deadline, self._question.own)
+        if self._cover.ending is Cause.INTERRUPT:
+            raise Interrupted
+
+    def _summarize(self, deadline: Deadline) -> Summary:
+        with _ending_at(deadline):
+            self._summary = summarize(self._cover, deadline.remaining)
+        self._add_bugs(self._summary, {})
+        return self._summary
+
+    def _end_early(self, cause: Cause, problem: BaseException) -> None:
+        """Say why the work has ended, and add what is known without any further search."""
+        reason = f"while {self._stage or 'searching'}: {_ENDINGS.get(cause, problem)}"
+        self._result = replace(self._result, cause=cause, reason=reason)
+        if self._summary is None and cause is Cause.INTERRUPT:
+            with suppress(*_EARLY_ENDS):
+                self._summarize(Deadline(_GRACE_SECONDS))
+
+        if self._summary is None:
+            first_run = tuple(self._cover.cubes_of(Kind.UNSAFE)[:1])
+            self._add_bugs(Summary(Condition.outside([()]), first_run, is_exact=False), {})
+        elif self._result.clauses is None and cause in _ENDINGS and self._cover.of_kind(Kind.SAFE):
+            formula = " and ".join(conjuncts(self._clauses(self._summary.safe)))
+            where = f"if {formula}" if formula else "in the whole box"
+            note = f"unconfirmed, since spot checks are missing: within its limits, the search finds no bug {where}"
+            self._result = replace(self._result, notes=(*self._result.notes, note))
 
     def _report_progress(self) -> None:
         request = self._question.request
@@ -129,8 +196,8 @@ class _Answer:
             shares[Outcome.HOLDS] = 0.0
         return shares
 
-    def _confirm(self, summary: Summary) -> None:
-        checks = SpotChecks(self._question, self._oracle.parametric, _with_grace(self._deadline))
+    def _confirm(self, summary: Summary, deadline: Deadline) -> None:
+        checks = SpotChecks(self._question, self._oracle.parametric, deadline)
         self._cut_off_standstills(summary.safe, checks)
         safe = summary.safe.restricted(self._time_passes)
         if may_stop_anywhere(self._oracle.parametric) and (stop := standstill_in_tiles(self._cover, safe, checks)):
@@ -138,9 +205,9 @@ class _Answer:
         if summary.is_exact:
             try:
                 self._add_bugs(summary, checks.confirm_borders(replace(summary, safe=safe)))
-            except GaveUp:
+            except _EARLY_ENDS:
                 if checks.proved is not None:  # that is as much as an unfinished cover has
-                    self._add_formula(summary.safe, checks.proved, len(checks.results) - 1)
+                    self._add_formula(summary.safe, checks.proved, len(checks.results))
                 raise
         else:
             self._add_reason()
@@ -201,6 +268,9 @@ class _Answer:
         setting, verdict = replay
         return Bug(cube_text(cube, self._names), question.named(setting), question.command_at(setting), verdict, cube)
 
+    def _clauses(self, safe: Condition) -> tuple[Clause, ...]:
+        return tuple(Clause(clause_text(clause, self._names), clause) for clause in safe.clauses)
+
     def _add_formula(self, safe: Condition, proved: Run, checked: int) -> None:
         parametric = self._oracle.parametric
         effort = [
@@ -215,7 +285,7 @@ class _Answer:
         )
         self._result = replace(
             self._result,
-            clauses=tuple(Clause(clause_text(clause, self._names), clause) for clause in safe.clauses),
+            clauses=self._clauses(safe),
             room={name: _room_text(name, one, *parametric.ranges[name]) for name, one in intervals if one},
             bounded_by=tuple(dict.fromkeys(cutoffs_in_box(parametric, proved, self._oracle.horizon))),
             scope=f"{covered_runs(proved)} ({', '.join(effort)})",
@@ -245,12 +315,21 @@ class _Answer:
         longest = max(value_at(form, setting_of(corner)) for form in parametric.forms for corner in domain.corners)
         deadline = share_of(self._deadline, _SHARE_OF_FAILOVER)
         formula = longest_failover(self._oracle.for_failover(), domain, settings, _LONGEST_FAILOVER * longest, deadline)
+        if deadline.is_interrupted:
+            raise Interrupted
         return None if formula is None or formula.is_bounded else formula
 
 
-def _with_grace(deadline: Deadline) -> Deadline:
-    """Return the deadline for work without which there is no result at all."""
-    return Deadline(None if deadline.remaining is None else max(deadline.remaining, _GRACE_SECONDS))
+def with_grace(deadline: Deadline) -> Deadline:
+    """Return the deadline for work without which there is no result at all. All such work shares one grace."""
+    return Deadline(None if deadline.seconds is None else deadline.seconds + _GRACE_SECONDS, deadline.started)
+
+
+@contextmanager
+def _ending_at(deadline: Deadline) -> Iterator[None]:
+    """End the block at the deadline, even if it does not poll, or on Ctrl-C."""
+    with time_limit(deadline), interruptible(deadline):
+        yield
 
 
 def _room_text(name: str, interval: Interval, lowest: Fraction, highest: Fraction) -> str:

@@ -89,7 +89,7 @@ def open_question(request: Request, box: Box) -> Question:
     model = request.model
     refusals: Mapping[str, CannotOpen] = {}
     try:
-        request = replace(request, properties=_invariants(request))
+        request = replace(request, properties=invariants_of(request))
         if box:
             parametric = open_model(request, box)
         else:
@@ -131,7 +131,7 @@ def _nearest_valid(parametric: ParametricAutomaton, precisions: list[list[Fracti
     return setting_of(point)
 
 
-def _invariants(request: Request) -> tuple[str, ...]:
+def invariants_of(request: Request) -> tuple[str, ...]:
     """Return the names of the properties to decide. Raise ``CannotOpen`` unless all are invariants."""
     selection = request.selection
     plain = (prop.name for prop in selection.states if prop.scope is Scope.ALWAYS and prop.is_plain)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import NoReturn
 
@@ -153,6 +153,8 @@ class SafeSettings:
 
     def details(self) -> dict[str, list[str]]:
         """Return the lines about the box, the model's own setting and what is unknown, by their label."""
+        if not self.box:  # the work has ended before any range was chosen
+            return {"unknown": [self.reason]}
         valid = f", where {' and '.join(self.requirements)}" if self.requirements else ""
         unknown = ["" if self.is_exact else f"of the box, {shares_text(self.shares)}", self.reason]
         return {"box": [box_text(self.box) + valid], "own": [*self._own_lines()], "unknown": unknown}
@@ -163,8 +165,7 @@ class SafeSettings:
 
     @property
     def _clause_texts(self) -> list[str]:
-        clauses = self.clauses or ()
-        return [f"({one.text})" if len(clauses) > 1 and " or " in one.text else one.text for one in clauses]
+        return conjuncts(self.clauses or ())
 
     def _own_lines(self) -> Iterator[str]:
         outcome = self.outcome_at()
@@ -182,6 +183,11 @@ class SafeSettings:
         statement = "\n  ".join(self.statement())
         names = ", ".join(self.properties)
         return f"{self.title} {box_text(self.box)}\n  {self.sign_of(self.outcome)} {names} {statement}"
+
+
+def conjuncts(clauses: Sequence[Clause]) -> list[str]:
+    """Return the texts of the clauses, ready to be joined with "and"."""
+    return [f"({one.text})" if len(clauses) > 1 and " or " in one.text else one.text for one in clauses]
 
 
 def shares_text(shares: Mapping[Outcome, float]) -> str:

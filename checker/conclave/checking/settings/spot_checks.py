@@ -1,14 +1,17 @@
 """Holds a formula against the ordinary search, at a setting on each side of each border.
 
-A disagreement is a bug in Conclave, and raises ``InternalError``. A check without a verdict raises ``GaveUp``.
+A disagreement is a bug in Conclave, and raises ``InternalError``. A check without a verdict raises ``GaveUp``,
+and so does one that the user interrupts.
 """
 
 from dataclasses import replace
 from itertools import product
 
-from conclave.base.deadline import Cause, Deadline, GaveUp
+from conclave.base.deadline import Cause, Deadline, GaveUp, Interrupted, deadline_scope
 from conclave.base.errors import InternalError
 from conclave.base.exact import as_fraction
+from conclave.checking.asking.follow_up import Ask
+from conclave.checking.asking.search import search
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.checking.settings.question import Question, share_of
@@ -61,7 +64,7 @@ class SpotChecks:
 
     def stops_time(self, setting: Setting) -> bool:
         """Return whether the ordinary check withholds its proof of a safe setting, because a timeout starves."""
-        result = self.results[setting] = run_engine(self._request_at(setting))
+        result = self.results[setting] = _checked(run_engine, self._request_at(setting))
         if any(Safeguard.STARVATION in verdict.safeguards for verdict in result.verdicts):
             return True
         self._require_proof(setting)
@@ -78,7 +81,9 @@ class SpotChecks:
             on_progress=None,
             is_single=True,
         )
-        is_violated = any(verdict.outcome is Outcome.VIOLATED for verdict in run_engine(request, AUTO).verdicts)
+        is_violated = any(
+            verdict.outcome is Outcome.VIOLATED for verdict in _checked(run_engine, request, AUTO).verdicts
+        )
         return question.commands.at(values, request.properties) if is_violated else None
 
     def confirm_failover(self, formula: Failover, region: Condition, typical: Setting) -> Failover | None:
@@ -98,7 +103,7 @@ class SpotChecks:
         """
         request = self._request_at(setting)
         deadline = share_of(request.deadline, _SHARE_OF_EXACT_FAILOVER if formula.is_exact else _SHARE_OF_BOUND)
-        measured = dispatch(replace(request, properties=("recovery",), deadline=deadline), EXPLORER).failover
+        measured = _checked(_search, replace(request, properties=("recovery",), deadline=deadline)).failover
         if measured is None or measured.time is None or measured.excludes_ties:
             return None
         excess = as_fraction(measured.time) - formula.at(setting)
@@ -126,7 +131,8 @@ class SpotChecks:
         """Return each border in the coarsest precision that has a setting on both of its sides."""
         found: list[Border] = []
         for steps in self._question.steps:
-            finer = borders(summary, self._parametric.domain, steps, self._question.own)
+            with deadline_scope(self._deadline):
+                finer = borders(summary, self._parametric.domain, steps, self._question.own)
             found = [old if _is_complete(old) else new for old, new in zip(found or finer, finer, strict=True)]
             if all(map(_is_complete, found)):
                 break
@@ -134,7 +140,7 @@ class SpotChecks:
 
     def confirm_safe(self, setting: Setting) -> None:
         if self.proved is None:
-            self.results[setting] = run_engine(self._request_at(setting))
+            self.results[setting] = _checked(run_engine, self._request_at(setting))
         self._require_proof(setting)
         if self.proved is None:
             self.proved = self.results[setting]
@@ -146,12 +152,13 @@ class SpotChecks:
     def _failure_at(self, setting: Setting) -> Verdict | None:
         """Return a violation or a model error, or None if all properties hold."""
         if setting not in self.results:
-            self.results[setting] = dispatch(self._request_at(setting), EXPLORER)
+            self.results[setting] = _checked(_search, self._request_at(setting))
         verdicts = {verdict.outcome: verdict for verdict in self.results[setting].verdicts}
         failure = verdicts.get(Outcome.VIOLATED, verdicts.get(Outcome.MODEL_ERROR))
         if failure is None and Outcome.UNKNOWN in verdicts:
             problem = GaveUp(f"the ordinary search has not confirmed a setting: {self._question.command_at(setting)}")
             problem.cause = verdicts[Outcome.UNKNOWN].cause or Cause.INCONCLUSIVE
+            del self.results[setting]  # it is no spot check
             raise problem
         return failure
 
@@ -167,6 +174,19 @@ class SpotChecks:
             prefers_zones=True,
             may_use_hulls=True,
         )
+
+
+def _search(request: Request, engine: str) -> Run:
+    """Answer by the deadline, without the further questions of a check."""
+    return search(dispatch, request, engine)
+
+
+def _checked(ask: Ask, request: Request, engine: str = EXPLORER) -> Run:
+    """Raise after Ctrl-C, which an engine turns into a partial result."""
+    result = ask(request, engine)
+    if result.interrupted:
+        raise Interrupted("interrupted")
+    return result
 
 
 def _is_complete(border: Border) -> bool:

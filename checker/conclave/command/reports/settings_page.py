@@ -8,6 +8,7 @@ from fractions import Fraction
 from itertools import combinations, islice
 from math import ceil, floor, log10
 
+from conclave.base.deadline import Cause, Deadline
 from conclave.base.exact import as_fraction, exact
 from conclave.checking.settings.ranges import setting_text
 from conclave.checking.settings.result import Bug, Faces, SafeSettings
@@ -32,7 +33,10 @@ _SIGN_AREA = 1200
 """A smaller polygon has no room for the sign, which tells the regions apart without color."""
 
 
-def settings_report(result: SafeSettings) -> str:
+def settings_report(result: SafeSettings, deadline: Deadline | None = None) -> str:
+    """Return the page. After the deadline or Ctrl-C, its counterexamples are not made simpler."""
+    if result.cause is Cause.INTERRUPT:
+        deadline = Deadline(0)
     first, *others = result.statement()
     bugs = {f"unsafe-{k}": bug for k, bug in enumerate(result.bugs, 1)}
     links = [
@@ -51,7 +55,7 @@ def settings_report(result: SafeSettings) -> str:
         _legend(result),
         element("div", *(_Picture(result, axes).figure() for axes in _pictured_axes(result)), class_="regions"),
         element("table", element("tbody", *rows), class_="facts"),
-        lazy_sections({bug_id: _evidence(bug) for bug_id, bug in bugs.items()}, next(iter(bugs), "")),
+        lazy_sections({bug_id: _evidence(bug, deadline) for bug_id, bug in bugs.items()}, next(iter(bugs), "")),
     )
     return evidence_page(result.title, body, resource("settings.css"))
 
@@ -68,9 +72,10 @@ def _legend(result: SafeSettings) -> Markup:
     return element("div", *badges, element("span", element("b", "● ", class_="own-dot"), meaning), class_="chips")
 
 
-def _evidence(bug: Bug) -> tuple[Markup, Markup]:
+def _evidence(bug: Bug, deadline: Deadline | None) -> tuple[Markup, Markup]:
     assert bug.verdict.trace is not None
-    (verdict,) = simplify_traces(Run(bug.verdict.trace.model, "", {}, (bug.verdict,)), may_search=False).verdicts
+    run = Run(bug.verdict.trace.model, "", {}, (bug.verdict,))
+    (verdict,) = simplify_traces(run, deadline=deadline, may_search=False).verdicts
     heading = element("h2", f"{setting_text(bug.setting)}: {verdict.property} ", outcome_badge(verdict.outcome))
     return heading, evidence_body(verdict, UNKNOWN_ID)
 
@@ -80,7 +85,7 @@ def _pictured_axes(result: SafeSettings) -> list[tuple[int, ...]]:
     conditions = [*(clause.faces for clause in result.clauses or ()), *(bug.faces for bug in result.bugs)]
     axes = range(len(result.box))
     named = [axis for axis in axes if any(face.form[axis + 1] for faces in conditions for face in faces)]
-    if len(named) < 2:
+    if axes and len(named) < 2:
         return [tuple(dict.fromkeys([*named, *axes]))[:2]]
     return [*islice(combinations(named, 2), _MAX_PICTURES)]
 

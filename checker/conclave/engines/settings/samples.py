@@ -9,6 +9,7 @@ from math import atan2, floor
 from statistics import mean
 from typing import NamedTuple
 
+from conclave.base.deadline import check_deadlines
 from conclave.engines.settings.formula import Condition
 from conclave.engines.settings.polytope import Face, Polytope, Setting, point_of, setting_of
 from conclave.engines.settings.summary import Summary
@@ -91,6 +92,7 @@ def _pair_across(
     axes = [axis for axis in unsafe.axes if face.form[axis]]
     axes.sort(key=lambda axis: abs(face.form[axis]) * steps[axis - 1])
     for axis, piece in product(axes, safe_pieces):
+        check_deadlines()
         shift = -steps[axis - 1] if face.form[axis] > 0 else steps[axis - 1]
         shifted = (Face.of([form[0] + form[axis] * shift, *form[1:]], is_strict) for form, is_strict in piece.faces)
         rim = unsafe.meet(shifted)

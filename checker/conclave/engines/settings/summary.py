@@ -17,6 +17,8 @@ _MIN_GAIN = 0.05
 """The share of the decided settings that a further cube must add."""
 _MAX_FACES = 10
 _SECONDS_TO_SIMPLIFY = 2
+_SHARE_TO_SIMPLIFY = 1 / 10
+"""For each of three attempts, so that most of the time remains for confirming the result."""
 
 
 @dataclass(frozen=True)
@@ -29,8 +31,12 @@ class Summary:
     """Whether no setting is left. Each unsafe cube is then the negation of the clause with its index."""
 
 
-def summarize(cover: Cover) -> Summary:
-    """Return the exact formula if runs and tiles cover the domain, and otherwise a short subset of each."""
+def summarize(cover: Cover, seconds: float | None = None) -> Summary:
+    """Return the exact formula if runs and tiles cover the domain, and otherwise a short subset of each.
+
+    seconds: the time that is left. Only a part of it goes into making those subsets larger.
+    """
+    patience = _SECONDS_TO_SIMPLIFY if seconds is None else min(_SECONDS_TO_SIMPLIFY, seconds * _SHARE_TO_SIMPLIFY)
     tiles = cover.cubes_of(Kind.SAFE)
     runs = cover.cubes_of(Kind.UNSAFE)
     domain = cover.region()
@@ -39,8 +45,8 @@ def summarize(cover: Cover) -> Summary:
         safe = cover.separating_condition(Kind.UNSAFE)
         unsafe = safe.excluded
     else:
-        safe = _sufficient_condition(cover)
-        unsafe = tuple(_large_cubes(cover, Kind.UNSAFE))
+        safe = _sufficient_condition(cover, patience)
+        unsafe = tuple(_large_cubes(cover, Kind.UNSAFE, patience))
     safe = Condition.outside(map(cover.lattice.with_round_numbers, safe.excluded))
     unsafe = tuple(map(cover.lattice.with_round_numbers, unsafe))
     domain.confirm(safe, unsafe, tiles, runs)
@@ -53,7 +59,7 @@ def _optional(deadline: Deadline) -> Iterator[None]:
         yield
 
 
-def _sufficient_condition(cover: Cover) -> Condition:
+def _sufficient_condition(cover: Cover, patience: float) -> Condition:
     """Return a short condition within the tiles. Prefer one that the first setting meets, and then a weak one."""
     if not cover.of_kind(Kind.SAFE):
         return Condition.outside([()])
@@ -71,8 +77,8 @@ def _sufficient_condition(cover: Cover) -> Condition:
     if known and is_short(known):
         return known
 
-    proved = [Condition.inside(cube) for cube in _large_cubes(cover, Kind.SAFE)]
-    with _optional(Deadline(_SECONDS_TO_SIMPLIFY)):
+    proved = [Condition.inside(cube) for cube in _large_cubes(cover, Kind.SAFE, patience)]
+    with _optional(Deadline(patience)):
         conjecture = cover.separating_condition(*NOT_SAFE)
         unproved = cover.region(in_none(cover.cubes_of(Kind.SAFE)))
         if is_short(conjecture) and unproved.excludes(in_none(conjecture.excluded)):
@@ -80,7 +86,7 @@ def _sufficient_condition(cover: Cover) -> Condition:
     return max(proved, key=merit)
 
 
-def _large_cubes(cover: Cover, kind: Kind) -> list[Cube]:
+def _large_cubes(cover: Cover, kind: Kind, patience: float) -> list[Cube]:
     """Return a few cubes within the parts of one kind: around the first setting, and around the largest parts."""
     parts = cover.of_kind(kind)
     if not parts:
@@ -103,7 +109,7 @@ def _large_cubes(cover: Cover, kind: Kind) -> list[Cube]:
         has_start = cover.start is not None and cover.start in part.region
         return has_start and not cubes, gain(cover.cubes[part])
 
-    deadline = Deadline(_SECONDS_TO_SIMPLIFY)
+    deadline = Deadline(patience)
     for _ in range(_MAX_CUBES):
         seed = max(parts, key=urgency)
         if is_covered(seed.region, cubes):
