@@ -3,6 +3,9 @@
 Symmetry, sleep sets, threads, other engines, another tree shape, optimized code and the disk pay off only in a long
 search, so small models never reach them. The setting makes checks slower, and must change no verdict. It is a variable
 of the environment, so that workers inherit it.
+
+The same goes for each count from which an abstraction works differently, such as the joins before a hull is widened.
+Machine code is cached, so a kernel gets its threshold in a field. A low value above 1 lets one test meet both paths.
 """
 
 import os

@@ -9,6 +9,7 @@ from math import ceil
 
 from conclave.base.deadline import Cause
 from conclave.base.exact import as_fraction
+from conclave.base.thresholds import threshold
 from conclave.checking import budgets
 from conclave.checking.asking.follow_up import Ask
 from conclave.checking.decision import decide
@@ -70,7 +71,7 @@ def _may_flood(model: Clocks) -> bool:
 def check_with_budget(request: Request, engine: str, check: Ask) -> Run:
     """Return the verdicts of a model that ``can_widen``. ``check`` takes a copy to its final verdicts."""
     model = request.model
-    if max(timing_of(model).waits.values()) <= _FEW_TICKS and not request.prefers_zones:
+    if max(timing_of(model).waits.values()) <= threshold(_FEW_TICKS, low=0) and not request.prefers_zones:
         brief = replace(request, max_states=request.max_states or budgets.DRIFT_TICKS_STATES, is_single=False)
         by_ticks = check(brief, EXPLORER)
         if not _undecided(by_ticks) or by_ticks.is_complete or by_ticks.interrupted:

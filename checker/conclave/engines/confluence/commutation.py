@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
+from conclave.base.thresholds import threshold
 from conclave.engines.bdd.diagrams import AND
 from conclave.engines.confluence.abstract_steps import (
     Abstraction,
@@ -215,7 +216,7 @@ class AbstractSystem:
                 same = is_same
             return same
 
-        is_small = both.node_count() < _MAX_CARE_NODES
+        is_small = both.node_count() < threshold(_MAX_CARE_NODES, low=20)
         care = step_first.succeeds & (both if is_small else variables.true)
         absorbs = both & agreeing(other, care)
         commutes = both & ~absorbs & agreeing(step_last, care & step_last.succeeds)

@@ -31,6 +31,7 @@ from operator import or_, xor
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
+from conclave.base.thresholds import threshold
 from conclave.engines.bdd.encoding import links_of
 from conclave.engines.confluence.abstract_steps import Abstraction, AbstractStep
 from conclave.engines.confluence.orders import for_all_gaps
@@ -161,7 +162,7 @@ class _Proof:
     def _valid_codes(self, link: int) -> Bdd:
         variables = self.variables
         carried: Type = self._system.model.networks[self._system.cells[link].variable].carries
-        if not carried.is_numbered or carried.size > _MAX_LISTED_MESSAGES:
+        if not carried.is_numbered or carried.size > threshold(_MAX_LISTED_MESSAGES, low=16):
             return variables.true
 
         bits = variables.of(link)

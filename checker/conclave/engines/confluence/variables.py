@@ -21,6 +21,7 @@ from typing import cast
 from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.base.deadline import check_deadlines
+from conclave.base.thresholds import threshold
 from conclave.engines.bdd.bit_vectors import Arithmetic, BitVector
 from conclave.engines.bdd.diagrams import AND, BYTES_PER_NODE, new_manager
 from conclave.engines.bdd.encoding import links_of
@@ -185,7 +186,8 @@ class Variables:
         Substitution works bottom-up, and makes many times the nodes of its result if the values are large. These are
         therefore replaced by their ``NEXT`` copies, which a relational product eliminates top-down.
         """
-        large = [bit for bit, value in values.items() if bit in self._copied and value.node_count() > _MAX_SUBSTITUTED]
+        max_nodes = threshold(_MAX_SUBSTITUTED, low=4)
+        large = [bit for bit, value in values.items() if bit in self._copied and value.node_count() > max_nodes]
         copies = {bit: self.manager.var(bit + NEXT) for bit in sorted(large, reverse=True)}
         substitution = Bdd.make_substitution({**values, **copies}.items())
         if not copies:

@@ -20,6 +20,7 @@ from numpy.typing import NDArray
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, check_deadlines, deadline_scope, interruptible
 from conclave.base.errors import InternalError
+from conclave.base.thresholds import threshold
 from conclave.engines.settings.confirmation import Region, existing_point
 from conclave.engines.settings.formula import Condition, Cube, complexity, separate, split
 from conclave.engines.settings.oracle import Kind, Oracle, Part
@@ -115,8 +116,9 @@ class Cover:
                 self.decide(self.start)
             if deadline.seconds is not None:
                 self._seconds_of_a_search = deadline.seconds * _SHARE_OF_ONE_SEARCH
-            pieces = self.fill([self.domain], max_runs=_RUNS_BEFORE_A_CONJECTURE)
-            if len(self.of_kind(Kind.UNSAFE)) >= _RUNS_BEFORE_A_CONJECTURE:
+            max_runs = threshold(_RUNS_BEFORE_A_CONJECTURE, low=2)
+            pieces = self.fill([self.domain], max_runs=max_runs)
+            if len(self.of_kind(Kind.UNSAFE)) >= max_runs:
                 pieces = self._fill_safe_side(pieces)
             pieces = self.fill(pieces)
             self._seconds_of_a_search = None

@@ -31,7 +31,7 @@ from conclave.engines.settings.kernels_bounds import (
     value_sum,
 )
 from conclave.engines.zones.kernels_matrix import Location, copy_dbm
-from conclave.engines.zones.kernels_search import JOINS_BEFORE_WIDENING, LEVELS
+from conclave.engines.zones.kernels_search import LEVELS
 from conclave.semantics.native.kernels.fields import Struct
 from conclave.semantics.native.kernels.kernel_language import Bytes, Ints, Longs, export, inline, kernel
 
@@ -57,6 +57,7 @@ class OpenSearch(OpenAutomaton):
     """The waiting list and the findings of a search."""
 
     has_hulls: int
+    joins_before_widening: int
     cost: Longs  # by label: the levels that it adds
     root: OpenZone  # has no clock, and a transition to each initial location
     first_waiting: Longs  # by level
@@ -123,7 +124,7 @@ def enlarge_hull(search: OpenSearch, hull: OpenZone, dbm: Ints) -> None:
     size = location.clocks
     join_bounds(search.table.values, dbm, bounds_of(hull), size)
     location.joins += 1
-    if location.joins > JOINS_BEFORE_WIDENING:
+    if location.joins > search.joins_before_widening:
         for i in range(size):
             for entry in range(i * size, (i + 1) * size):
                 if dbm[entry] != bounds_of(hull)[entry]:

@@ -40,7 +40,7 @@ from conclave.engines.settings.polytope import Face, Point, Polytope, dot, reduc
 from conclave.engines.zones.automaton import Kind as MoveKind
 from conclave.engines.zones.automaton import Move
 from conclave.engines.zones.kernels_matrix import MAX_CLOCKS, Location
-from conclave.engines.zones.kernels_search import LEVELS
+from conclave.engines.zones.kernels_search import JOINS_BEFORE_WIDENING, LEVELS
 from conclave.engines.zones.search import initial_locations, level_costs
 from conclave.engines.zones.space import ZoneSpace
 from conclave.semantics.native.kernels.fields import Struct
@@ -123,6 +123,7 @@ class ZoneOracle:
         self._search = OpenSearch.new(
             space=space.fields,
             table=self._table,
+            joins_before_widening=threshold(JOINS_BEFORE_WIDENING, low=3),
             is_symmetric=len(space.renamings) > 1,
             predicates=0 if asks_failover else predicates,
             limit=self._base + memory - capacity * bytes_of_bound,
@@ -207,13 +208,14 @@ class ZoneOracle:
         demanded = np.flatnonzero(self._is_demanded[: self._table.count])
         demanded = demanded[np.argsort(self._bounds["values"][demanded])]
         region = domain
+        at_once = threshold(_FACES_AT_ONCE, low=1)
         while demanded.size:
             check_deadlines()
-            faces = (Face(reduced(form), is_strict) for form, is_strict in self._faces(demanded[:_FACES_AT_ONCE]))
+            faces = (Face(reduced(form), is_strict) for form, is_strict in self._faces(demanded[:at_once]))
             rest = region.meet(faces)
             assert rest is not None, "the tile lacks the setting of its proof"
             region = rest
-            demanded = demanded[_FACES_AT_ONCE:]
+            demanded = demanded[at_once:]
             lowest = _products(self._bounds["forms"][demanded], region.corners).min(axis=1)
             are_strict = self._bounds["values"][demanded] & 1
             demanded = demanded[lowest < are_strict]

@@ -17,6 +17,7 @@ from itertools import islice
 import z3
 
 from conclave.base.deadline import GaveUp, check_deadlines
+from conclave.base.thresholds import threshold
 from conclave.base.work import SOLVER_QUERY, spend
 from conclave.engines.smt.limits import Limits
 from conclave.engines.smt.numbers import Term
@@ -103,7 +104,7 @@ class ZoneProof:
 
 def _batches(obligations: Iterable[Obligation]) -> Iterator[list[Obligation]]:
     remaining = iter(obligations)
-    while batch := list(islice(remaining, _BATCH)):
+    while batch := list(islice(remaining, threshold(_BATCH, low=3))):
         yield batch
 
 

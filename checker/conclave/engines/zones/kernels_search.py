@@ -101,6 +101,8 @@ class ZoneSet(Struct):
     is_symmetric: int
     is_exact: int  # whether only an equivalent zone covers another
     has_hulls: int  # whether each location keeps one zone, the convex hull of all that reach it
+    joins_before_widening: int
+    recent_zones: int
     outage_limit: int  # where the clock of an outage stops
 
     newest: Longs  # by location: the head of the chain of all its zones, covered ones included
@@ -225,7 +227,7 @@ def remove_subsumed(zones: ZoneSet, passed: PassedList, new: Zone) -> bool:
         old = Zone(passed_zones(passed)[place])
         other = load_lanes(summary_at(passed, place), LANES)
         if higher_lanes(other, summary) != 0 or not is_lu_simulated(dbm_of(int(old)), dbm, location):
-            is_candidate = count - place <= RECENT_ZONES or is_near(summary, other)
+            is_candidate = count - place <= zones.recent_zones or is_near(summary, other)
             if not is_candidate or not merge_zones(dbm, dbm_of(int(old)), location):
                 append_zone(passed, int(old), other)
                 continue
@@ -243,7 +245,7 @@ def replace_hull(zones: ZoneSet, passed: PassedList, new: Zone) -> None:
     old = passed_zones(passed)[0]
     passed.count = 0
     passed.joins += 1
-    is_slow = passed.joins > JOINS_BEFORE_WIDENING
+    is_slow = passed.joins > zones.joins_before_widening
     if is_slow or not is_lu_simulated(dbm_of(old), dbm, location):
         join_hull(dbm, dbm_of(old), location.clocks)
     if is_slow:

@@ -20,7 +20,16 @@ from conclave.engines.search.memory.allocation import reserve
 from conclave.engines.zones.automaton import Kind
 from conclave.engines.zones.kernels_locations import FAILED, FULL, TOO_MANY_CLOCKS
 from conclave.engines.zones.kernels_matrix import MAX_CLOCKS, UNBOUNDED, Location
-from conclave.engines.zones.kernels_search import FAIL, FOLLOW, LEVELS, NOTE, SKIP, ZoneSet
+from conclave.engines.zones.kernels_search import (
+    FAIL,
+    FOLLOW,
+    JOINS_BEFORE_WIDENING,
+    LEVELS,
+    NOTE,
+    RECENT_ZONES,
+    SKIP,
+    ZoneSet,
+)
 from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.rules import RuleKind
@@ -97,6 +106,8 @@ class ZoneSearch:
         self.fields = ZoneSet.new(space=space.fields, is_exact=is_exact, outage_limit=outage_limit, **self._arrays)
         self.fields.is_symmetric = len(space.renamings) > 1 and not is_plain
         self.fields.has_hulls = approximation is Approximation.HULLS and not is_exact
+        self.fields.joins_before_widening = threshold(JOINS_BEFORE_WIDENING, low=3)
+        self.fields.recent_zones = threshold(RECENT_ZONES, low=1)
 
     @property
     def seconds(self) -> float:
