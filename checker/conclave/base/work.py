@@ -4,16 +4,19 @@ The compiler, the searches and the interpreter call ``spend``. Within ``spending
 the deadline of the block passes when it is spent. Amounts are in *nominal seconds*: counts times fixed prices.
 
 Work whose amount depends on the clock, on the threads or on a cache must not be counted; see ``unmetered``.
+So that such work cannot hang a check, each allowance also has a *backstop*: a generous limit by the clock.
 """
 
+import time
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from contextvars import ContextVar
+from contextvars import Context, ContextVar
 from dataclasses import dataclass, field
+from math import inf
 from typing import NamedTuple
 
-from conclave.base.deadline import Deadline
+from conclave.base.deadline import POLL_SECONDS, Deadline
 
 
 class Unit(NamedTuple):
@@ -42,15 +45,62 @@ SNAPSHOT_VALUE = Unit("value in the snapshot of an actor", 2_000)
 RENAMED_TERM = Unit("expression in a proof of symmetry", 20_000)
 SOLVER_QUERY = Unit("query of Z3", 3_000_000)
 SOLVER_STEP = Unit("step of Z3", 200)
+SPACER_STEP = Unit("step of Spacer, in an attempt that fails", 500)
+SAT_CLAUSE = Unit("clause for CaDiCaL", 5_000)
+SAT_CALL = Unit("call of CaDiCaL", 1_000_000)
+SAT_CONFLICT = Unit("conflict of CaDiCaL, in a call without an answer", 50_000)
+DIAGRAM_STEP = Unit("image or expression on decision diagrams", 50_000)
+DIAGRAM_NODE = Unit("new node of a decision diagram", 300)
+VISITED_NODE = Unit("visited node of a decision diagram", 60)
+COPIED_NODE = Unit("node of a decision diagram that Python copies", 10_000)
+
+BACKSTOP_FACTOR = 10
+"""A machine may be so many times slower than the nominal one, and still reach the same limits."""
+BACKSTOP_MARGIN_SECONDS = 20.0
+"""For what a first check does once, such as importing solvers and compiling kernels."""
+_LONGEST_WAIT_SECONDS = 1.0
+"""A process that waits polls its deadlines far more often."""
+
+
+class _RunningTime:
+    """Measures real time, but not the pauses of this process: there it neither computes nor reads this clock."""
+
+    def __init__(self) -> None:
+        self._seconds = 0.0
+        self._last_reading: tuple[float, float] | None = None
+
+    @contextmanager
+    def running(self) -> Iterator[None]:
+        self._last_reading = time.monotonic(), time.process_time()
+        try:
+            yield
+        finally:
+            self.read()
+            self._last_reading = None
+
+    def read(self) -> float:
+        if (last := self._last_reading) is not None:
+            real_time, processor_time = last
+            passed = time.monotonic() - real_time
+            if passed >= POLL_SECONDS:  # the processor time is slow to read
+                computed = max(time.process_time() - processor_time, 0.0)  # a fork starts at 0
+                self._last_reading = time.monotonic(), time.process_time()
+                self._seconds += min(passed, computed + _LONGEST_WAIT_SECONDS)
+        return self._seconds
 
 
 @dataclass
 class Allowance:
-    """A budget of ``seconds`` nominal seconds, and the work that has been charged to it."""
+    """A budget of ``seconds`` nominal seconds, and the work that has been charged to it.
+
+    purpose: what a note calls the work if the backstop ends it.
+    """
 
     seconds: float
+    purpose: str = "a further search"
     counts: Counter[Unit] = field(default_factory=Counter)
     _nanoseconds: int = 0
+    clock: _RunningTime = field(default_factory=_RunningTime, compare=False)
 
     @property
     def spent(self) -> float:
@@ -60,8 +110,15 @@ class Allowance:
     def remaining(self) -> float:
         return self.seconds - self.spent
 
+    @property
+    def backstop_seconds(self) -> float:
+        return BACKSTOP_MARGIN_SECONDS + BACKSTOP_FACTOR * self.seconds
+
+    def is_overdue(self) -> bool:
+        return self.clock.read() >= self.backstop_seconds
+
     def is_spent(self) -> bool:
-        return self.remaining <= 0
+        return self.remaining <= 0 or self.is_overdue()
 
     def charge(self, unit: Unit, count: int) -> None:
         self.counts[unit] += count
@@ -69,12 +126,24 @@ class Allowance:
 
 
 _allowances: ContextVar[tuple[Allowance, ...]] = ContextVar("allowances", default=())
+_backstop_records: ContextVar[tuple[list[Allowance], ...]] = ContextVar("backstop records", default=())
 
 
 def spend(unit: Unit, count: int = 1) -> None:
     """Charge work to all active allowances. The next poll of their deadlines notices if one is spent."""
     for allowance in _allowances.get():
         allowance.charge(unit, count)
+
+
+def spend_all(counts: Mapping[Unit, int]) -> None:
+    for unit, count in counts.items():
+        spend(unit, count)
+
+
+def count_until_spent(unit: Unit) -> int | None:
+    """Return how much of this work would spend an allowance, for a library that takes a limit. None if unmetered."""
+    seconds = min((allowance.remaining for allowance in _allowances.get()), default=inf)
+    return None if seconds == inf else max(int(seconds / unit.seconds(1)), 0) + 1
 
 
 def is_metered() -> bool:
@@ -94,9 +163,50 @@ def spending(allowance: Allowance, time_limit: float | None = None) -> Iterator[
     active = (*_allowances.get(), allowance)
     token = _allowances.set(active)
     try:
-        yield Deadline(time_limit, is_needless=lambda: any(map(Allowance.is_spent, active)), has_grace=False)
+        with allowance.clock.running():
+            yield Deadline(time_limit, is_needless=lambda: any(map(Allowance.is_spent, active)), has_grace=False)
     finally:
         _allowances.reset(token)
+        if allowance.is_overdue():
+            for overdue in _backstop_records.get():
+                overdue.append(allowance)
+
+
+@contextmanager
+def recording_backstops() -> Iterator[list[Allowance]]:
+    """Collect the allowances that reach their backstops in the block."""
+    overdue: list[Allowance] = []
+    token = _backstop_records.set((*_backstop_records.get(), overdue))
+    try:
+        yield overdue
+    finally:
+        _backstop_records.reset(token)
+
+
+class WorkerMeter:
+    """Carries the active allowances into a fork. The parent charges what the fork reports, and keeps the backstops."""
+
+    def __init__(self) -> None:
+        self._active = _allowances.get()
+        self._reported = self._counts()
+
+    def context(self) -> Context:
+        """Return a context that has nothing but the allowances."""
+        context = Context()
+        context.run(_allowances.set, self._active)
+        return context
+
+    def is_spent(self) -> bool:
+        return any(allowance.remaining <= 0 for allowance in self._active)
+
+    def report(self) -> Counter[Unit]:
+        """Return the work since the last report."""
+        earlier = self._reported
+        self._reported = self._counts()
+        return self._reported - earlier
+
+    def _counts(self) -> Counter[Unit]:
+        return self._active[-1].counts.copy() if self._active else Counter()
 
 
 @contextmanager

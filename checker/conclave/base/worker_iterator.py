@@ -1,12 +1,13 @@
 """Iterates in a worker, for native code that cannot be interrupted."""
 
 from collections.abc import Generator, Iterator
-from contextvars import Context
 from itertools import islice
 from typing import TypeVar
 
 from conclave.base.channel import Channel
+from conclave.base.deadline import Deadline, OutOfTime, deadline_scope
 from conclave.base.waiting import iterate_in_thread
+from conclave.base.work import WorkerMeter, spend_all
 from conclave.base.worker import Worker
 
 T = TypeVar("T")
@@ -14,24 +15,35 @@ T = TypeVar("T")
 
 def iterate_in_worker(name: str, items: Iterator[T], *expected: type[Exception]) -> Generator[T, None, None]:
     """Compute each item when it is asked for. Raises the ``expected`` exceptions, or like ``Worker.receive``."""
+    meter = WorkerMeter()
+    kinds = (*expected, OutOfTime)
+
+    def fetch() -> list[T] | Exception:
+        try:
+            with deadline_scope(Deadline(is_needless=meter.is_spent)):
+                return [*islice(items, 1)]  # an empty list stands for the end
+        except kinds as problem:
+            kind = next(kind for kind in kinds if isinstance(problem, kind))  # a library's own may not pickle
+            return kind(str(problem))
 
     def serve(channel: Channel) -> None:
         while True:
             channel.receive()
-            try:
-                channel.send([*islice(items, 1)])  # an empty list stands for the end
-            except expected as problem:
-                kind = next(kind for kind in expected if isinstance(problem, kind))  # a library's own may not pickle
-                channel.send(kind(str(problem)))
+            answer = fetch()
+            channel.send((answer, meter.report()))
 
     try:
-        worker = Worker(name, lambda channel: Context().run(serve, channel))
+        worker = Worker(name, lambda channel: meter.context().run(serve, channel))
     except OSError:  # no process can be started
         yield from iterate_in_thread(items)
         return
 
     with worker:
-        while answer := worker.ask():
+        while True:
+            answer, work = worker.ask()
+            spend_all(work)
             if isinstance(answer, Exception):
                 raise answer
+            if not answer:
+                return
             yield from answer

@@ -9,6 +9,7 @@ from conclave.checking.asking.follow_up import Ask
 from conclave.checking.asking.search import FoldedSearch
 from conclave.checking.asking.supervisor import Supervisor
 from conclave.checking.asking.unknown import with_true_ending
+from conclave.checking.backstops import with_backstop_notes
 from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import engines
 from conclave.checking.hints.replaced_faults import faults_without_super
@@ -49,7 +50,8 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
         request = replace(request, zones_may_drop_messages=False)
 
     with Supervisor.of(request).supervising() as supervisor:
-        result = call_on_large_stack(partial(_check_any_clocks, request, name, supervisor))
+        check = partial(_check_any_clocks, request, name, supervisor)
+        result = with_backstop_notes(partial(call_on_large_stack, check))
     warnings = sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)])
     lints = [note for note in faults_without_super(request.model) if note not in result.notes]
     return replace(result, notes=(*lints, *result.notes), unchecked=_unchecked(request, result), warnings=warnings)
@@ -78,7 +80,8 @@ def _check_any_clocks(request: Request, name: str, supervisor: Supervisor) -> Ru
 
 def _check(request: Request, name: str, supervisor: Supervisor) -> Run:
     def plan(scope: Request, ask: Ask, folded: FoldedSearch | None = None) -> Run:
-        return follow_plan(scope, name, ask, run_engine, folded)
+        # A side search has its own process, and so takes its own notes.
+        return with_backstop_notes(partial(follow_plan, scope, name, ask, run_engine, folded))
 
     if request.is_single:
         request = replace(request, memory=supervisor.search_memory)

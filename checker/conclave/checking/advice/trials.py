@@ -15,6 +15,7 @@ from conclave.checking import budgets
 from conclave.checking.advice.suggestion import Suggestion
 from conclave.checking.asking.log import recording
 from conclave.checking.asking.supervisor import Supervisor
+from conclave.checking.backstops import backstop_note
 from conclave.checking.questions import FIRST_BUDGET
 from conclave.checking.run_engine import run_engine
 from conclave.checking.shrinking.changes import Change
@@ -53,10 +54,13 @@ class Trial:
     def _tried(self) -> str:
         suggestion = self.suggestion
         assert suggestion.change is not None
-        with spending(Allowance(self.work)) as deadline:
+        allowance = Allowance(self.work, "Its trial")
+        with spending(allowance) as deadline:
             with interruptible(deadline):  # binding actors executes their code
                 model = suggestion.change.bind(self._failing_model())
             verdicts = self._check(model, deadline)
+        if allowance.is_overdue() and self.advice:
+            return f"{self.advice}. {backstop_note(allowance)}"
         if deadline.is_over:
             return self.advice
         if not verdicts or any(verdict.vacuous for verdict in verdicts):

@@ -4,13 +4,14 @@ The engine stops by leaving a thread behind in native code. In the user's proces
 might crash Python's exit.
 """
 
+from collections import Counter
 from collections.abc import Callable
-from contextvars import Context
 from dataclasses import replace
 from threading import Thread
 
 from conclave.base.channel import Channel
 from conclave.base.deadline import Cause, Deadline, GaveUp, check_deadlines, interruptible
+from conclave.base.work import WorkerMeter, spend_all
 from conclave.base.worker import Worker, wait_for_message
 from conclave.checking.asking.serialization import from_bytes, to_bytes
 from conclave.semantics.requests.progress import Progress
@@ -19,9 +20,10 @@ from conclave.semantics.results.verdict import Run, Verdict
 
 
 def check_in_worker(name: str, check: Callable[[Request], Run], request: Request) -> Run:
-    """Return ``check(request)``. Its progress and verdicts come here, and Ctrl-C and deadlines go there."""
+    """Return ``check(request)``. Its progress, verdicts and work come here, and Ctrl-C and deadlines go there."""
+    meter = WorkerMeter()
     try:
-        worker = Worker(name, lambda channel: Context().run(_serve, check, request, channel))
+        worker = Worker(name, lambda channel: meter.context().run(_serve, check, request, meter, channel))
     except OSError:  # no process can be started
         return check(request)
 
@@ -40,6 +42,8 @@ def check_in_worker(name: str, check: Callable[[Request], Run], request: Request
                 match from_bytes(data, lambda: request.model):
                     case Run() as result:
                         return _with_late_interrupt(result, request.deadline)
+                    case Counter() as work:
+                        spend_all(work)
                     case Verdict() as verdict if request.on_verdict is not None:
                         request.on_verdict(verdict)
                     case Progress() as progress if request.on_progress is not None:
@@ -54,7 +58,7 @@ def _with_late_interrupt(result: Run, deadline: Deadline) -> Run:
     return replace(result, interrupted=result.interrupted or deadline.is_ctrl_c())
 
 
-def _serve(check: Callable[[Request], Run], request: Request, channel: Channel) -> None:
+def _serve(check: Callable[[Request], Run], request: Request, meter: WorkerMeter, channel: Channel) -> None:
     def send(message: object) -> None:
         channel.send(to_bytes(message))
 
@@ -67,7 +71,9 @@ def _serve(check: Callable[[Request], Run], request: Request, channel: Channel) 
     # These callbacks attend to other workers of the parent.
     deadline = request.deadline
     deadline.run_scheduler = Deadline.run_scheduler
-    deadline.is_needless = Deadline.is_needless
+    deadline.is_needless = meter.is_spent
 
     Thread(target=await_stop).start()
-    send(check(replace(request, on_progress=request.on_progress and send, on_verdict=request.on_verdict and send)))
+    result = check(replace(request, on_progress=request.on_progress and send, on_verdict=request.on_verdict and send))
+    send(meter.report())
+    send(result)

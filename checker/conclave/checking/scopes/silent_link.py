@@ -59,7 +59,8 @@ def _question(check: Check) -> Request | None:
 
 
 def _search_within_budget(check: Check, question: Request, engine: str) -> Run:
-    with spending(Allowance(widening_work(check.request)), question.deadline.remaining) as deadline:
+    allowance = Allowance(widening_work(check.request), "the search with a silent link")
+    with spending(allowance, question.deadline.remaining) as deadline:
         return search(check.ask, replace(question, deadline=deadline), engine)
 
 

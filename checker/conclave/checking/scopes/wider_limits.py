@@ -65,12 +65,12 @@ class _Widening:
         if _cost(result) > budgets.WIDENED_STATES_PER_SECOND * widening_work(request):
             return
 
-        allowance = Allowance(widening_work(request))
+        allowance = Allowance(widening_work(request), "the search with wider limits")
         names = [verdict.property for verdict in result.verdicts if self._is_open(verdict)]
         stage_seconds = 0.0
         for factor in FACTORS:
             # Each stage takes more work than the last.
-            is_hopeless = allowance.remaining <= stage_seconds or request.deadline.is_over
+            is_hopeless = allowance.remaining <= stage_seconds or allowance.is_spent() or request.deadline.is_over
             if request.selection.names.isdisjoint(names) or is_hopeless:
                 return
             spent_before = allowance.spent
@@ -260,7 +260,8 @@ def _covers(wider: Verdict, proof: Verdict) -> bool:
 
     timing = [one for one in wider.assumptions if one.kind is AssumptionKind.EARLY_TIMEOUTS]
     has_fewer_early = bool(gained(timing, [one.stored for one in proof.assumptions]))
-    return kinds(wider) <= kinds(proof) and not has_fewer_early and proof.certificate is None
+    is_less_confirmed = proof.extent.is_confirmed and not wider.extent.is_confirmed
+    return kinds(wider) <= kinds(proof) and not has_fewer_early and not is_less_confirmed and proof.certificate is None
 
 
 def _reductions_of(budget: Budget) -> Budget:

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, deadline_scope, interruptible
 from conclave.base.errors import ConclaveError
 from conclave.base.text import Context, Phrase, Text, join_explanations, render
+from conclave.checking.backstops import with_backstop_notes
 from conclave.checking.shrinking.diagnosis import Diagnosis, keeps_its_length
 from conclave.engines.counterexamples.reordering import reorder_trace
 from conclave.engines.liveness.resolve import resolve_atoms
@@ -63,6 +64,10 @@ def simplify_traces(
     deadline: the command's deadline. After it, or after Ctrl-C, counterexamples are not made simpler.
     may_search: whether to search the model again, with fewer faults.
     """
+    return with_backstop_notes(lambda: _simplify_traces(result, explain, deadline, may_search))
+
+
+def _simplify_traces(result: Run, explain: Collection[str] | None, deadline: Deadline | None, may_search: bool) -> Run:
     result = replace(result, verdicts=tuple(map(_with_failover_sum, result.verdicts)))
     if all(verdict.trace is None for verdict in result.verdicts):
         return result

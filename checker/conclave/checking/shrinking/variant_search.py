@@ -27,7 +27,7 @@ class VariantSearch:
     def __init__(self, model: Model, names: Sequence[str], seconds: float) -> None:
         self.model = model
         self.deadline = Deadline(seconds)
-        self._allowance = Allowance(budgets.SHRINKING_WORK)
+        self._allowance = Allowance(budgets.SHRINKING_WORK, "the search for a simpler counterexample")
         self._names = names
         self._is_compiled = Traits.of(model).has_compiled_steps
         self._is_large = False

@@ -15,6 +15,7 @@ from oxidd.bcdd import BCDDManager
 from oxidd.util import BooleanOperator
 
 from conclave.base.deadline import check_deadlines
+from conclave.base.work import COPIED_NODE, DIAGRAM_NODE, DIAGRAM_STEP, is_metered, spend
 from conclave.engines.bdd.bit_vectors import Arithmetic, BitVector
 from conclave.engines.bdd.proof import Diagram
 from conclave.engines.bdd.variables import EncodedVariable, Role, VariableTable
@@ -100,6 +101,24 @@ def new_manager(max_nodes: int) -> BCDDManager:
     return BCDDManager(max_nodes, min(max_nodes, _CACHE_ENTRIES), 1)
 
 
+class NodeMeter:
+    """Charges the operations on a manager to the active allowances, by the nodes that they make."""
+
+    def __init__(self, manager: BCDDManager) -> None:
+        self._manager = manager
+        self._charged = 0
+
+    def charge(self) -> None:
+        if is_metered():
+            nodes = self._manager.num_inner_nodes()  # the faster estimate depends on the threads
+            spend(DIAGRAM_STEP)
+            spend(DIAGRAM_NODE, max(nodes - self._charged, 0))
+            self._charged = nodes
+
+    def free_unused_nodes(self) -> None:
+        self._charged -= self._manager.gc()
+
+
 @dataclass(frozen=True)
 class TransitionRelation:
     """The transition relation of one step, over only the bits that it writes.
@@ -133,6 +152,7 @@ class Diagrams:
 
     def __init__(self, variables: VariableTable, order: Order, max_nodes: int) -> None:
         self.manager = new_manager(max_nodes)
+        self._meter = NodeMeter(self.manager)
         self.true = self.manager.true()
         self.false = self.manager.false()
         self.arithmetic = Arithmetic(self.true)
@@ -164,10 +184,11 @@ class Diagrams:
         return self.manager.approx_num_inner_nodes()
 
     def collect_garbage(self) -> None:
-        """Check the deadline, and free unused nodes if there may be many."""
+        """Charge the work so far, check the deadline, and free unused nodes if there may be many."""
+        self._meter.charge()
         check_deadlines()
         if self.node_count > self._collect_at:
-            self.manager.gc()
+            self._meter.free_unused_nodes()
             self._collect_at = self.node_count + self._spare
 
     # Expressions.
@@ -277,6 +298,8 @@ class Diagrams:
             if missing := [child for child in children if child not in numbers]:
                 stack += [node, *missing]
             else:
+                spend(COPIED_NODE)
+                check_deadlines()
                 nodes.append((*names[bit], numbers[children[0]], numbers[children[1]]))
                 numbers[node] = len(numbers)
         return Diagram(tuple(nodes), numbers[states])
@@ -286,6 +309,7 @@ class Diagrams:
         bits = {var.name: bits for var, bits in self.bits.items()}
         nodes = [self.false, self.true]
         for name, k, high, low in diagram.nodes:
+            spend(COPIED_NODE)
             check_deadlines()
             nodes.append(self.manager.var(bits[name][k]).ite(nodes[high], nodes[low]))
         return nodes[diagram.root]

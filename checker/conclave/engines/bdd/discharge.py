@@ -4,17 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from concurrent.futures import wait
+from contextvars import copy_context
 from dataclasses import dataclass
 from typing import Any
 
 import z3
 
-from conclave.base.deadline import GaveUp, deadline_scope
+from conclave.base.deadline import GaveUp, OutOfTime, deadline_scope
+from conclave.base.work import SOLVER_QUERY, SOLVER_STEP, count_until_spent, is_metered, is_work_spent, spend
 from conclave.engines.bdd.obligations import CONSECUTION_PREFIX
 from conclave.engines.bdd.simulation import SIMULATION_PREFIX
 from conclave.engines.smt.limits import NO_LIMIT, SEED, Limits
 from conclave.engines.smt.script import Obligation
-from conclave.engines.smt.solvers import global_parameter, new_context, solver_threads, stoppable
+from conclave.engines.smt.solvers import global_parameter, new_context, solver_threads, steps_of, stoppable
 
 BATCH_SIZE = 32
 """Number of obligations about one set that share an incremental solver. More would slow it down."""
@@ -43,11 +45,14 @@ def discharge(
     """Check that all obligations are unsatisfiable. The first failure is reported, whatever the thread count."""
     work = _BatchQueue("\n".join(preamble), obligations, limits)
     stopped = None
+    if is_metered():  # the steps of a query depend on the earlier ones in its context
+        threads = 1
     try:
         # The tactic takes no parameters.
         with global_parameter("tactic.blast_term_ite.max_inflation", MAX_INFLATION), deadline_scope(limits):
             contexts = [new_context() for _ in range(min(threads, MAX_THREADS, len(obligations)))]
-            stoppable(lambda: work.process(contexts), lambda: work.stop(contexts))
+            caller = copy_context()  # it has the allowances, and the session of Z3
+            stoppable(lambda: caller.run(work.process, contexts), lambda: work.stop(contexts))
     except GaveUp as error:
         stopped = error
 
@@ -69,7 +74,8 @@ class _BatchQueue:
         self.refuted: list[tuple[int, str]] = []
 
     def process(self, contexts: Sequence[Any]) -> None:
-        futures = [solver_threads(MAX_THREADS).submit(self._take_batches, context) for context in contexts]
+        pool = solver_threads(MAX_THREADS)
+        futures = [pool.submit(copy_context().run, self._take_batches, context) for context in contexts]
         for future in wait(futures).done:
             future.result()
 
@@ -113,7 +119,7 @@ class _BatchQueue:
         for k, obligation in enumerate(batch):
             literals = [z3.FreshBool(ctx=parser.ctx)] if is_shared else []
             solver.add([z3.Implies(literal, part) for literal in literals for part in formulas(obligation.parts[1:])])
-            result = z3.unknown if self._is_stopped else solver.check(*literals)
+            result = z3.unknown if self._is_stopped else self._check(solver, literals)
             if result == z3.sat:
                 self.refuted.append((number, obligation.name))
             elif result == z3.unknown and is_shared and solver.reason_unknown() == _TOO_HARD:
@@ -127,6 +133,21 @@ class _BatchQueue:
             self.proved.append(obligation)
             solver.add([z3.Not(literal) for literal in literals])
         return True
+
+    def _check(self, solver: Any, literals: Sequence[Any]) -> Any:
+        """Within an allowance, a query gets only the steps that are left. Raise ``OutOfTime`` if it needs more."""
+        steps = count_until_spent(SOLVER_STEP)
+        if steps is None:
+            return solver.check(*literals)
+
+        solver.set(rlimit=min(steps, NO_LIMIT))
+        before = steps_of(solver)
+        result = solver.check(*literals)
+        spend(SOLVER_QUERY)
+        spend(SOLVER_STEP, (steps_of(solver) - before) % 2**32)  # the counter may wrap around
+        if is_work_spent():
+            raise OutOfTime.after(self._limits)
+        return result
 
 
 def _batches(obligations: Sequence[Obligation]) -> Iterator[list[Obligation]]:

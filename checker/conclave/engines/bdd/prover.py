@@ -21,6 +21,7 @@ from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, deadline_scope
 from conclave.base.waiting import iterate_in_thread
+from conclave.base.work import DIAGRAM_NODE, count_until_spent, spend
 from conclave.engines.bdd.diagrams import BYTES_PER_NODE
 from conclave.engines.bdd.encoding import EncodedStep, Encoding
 from conclave.engines.bdd.proof import Argument, Proof, Rank
@@ -61,6 +62,8 @@ COMPACTNESS_CHECK_RATE = 8
 MIN_NODES = 1 << 12
 MAX_NODES = 1 << 30
 """The range of the node limit of one attempt, whatever the memory."""
+TABLE_HEADROOM = 1.1
+"""In a nearly full table, a thread of OxiDD frees nodes. An allowance has to be spent before that upsets the count."""
 
 FULL_LINK = "no step goes wrong if links have no capacity; whether one can be full is not checked"
 
@@ -307,6 +310,7 @@ class BddProver:
             except Unsupported as error:
                 self._rule_out(task, self._undecided(task), f"not with {task.title}: {error}")
             except MemoryError:
+                spend(DIAGRAM_NODE, self._max_nodes(task))
                 self._rule_out(task, self._undecided(task), f"out of memory with {task.title}; {memory_remedy()}")
 
             # Free the diagrams of the attempts that have nothing left to decide.
@@ -354,6 +358,8 @@ class BddProver:
 
     def _max_nodes(self, task: _ScheduledAttempt) -> int:
         nodes = self._view_nodes if task.kind is Abstraction.VIEWS else self._other_nodes
+        if (affordable := count_until_spent(DIAGRAM_NODE)) is not None:  # only a full table ends a single operation
+            nodes = min(nodes, int(TABLE_HEADROOM * affordable))
         return min(max(nodes, MIN_NODES), PROBE_NODES if self._is_probe(task) else MAX_NODES)
 
     def _rule_out(self, task: _ScheduledAttempt, names: Sequence[str], reason: str) -> None:

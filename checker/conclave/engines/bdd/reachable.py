@@ -9,6 +9,7 @@ from contextlib import suppress
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
+from conclave.base.work import VISITED_NODE, spend
 from conclave.engines.bdd.diagrams import AND, Diagrams, TransitionRelation, candidate_orders
 from conclave.engines.bdd.encoding import EncodedStep, Encoding
 from conclave.engines.bdd.variables import EncodedVariable
@@ -119,6 +120,7 @@ class ReachabilitySearch:
         """Count an operation on the states, which began when the manager had so many nodes."""
         new_nodes = max(self.diagrams.node_count - nodes, 0)
         self.work += self.size + NEW_NODE_COST * new_nodes
+        spend(VISITED_NODE, self.size)
         self.diagrams.collect_garbage()
 
     def _discover(self) -> bool:
@@ -132,6 +134,7 @@ class ReachabilitySearch:
                     sending = self.states & diagrams.truth(encoding.terms.and_(step.precondition, step.guard, is_new))
                     messages |= {(link, m) for m, _ in diagrams.arithmetic.cases(diagrams.number(message), sending)}
                     self.work += self.size
+                    spend(VISITED_NODE, self.size)
                     diagrams.collect_garbage()
 
         if messages:

@@ -23,7 +23,7 @@ from oxidd.bcdd import BCDDFunction as Bdd
 from conclave.base.deadline import check_deadlines
 from conclave.base.thresholds import threshold
 from conclave.engines.bdd.bit_vectors import Arithmetic, BitVector
-from conclave.engines.bdd.diagrams import AND, BYTES_PER_NODE, new_manager
+from conclave.engines.bdd.diagrams import AND, BYTES_PER_NODE, NodeMeter, new_manager
 from conclave.engines.bdd.encoding import links_of
 from conclave.engines.confluence.timing import due_cells
 from conclave.language.data.types import FifoLeaf
@@ -82,6 +82,7 @@ class Variables:
     def __init__(self, system: TransitionSystem, instances: Sequence[Instance], memory: int) -> None:
         self.system = system
         self.manager = new_manager(min(2 * NODES_PER_TASK, memory // BYTES_PER_NODE))
+        self._meter = NodeMeter(self.manager)
         self._node_limit = NODES_PER_TASK
         self.true = self.manager.true()
         self.false = self.manager.false()
@@ -137,11 +138,12 @@ class Variables:
     def begin_task(self) -> None:
         """Allow ``NODES_PER_TASK`` more nodes."""
         if self.manager.approx_num_inner_nodes() > NODES_PER_TASK // 4:
-            self.manager.gc()
+            self._meter.free_unused_nodes()
         self._node_limit = self.manager.approx_num_inner_nodes() + NODES_PER_TASK
 
     def check_effort(self, *operands: Bdd) -> None:
         """Check the deadline. Raise ``MemoryError`` if the task has used up its nodes, or an operation might."""
+        self._meter.charge()
         check_deadlines()
         if (
             self.manager.approx_num_inner_nodes() > self._node_limit

@@ -12,6 +12,7 @@ import z3
 from z3 import z3core
 
 from conclave.base.deadline import check_deadlines, deadline_scope, uninterrupted
+from conclave.base.work import SAT_CALL, SAT_CLAUSE, SAT_CONFLICT, spend
 from conclave.base.worker import FreshWorker
 from conclave.engines.smt.circuit import FALSE, TRUE, Circuit, Literal
 from conclave.engines.smt.external_solvers import Cadical, serve_cadical
@@ -113,6 +114,7 @@ class CadicalSolver(SatSolver):
         self._model: list[int] = []
 
     def add(self, clause: Sequence[int]) -> None:
+        spend(SAT_CLAUSE)
         self._clauses.append(tuple(clause))
 
     def is_sat(self, assumptions: Sequence[int]) -> bool:
@@ -127,9 +129,11 @@ class CadicalSolver(SatSolver):
                 per_call = CONFLICTS_PER_CALL if is_slow else QUICK_CONFLICTS
                 conflicts = min(per_call, self.max_conflicts - spent)
                 result, self._model = self._solve(assumptions, conflicts, is_slow)
+                spend(SAT_CALL)
                 if result is not None:
                     return result
                 spent += conflicts
+                spend(SAT_CONFLICT, conflicts)
 
     def _solve(self, assumptions: Sequence[int], conflicts: int, is_slow: bool) -> tuple[bool | None, list[int]]:
         if isinstance(self._solver, Cadical):

@@ -10,6 +10,7 @@ import z3
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.numerals import plural
+from conclave.base.work import SPACER_STEP, count_until_spent, spend
 from conclave.engines.smt.certificate import first_unmet, full_invariant
 from conclave.engines.smt.goal import SafetyGoal, SymbolicResult
 from conclave.engines.smt.limits import NO_LIMIT, Limits
@@ -41,12 +42,14 @@ class Spacer:
         """Return a proof if Spacer finds one within Z3's resource limit ``rlimit``. May raise ``GaveUp``."""
         context = self._context
         engine, reachable, bad = self._horn_clauses(context)
-        engine.set("rlimit", min(rlimit, NO_LIMIT))
+        steps = min(rlimit, count_until_spent(SPACER_STEP) or NO_LIMIT, NO_LIMIT)
+        engine.set("rlimit", steps)
 
         try:
             result = stoppable(lambda: engine.query(bad), context.interrupt)
         except z3.Z3Exception as error:
             if any(text in str(error) for text in _BUDGET_SPENT):
+                spend(SPACER_STEP, steps)
                 return None
             raise
 

@@ -42,6 +42,7 @@ from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER
+from conclave.semantics.results.notes import BackstopNote
 from conclave.semantics.results.verdict import Run, Verdict
 
 _KILLED = "its process was killed, by the system if memory was short: give less with --memory"
@@ -156,6 +157,7 @@ def _run(request: Request, configuration: Configuration, is_recording: bool) -> 
         result = with_expected_violations(request, configuration, result)
         if missed := ", ".join(missed_violations(configuration, result)):
             remarks.append(f"a longer widening has not refuted {missed} either; wider = K demands K times the limits")
+        remarks += dict.fromkeys(note for note in result.notes if isinstance(note, BackstopNote))
         return result, remarks
     except NoEffect as refusal:
         if not configuration.sizes or refusal.parameter not in configuration.parameters:

@@ -17,6 +17,10 @@ class NeverEnabledNote(str):
     """Names the rules that a search has found disabled in all states, or the timeouts that never expire."""
 
 
+class BackstopNote(str):
+    """Says that work which is budgeted by counts has ended by the clock."""
+
+
 class TimeNote(str):
     """How long a check took. ``work`` says what was done in that time."""
 

@@ -42,7 +42,7 @@ def with_quick_liveness(request: Request, of_states: Run, by_lemmas: Prover) -> 
 
 def _within_work(request: Request, prover: Prover, work: float) -> Run | None:
     """Return what a prover finds in so many nominal seconds, or None if these end before it has any result."""
-    with spending(Allowance(work), request.deadline.seconds) as deadline:
+    with spending(Allowance(work, "an attempt at a quick proof"), request.deadline.seconds) as deadline:
         deadline.started = request.deadline.started
         try:
             with deadline_scope(request.deadline), deadline_scope(deadline):

@@ -153,7 +153,7 @@ class SymmetryReduction:
 
         self._should_detect = False
         self._last_limit = limit
-        allowance = Allowance(limit)
+        allowance = Allowance(limit, "the proof of symmetry")
         time_limit = None if deadline.remaining is None else deadline.remaining / 2  # leaves time to report
         try:
             with spending(allowance, time_limit) as attempt, interruptible(attempt):

@@ -146,7 +146,8 @@ class HullFindings(ZoneFindings):
     @contextmanager
     def _limited(self) -> Iterator[None]:
         """Raise ``Undecided`` if a question takes much more work than the search, or meets a path that is no run."""
-        allowance = Allowance(budgets.HULL_QUESTION_WORK + budgets.HULL_QUESTION_FACTOR * self.search.seconds)
+        work = budgets.HULL_QUESTION_WORK + budgets.HULL_QUESTION_FACTOR * self.search.seconds
+        allowance = Allowance(work, "a proof by hulls")
         try:
             with spending(allowance) as deadline, deadline_scope(deadline):
                 yield
