@@ -12,6 +12,7 @@ from conclave.command.api import assert_holds, check, check_faults, conformance,
 from conclave.language.classes.declarations import MODEL_BUILDERS
 from conclave.language.classes.model_state import INITIAL_FILTERS, State
 from conclave.language.classes.overriding import override
+from conclave.language.classes.probing import PROBE_COMPILERS
 from conclave.language.coordination import Coordination
 from conclave.language.data.counters import Counter
 from conclave.language.data.domains import (
@@ -104,6 +105,12 @@ def _candidate_states(model: Model, values: Sequence[InitialValues]) -> Iterator
     return candidate_states(model, values)
 
 
+def _compile_probe(model: Model) -> None:
+    from conclave.checking.loading.probes import compile_probe
+
+    compile_probe(model)
+
+
 def _models_of_actors(classes: Sequence[type]) -> list[type[Model]]:
     actors: list[Any] = [cls for cls in classes if issubclass(cls, Actor)]
     if not actors:
@@ -114,6 +121,7 @@ def _models_of_actors(classes: Sequence[type]) -> list[type[Model]]:
 
 
 INITIAL_FILTERS.append(_candidate_states)  # here, since the language cannot import the compiler
+PROBE_COMPILERS.append(_compile_probe)
 MODEL_BUILDERS.append(_models_of_actors)  # nor can the loader of models import actors
 
 __all__ = [

@@ -8,6 +8,7 @@ from dataclasses import is_dataclass
 from typing import Any
 
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.language.classes.probing import observe_reads
 from conclave.language.diagnostics.mistakes import did_you_mean
 from conclave.language.model import Model
 from conclave.language.params import Parameter
@@ -58,6 +59,7 @@ def parameters_from_keywords(model: type[Model], given: Mapping[str, Any]) -> di
 
 
 def _parameter(model: type[Model], name: str) -> Parameter:
+    observe_reads(model, Model, {})  # a fault takes other values than a model's own parameter of its name
     declared = model.declared_parameters
     if name in declared:
         return declared[name]

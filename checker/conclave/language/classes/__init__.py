@@ -9,5 +9,6 @@
 3. ``model_state.py`` lists the initial states, and holds the state that rules read and write through ``self``.
 
 ``bytecode.py`` and ``referenced_names.py`` find out what methods use, without their source. ``overriding.py`` warns of
-a method that replaces one of the environment by accident.
+a method that replaces one of the environment by accident. ``probing.py`` observes whether a model reads a parameter
+that has the name of a fault.
 """

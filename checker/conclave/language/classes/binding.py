@@ -17,6 +17,7 @@ from conclave.base.exact import OpenNumber
 from conclave.language.classes.bound_rules import Rule, bound_rules, tick_rule
 from conclave.language.classes.declarations import Declarations
 from conclave.language.classes.overriding import declaration_position
+from conclave.language.classes.parameter_reads import IS_PROBE, WatchedValues
 from conclave.language.compatibility.additions import reject_unused_parameters
 from conclave.language.data.counters import (
     CounterVariable,
@@ -140,6 +141,8 @@ def _bind_parameters(model: BoundModel, given: Mapping[str, Any], sizes: Mapping
     open_values = {name: value for name, value in given.items() if isinstance(value, OpenNumber)}
     fixed = {name: value for name, value in given.items() if name not in open_values}
     values = parameter_values(type(model), fixed) | open_values
+    if hasattr(type(model), IS_PROBE):
+        values = WatchedValues(type(model), values)
     if sizes:
         values[SIZES] = sizes
     if variant != AS_WRITTEN:

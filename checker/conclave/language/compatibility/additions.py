@@ -28,6 +28,7 @@ from conclave.language.classes.bytecode import (
 )
 from conclave.language.classes.marks import END_LEMMA, LEMMA, MEASURE, RULE_MARK, WITHDRAWN, describe_mark
 from conclave.language.classes.overriding import OVERRIDE_WARNING, is_explicit_override, member_position
+from conclave.language.classes.parameter_reads import own_parameters
 from conclave.language.classes.referenced_names import is_users, names_in, reachable, reachable_names
 from conclave.language.compatibility.shipped_additions import guard_uses, names_gained_by
 from conclave.language.data.domains import Domain
@@ -60,6 +61,10 @@ class Addition:
         self.flag = flag
         setattr(owner, flag, True)
         setattr(owner, _ADDITIONS, (*vars(owner).get(_ADDITIONS, ()), self))
+
+    @property
+    def is_plain_fault(self) -> bool:
+        return is_environment_class(self.owner) and not self.keyword
 
     def user_classes(self, cls: type) -> list[type]:
         """Return the bases of ``cls`` that may have used the names before the owner gained them."""
@@ -138,8 +143,7 @@ def _opts_in(cls: type, addition: Addition, clashes: Mapping[str, type]) -> bool
     calls_inherited = any(use.on_base and use.name in once and _is_method(addition, use.name) for use in uses)
     if used - clashes.keys() or calls_inherited:
         return True
-    is_plain_fault = is_environment_class(addition.owner) and not addition.keyword
-    if is_plain_fault and _only_sets_default(cls, addition, clashes):
+    if addition.is_plain_fault and _only_sets_default(cls, addition, clashes):
         return True
 
     if addition.keyword and any(getattr(getattr(value, RULE_MARK, None), addition.keyword, False) for value in values):
@@ -148,6 +152,16 @@ def _opts_in(cls: type, addition: Addition, clashes: Mapping[str, type]) -> bool
         is_explicit_override(sub, name) or (name not in used and _must_be_override(vars(sub)[name], addition, name))
         for name, sub in clashes.items()
     )
+
+
+def defaults_of_additions(cls: type) -> set[str]:
+    """Return the parameters by which a model opts in to a fault, since no read of them is known."""
+    names = set[str]()
+    for addition in additions_of(cls):
+        clashes = addition.clashes_in(cls)
+        if clashes and addition.is_plain_fault and _only_sets_default(cls, addition, clashes):
+            names.update(name for name, sub in clashes.items() if not is_explicit_override(sub, name))
+    return names
 
 
 def _only_sets_default(cls: type, addition: Addition, clashes: Mapping[str, type]) -> bool:
@@ -163,7 +177,7 @@ def _only_sets_default(cls: type, addition: Addition, clashes: Mapping[str, type
     subclasses = addition.user_classes(cls)
     members = [item for base in subclasses for item in vars(base).items()]
     is_budget = any(f"{rule}s" == name for rule, _ in members)
-    read = names_in_classes(subclasses) | getattr(cls, READ_ELSEWHERE, set())
+    read = names_in_classes(subclasses) | getattr(cls, READ_ELSEWHERE, set()) | own_parameters(cls)
     read |= declaration_dependencies([value for _, value in members if isinstance(value, Domain)])
     return not is_budget and name not in read
 

@@ -18,7 +18,7 @@ from conclave.language.instants import instant_leaves, is_reading
 from conclave.language.params import UNLIMITED, Parameter
 from conclave.language.rules import Fairness, RuleKind, when
 from conclave.language.timeouts.clock import HiddenVariable
-from conclave.language.timeouts.parameters import names_read
+from conclave.language.timeouts.parameters import is_read, names_read
 
 M = TypeVar("M")
 
@@ -67,9 +67,10 @@ def declare_skew(cls: Any) -> None:
         setattr(cls, SKEW, skew)
 
     has_own_step = hasattr(cls, _NODE_STEP) or hasattr(cls, _PARTY_STEP)
-    is_read = hasattr(cls, CLOCK_STEPS) and CLOCK_STEPS in names_read(cls, CLOCK_STEPS)
+    is_own = hasattr(cls, CLOCK_STEPS) and is_read(cls, CLOCK_STEPS)
     steps = _parameter(cls, CLOCK_STEPS, "times a wall clock jumps within the skew in a run", None)
-    if steps is not None and not has_own_step and not is_read:
+    if steps is not None and not has_own_step and not is_own:
+        steps.yields_to_reader = True
         cls.declared_parameters[CLOCK_STEPS] = steps
 
 

@@ -10,6 +10,7 @@ from conclave.base.exact import OpenNumber, Time, exact
 from conclave.language.classes.bytecode import computed_parts, declaration_dependencies, is_environment_class
 from conclave.language.classes.marks import mark_value
 from conclave.language.classes.overriding import declaration_position
+from conclave.language.classes.parameter_reads import own_parameters
 from conclave.language.classes.referenced_names import reachable, reachable_names, strings_in, user_functions
 from conclave.language.compatibility.additions import names_in_classes
 from conclave.language.data.expressions import Expression
@@ -96,16 +97,22 @@ def declare_start_window(cls: Any) -> None:
     parameter = TimeParameter(0, "time within which all nodes start", least=0, most=None, unlimited=False)
     parameter.name = START_WITHIN
     parameter.is_time = True
+    parameter.yields_to_reader = True
     if hasattr(cls, START_WITHIN):
         declared = getattr(cls, START_WITHIN)
         is_number = type(declared) in _SCALARS and type(declared.default) in (int, float, Fraction)
-        if not is_number or declared.unlimited or START_WITHIN in names_read(cls, START_WITHIN):
+        if not is_number or declared.unlimited or is_read(cls, START_WITHIN):
             return
         parameter.default = declared.default
         parameter.least = max(declared.least or 0, 0)
         parameter.most = declared.most
         parameter.position = declared.position
     cls.declared_parameters[START_WITHIN] = parameter
+
+
+def is_read(cls: Any, name: str) -> bool:
+    """Return whether a model has been seen to read a parameter, or names it; see ``classes/probing.py``."""
+    return name in own_parameters(cls) or name in names_read(cls, name)
 
 
 def names_read(cls: Any, excluded: str) -> set[str]:

@@ -6,7 +6,7 @@ from typing import Any
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import exact
 from conclave.language.params import FractionParameter, Parameter, exact_number
-from conclave.language.timeouts.parameters import names_read
+from conclave.language.timeouts.parameters import is_read
 
 DRIFT_RATE = "drift_rate"
 
@@ -20,6 +20,7 @@ class RateParameter(FractionParameter):
     """``drift_rate``, unless the model has its own of that name."""
 
     is_rate = True
+    yields_to_reader = True
 
     def accept(self, value: Any) -> Fraction:
         rate = _parse_rate(value)
@@ -56,7 +57,7 @@ def declare_drift_rate(cls: Any) -> None:
     parameter.name = DRIFT_RATE
     if hasattr(cls, DRIFT_RATE):
         own = getattr(cls, DRIFT_RATE)
-        if type(own) not in (Parameter, FractionParameter) or DRIFT_RATE in names_read(cls, DRIFT_RATE):
+        if type(own) not in (Parameter, FractionParameter) or is_read(cls, DRIFT_RATE):
             return
         try:
             parameter.default = parameter.accept(own.default)
