@@ -1,7 +1,7 @@
 """Answers a request by a search of zones. A long one begins again, with symmetry and without obsolete messages.
 
 A violated invariant is reported as soon as a zone has it. After a complete search, random runs audit the zones, and
-their graph decides the other properties. A limited search of ticks takes those that stay undecided.
+their graph decides the other properties. A search of ticks takes those that stay undecided.
 If zones far outnumber their locations, hulls may answer first (``hulls.py``).
 In a long check, another process takes the random runs beside the search, and finds the time without a leader.
 """
@@ -21,7 +21,7 @@ from conclave.checking import budgets
 from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.findings import AUDITS, MANY_ZONES, ZoneFindings, in_scope
 from conclave.checking.adapters.explorer.zones.hulls import HullFindings, are_hulls_promising
-from conclave.checking.adapters.explorer.zones.temporal import Conditions, compile_questions
+from conclave.checking.adapters.explorer.zones.temporal import Conditions, ZoneRuns, compile_questions
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.log import logged_search
 from conclave.checking.asking.unknown import SMALLER, all_unknown, stop_with_remedy
@@ -85,10 +85,9 @@ _SAMPLES = 8
 _SAMPLED_VALUES = 300
 """The locations in which an unknown counts the values of each variable. They take about 0.2 s."""
 _TIMER_STATES_FACTOR = 10
-"""If the ticks of a ``Timer`` are estimated at up to so many times their limit, they get none.
-
-Such a model may lack ``resolution=``, by which the user would ask for them.
-"""
+"""The zones of a ``Timer`` overlap, so their states may be overestimated by about this factor."""
+_BYTES_PER_STATE = 20
+"""A state of a graph takes at least so much: 4 for itself, 8 for its offset, and 8 for one labeled edge."""
 _TICKS_PER_STATE = 10
 """A zone has at least about one state for so many ticks of the longest duration. A hopeless search is not begun."""
 
@@ -119,21 +118,38 @@ def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run
     if not names or result.interrupted or result.lacked_resources or lacks_ticks:
         return result
 
-    limit = request.max_states or budgets.TICK_STATES // (10 if result.violated else 1)
-    assert result.figures is not None
-    longest = max(longest_waits(request.model))
-    rest = replace(request, properties=names, on_partial_result=None)
-    has_timers = bool(own_timers(request.model))  # these take each of their values
-    runs = check.exact.runs
-    are_few = has_timers and runs is not None and runs.zones.estimated_states() <= _TIMER_STATES_FACTOR * limit
-    if not are_few and not has_short_timers(request.model):
-        if result.figures.states * longest > (1 if has_timers else _TICKS_PER_STATE) * limit:
-            return result
-        rest = replace(rest, max_states=limit)
+    rest = _request_for_ticks(replace(request, properties=names, on_partial_result=None), result, check.exact.runs)
+    if rest is None:
+        return result
+    if rest.max_states is None and request.on_partial_result is not None:  # the ticks may take all the time
+        request.on_partial_result(result)
     found = logged_search(EXPLORER, check_with_ticks, rest)
     answers = {v.property: v for v in found.verdicts if v.trace is not None or (v.is_final and found.is_complete)}
     verdicts = (answers.get(verdict.property, verdict) for verdict in result.verdicts)
     return replace(result, verdicts=tuple(verdicts), interrupted=found.interrupted)
+
+
+def _request_for_ticks(request: Request, of_zones: Run, runs: ZoneRuns | None) -> Request | None:
+    """Return the request with the limit that a search of ticks gets, or None if that search is hopeless.
+
+    A model with a ``Timer`` may lack ``resolution=``, by which the user would ask for ticks. So only time and memory
+    limit its search.
+    """
+    model = request.model
+    has_timers = bool(own_timers(model))
+    if has_timers:
+        if has_short_timers(model) or request.options.get("exhaustive") or runs is None:
+            return request
+        room = request.max_states or request.memory // _BYTES_PER_STATE
+        if runs.zones.estimated_states() <= _TIMER_STATES_FACTOR * room:
+            return request
+
+    assert of_zones.figures is not None
+    limit = request.max_states or budgets.TICK_STATES // (10 if of_zones.violated else 1)
+    ticks_per_state = 1 if has_timers else _TICKS_PER_STATE  # a timer takes each of its values
+    if of_zones.figures.states * max(longest_waits(model)) > ticks_per_state * limit:
+        return None
+    return replace(request, max_states=limit)
 
 
 def check_folded(request: Request) -> Run:

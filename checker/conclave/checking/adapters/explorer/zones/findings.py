@@ -190,7 +190,7 @@ class ZoneFindings:
             self.verdicts[prop.name] = self._unless_unreal(prop, decide)
         except Undecided as problem:
             self.undecided.append(prop.name)
-            remedy = "count the timers in a larger unit"
+            remedy = "count the timers in a larger unit, or give more --seconds and --memory"
             if self._space.automaton.timing.has_durations:
                 remedy = f"resolution= searches them all, or {ROUND_DURATIONS}"
             reason = f"{problem}, and ticks have too many states; {remedy}"
