@@ -223,6 +223,13 @@ def test_a_failover_time_that_no_run_attains_is_an_upper_bound() -> None:
     assert hulls.verdicts["recovery"].failover.as_dict()["exact"] is False
 
 
+def test_an_inexact_failover_time_of_hulls_is_a_lower_bound_in_json() -> None:
+    hulls, _ = searches_of(Gap(), ["recovery"])
+    figure = hulls.verdicts["recovery"].failover.as_dict()
+    assert 0 < figure["time"] <= 90 + 90 + 10 + 100 < figure["upper_bound"]
+    assert "at_most" not in figure
+
+
 IDLE, WARMING, BUSY, WAITING, DONE = range(5)
 """With these values, the representatives of an early and of a late start have different nodes ahead."""
 

@@ -76,6 +76,7 @@ class Failover:
     has_forced_ties: they can, and there is no such time, since an outage cannot avoid them.
     explanation: the waits of which the time consists, or the step that may wait forever.
     is_upper_bound: no run within the limits of the proof takes longer, but none is known to take that long.
+    attained: beside an upper bound, the longest time of a known run, if runs have been searched.
     """
 
     time: float | None
@@ -85,6 +86,7 @@ class Failover:
     has_forced_ties: bool = False
     explanation: str = field(default="", compare=False)
     is_upper_bound: bool = False
+    attained: float | None = None
 
     def __str__(self) -> str:
         return self.length + self.caveat
@@ -93,7 +95,7 @@ class Failover:
         """Return what the time says about a model with fewer runs, if anything."""
         if self.time is None or not (self.is_exact or self.is_upper_bound):
             return None
-        return replace(self, is_exact=False, is_upper_bound=True, trace=None, explanation="")
+        return replace(self, is_exact=False, is_upper_bound=True, attained=None, trace=None, explanation="")
 
     @property
     def text(self) -> str:
@@ -124,5 +126,12 @@ class Failover:
         return Phrase(f"{definition}; {hint}", {Context.TERMINAL: hint})
 
     def as_dict(self) -> dict[str, Any]:
-        caveats = {"without_ties": self.excludes_ties, "at_most": self.is_upper_bound}
-        return {"time": self.time, "exact": self.is_exact} | {key: True for key, applies in caveats.items() if applies}
+        """Scripts take an inexact ``time`` for a lower bound, so it is one whenever one is known."""
+        data: dict[str, Any] = {"time": self.time if self.attained is None else self.attained, "exact": self.is_exact}
+        if self.excludes_ties:
+            data["without_ties"] = True
+        if self.is_upper_bound:
+            data["upper_bound"] = self.time
+            if self.attained is None:
+                data["at_most"] = True
+        return data

@@ -84,25 +84,29 @@ class Outages:
         time = longest * timing.resolution
         if is_stretched:
             return Failover(time, is_exact, excludes_ties=excludes_ties)
-        worst = self._attaining_run(search, excludes_ties) if longest else None
-        if worst is not None or not longest:
+        attained, worst = self._longest_known(search, excludes_ties) if longest else (0, None)
+        if attained == longest:
             return Failover(time, is_exact, worst, excludes_ties)
         if self._ties.any():  # the questions about ties need the time of a run
             raise Undecided("no run is known to attain the longest outage of the hulls")
-        return Failover(time, is_exact=False, is_upper_bound=True)
+        return Failover(time, is_exact=False, is_upper_bound=True, attained=attained * timing.resolution)
 
-    def _attaining_run(self, search: ZoneSearch, excludes_ties: bool) -> Trace | None:
-        """Return a run with the longest outage of a search. Only for hulls may there be none."""
-        if not self._has_hulls:
-            return self._longest_run(search)
-        with suppress(Undecided):
-            return self._longest_run(search)
+    def _longest_known(self, search: ZoneSearch, excludes_ties: bool) -> tuple[int, Trace | None]:
+        """Return the longest outage that has a run, and that run. Only for hulls may the search have a longer one."""
         longest = search.fields.longest_outage
+        if not self._has_hulls:
+            return longest, self._longest_run(search)
+        with suppress(Undecided):
+            return longest, self._longest_run(search)
+        real = None
         for zones in self.real_graphs():
             real = Outages(zones, self._model).search(self.untied if excludes_ties else self._goes_on, longest)
             if real.fields.longest_outage == longest:
-                return self._longest_run(real)
-        return None
+                return longest, self._longest_run(real)
+        if real is not None and real.fields.longest_outage:
+            with suppress(Undecided):
+                return real.fields.longest_outage, self._longest_run(real)
+        return 0, None
 
     def upper_bound(self) -> Failover:
         """Return an upper bound on the outages without ties, if the search finds one.
