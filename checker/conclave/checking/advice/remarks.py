@@ -38,7 +38,8 @@ def name_repeated_draw(result: Run, verdict: Verdict, trace: Trace) -> Iterator[
 def name_repeated_durations(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
     """Find candidates that block each other without a tie, although they can still elect a leader."""
     timing = timing_of(trace.model)
-    if not loop_without_draws(trace) or not timing.has_durations:
+    is_trap = verdict.is_almost_sure and verdict.outcome is Outcome.VIOLATED
+    if is_trap or not loop_without_draws(trace) or not timing.has_durations:
         return
     drawn = [name for name, timeout in timing.timeouts.items() if timeout.can_tie]
     if drawn and verdict.property in ("termination", "recovery") and TimedRun(trace).needs_bad_luck():

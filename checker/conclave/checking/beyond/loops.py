@@ -21,9 +21,10 @@ from conclave.engines.liveness.graph.step_names import parse_step_names
 from conclave.engines.liveness.horizon.obligations import ProgressObligation, progress_obligations
 from conclave.engines.liveness.ltl.lasso_check import ObservedRun, Position, evaluate
 from conclave.language.formulas.formula import Formula, atoms_of, steps_of
+from conclave.language.rules import Pace
 from conclave.semantics.interpreter.growth import growth_between, loop_key, shape_of
 from conclave.semantics.traces.absolute_counters import loop_growth
-from conclave.semantics.traces.random_loops import chooses_at_random
+from conclave.semantics.traces.random_loops import chooses_at_random, drawn_timers
 
 _MANY_ROUNDS = 40
 """A loop that repeats so often without a proof makes the verdict unknown."""
@@ -121,9 +122,14 @@ class LoopSearch:
 
     def examine(self, walk: Walk, start: int) -> bool:
         """Note the loop from ``start`` to the end of the walk if it is a better one. Return whether it is proved."""
-        if self._is_almost_sure and any(chooses_at_random(move.action.rule) for move in walk.moves(start)):
+        if self._is_almost_sure and self._may_need_luck(walk, start):
             return False
         return self._examine(walk, start)
+
+    def _may_need_luck(self, walk: Walk, start: int) -> bool:
+        rules = [move.action.rule for move in walk.moves(start)]
+        is_timed = any(rule.timing is Pace.TICK or rule.expiry is not None for rule in rules)
+        return any(map(chooses_at_random, rules)) or (is_timed and bool(drawn_timers(self._stepper.model)))
 
     def examine_fair(self, walk: Walk, start: int) -> None:
         """Like ``examine``, for a loop of a fair schedule. That is rarely a false alarm, so it gets more work."""

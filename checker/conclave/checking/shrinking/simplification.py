@@ -34,7 +34,7 @@ from conclave.semantics.results.refutation import holds_at_end
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.narrator import Narrator
-from conclave.semantics.traces.random_loops import needs_trap, random_rules_in_loop, refutable_by_one_run, repeats_ties
+from conclave.semantics.traces.random_loops import draws_in_loop, needs_trap, refutable_by_one_run, repeats_ties
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.trace import Trace, with_waits
@@ -198,7 +198,7 @@ class _Presentation:
 
         # No trial applies to a loop that needs a proof of its own, or that fails with any random outcomes.
         is_proved = verdict.beyond and verdict.trace.loop_start is not None
-        has_trials = not is_proved and not (verdict.is_almost_sure and random_rules_in_loop(verdict.trace))
+        has_trials = not is_proved and not (verdict.is_almost_sure and draws_in_loop(verdict.trace))
         seconds = until - _WORDING_SECONDS - thread_time() if has_trials else 0
         trials = Counterfactual(verdict.trace, target, model, seconds)
         timers = ""

@@ -2,7 +2,7 @@
 
 ``temporal_verdict`` evaluates the formula's atoms in all states, and has ``engines/liveness/`` decide it under
 fairness. A counterexample is a lasso, a bad prefix, or a path to a dead end; the interpreter replays and confirms it.
-For a claim with probability 1, a loop with random choices counts only if chance cannot force the run out of it.
+For a claim with probability 1, a loop with random choices or durations counts only if chance cannot force the run out.
 
 A formula that holds is tested further. It is marked if it holds vacuously, and becomes *unknown* if it holds only
 because the horizon cuts runs off (``horizon.py``), or if a timeout can starve.
@@ -52,7 +52,14 @@ from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.election_properties import describe_standard_goal
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder, met_initially
-from conclave.semantics.traces.random_loops import needs_trap, random_rules_in_loop, refutable_by_one_run, repeats_ties
+from conclave.semantics.traces.random_loops import (
+    drawn_timers,
+    draws_in_loop,
+    needs_trap,
+    random_rules_in_loop,
+    refutable_by_one_run,
+    repeats_ties,
+)
 from conclave.semantics.traces.replay import ReplayError, replay
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT, none_starves
 from conclave.semantics.traces.step_wording import BY_NUMBER, StepWording
@@ -121,10 +128,12 @@ def _with_lasting_ties(runs: RunGraph, prop: TemporalProperty, verdict: Verdict)
     if lasso is None:
         return verdict
     trace = replay(model, *runs.lasso(lasso))
-    if needs_trap(prop, trace) or not timing_of(model).has_durations:
+    if (prop.is_almost_sure and random_rules_in_loop(trace)) or not timing_of(model).has_durations:
         reason = "the race in this loop returns whichever durations are drawn, so its ties may never stop"
         return replace(verdict.as_unknown(Stop(Cause.INCONCLUSIVE, reason, Safeguard.LASTING_TIES)), trace=trace)
-    return confirm_violation(replace(verdict, vacuous=None), trace, prop, resolve_atoms(model, unexcused))
+    return confirm_violation(
+        replace(verdict, vacuous=None), trace, prop, resolve_atoms(model, unexcused), is_trapped=True
+    )
 
 
 def starving_run(runs: RunGraph) -> Trace | None:
@@ -154,6 +163,8 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
         result, cut_trap = _decide_almost_surely(runs, prop, formula, result)
     if not result.holds:
         trace = _replay_result(runs, formula, result)
+        if needs_trap(prop, trace) and drawn_timers(runs.model):
+            return _for_any_durations(runs, prop, formula, verdict, trace)
         return confirm_violation(verdict, trace, prop, formula, is_trapped=prop.is_almost_sure)
 
     verdict = replace(verdict, vacuous=result.vacuous)
@@ -192,7 +203,7 @@ def _decide_almost_surely(
 
     If it does, also return a loop that only the horizon may keep from being a trap.
     """
-    if not needs_trap(prop, _replay_result(runs, formula, violation)):
+    if not random_rules_in_loop(_replay_result(runs, formula, violation)):
         return violation, None
 
     from conclave.engines.probability.almost_sure import TrapSearch
@@ -206,6 +217,25 @@ def _decide_almost_surely(
     if not without_chance.holds:
         return without_chance, None
     return TemporalResult(False, lasso=search.lasso()), None
+
+
+def _for_any_durations(
+    runs: RunGraph, prop: TemporalProperty, formula: Formula, verdict: Verdict, suspect: Trace
+) -> Verdict:
+    """Decide a claim with probability 1 that ``suspect`` would refute if the scheduler picked the random durations."""
+    from conclave.engines.probability.almost_sure import TrapSearch
+
+    lasso = TrapSearch(runs, formula, valuation_of(runs, formula), draws_durations=True).untied_lasso()
+    if lasso is not None:
+        trace = _replay_result(runs, formula, TemporalResult(False, lasso=lasso))
+        return confirm_violation(verdict, trace, prop, formula, is_trapped=True)
+
+    reason = (
+        "only loops that need unlucky random durations were found, and these may have probability 0; "
+        "Conclave proves no claim with probability 1 that depends on such durations"
+    )
+    unlucky = confirm_violation(verdict, suspect, prop, formula, is_trapped=True)
+    return unlucky.as_unknown(Stop(Cause.INCONCLUSIVE, reason, Safeguard.UNLUCKY_DURATIONS))
 
 
 def with_vacuity(runs: LabeledGraph, prop: TemporalProperty, formula: Formula, verdict: Verdict) -> Verdict:
@@ -375,7 +405,7 @@ def describe_violation(trace: Trace, prop: TemporalProperty, formula: Formula, s
     if trace.loop_start is not None:
         reason = explain_lasso(trace, confirm_lasso(trace, formula), formula, hints, steps)
         if needs_trap(prop, trace):
-            rules = join_with_and(random_rules_in_loop(trace))
+            rules = join_with_and(draws_in_loop(trace))
             reason += f". Other outcomes of {rules} do not help: after each, a fair scheduler can go on in such loops"
         if repeats_ties(trace):
             reason += ". Chance does not stop the ties in this loop: the race returns whichever durations are drawn"

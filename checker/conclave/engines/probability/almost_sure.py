@@ -27,6 +27,7 @@ from conclave.engines.liveness.symmetry.quotient_graph import QuotientGraph
 from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
 from conclave.engines.probability.end_components import find_traps, maximal_end_components
 from conclave.engines.probability.mdp import ModelMdp, build_unweighted_mdp
+from conclave.engines.probability.random_durations import with_random_durations
 from conclave.language.formulas.formula import Atom, Eventually, Formula, eventually_always
 from conclave.language.formulas.negation_normal_form import Nnf, to_nnf
 from conclave.language.formulas.patterns import Pattern, patterns_of
@@ -38,11 +39,14 @@ _COULD_LEAVE = Atom("could leave the trap")
 class TrapSearch:
     """The traps of one formula, whose atoms have the values of ``valuation`` in ``runs.graph``.
 
+    draws_durations: whether chance picks the random durations; see ``random_durations.py``. Else the scheduler does.
+
     Raises ``ModelMistake`` if a guard depends on a random value, and ``MemoryError`` if the MDP does not fit.
     """
 
-    def __init__(self, runs: RunGraph, formula: Formula, valuation: Valuation) -> None:
+    def __init__(self, runs: RunGraph, formula: Formula, valuation: Valuation, draws_durations: bool = False) -> None:
         self._runs = runs
+        self._draws_durations = draws_durations
         self._formula = formula
         self._valuation = valuation
         self._violation = _violation_of(formula)
@@ -51,6 +55,8 @@ class TrapSearch:
                 runs.renamed.of_groups(runs.labels.choices()[0], permutation)
         self._graph = runs.graph if runs.sink is None else runs.sink.graph
         self._mdp: ModelMdp = build_unweighted_mdp(runs, self._graph)
+        if draws_durations:
+            self._mdp = with_random_durations(self._mdp, runs)
 
         graph = self._graph
         is_allowed = self._states(*self._violation.invariant)
@@ -86,6 +92,10 @@ class TrapSearch:
         found = self._lasso_within(self._components.stays, np.array([entry]))
         assert found is not None, "a trap has no fair loop"
         return found
+
+    def untied_lasso(self) -> Lasso | None:
+        """Like ``lasso``, if chance draws the durations. All loops of a trap may then have ties, which are excused."""
+        return self._lasso_within(self._components.stays, np.flatnonzero(self.traps)) if self.traps.any() else None
 
     def cut_lasso(self) -> Lasso | None:
         """Return a fair, violating run by choices after which a scheduler can get to the horizon with probability 1.
@@ -190,6 +200,8 @@ class TrapSearch:
         if not self._violation.finite_steps:
             return None
         is_finite = np.logical_or.reduce([self._valuation.steps[name] for name in self._violation.finite_steps])
+        if self._draws_durations:  # a tie is no way out of a trap
+            is_finite &= ~self._runs.labels_of(lambda rule: rule.is_clocked_tie)
         return np.asarray(self._mdp.weights(is_finite[self._graph.labels]) == 0)
 
     def _states(self, *conditions: Nnf) -> BoolArray:

@@ -52,7 +52,7 @@ def maximal_end_components(mdp: Mdp, inside: BoolArray, allowed: BoolArray | Non
     while True:
         # Drop the choices that may leave their component. That may split it, which makes further choices leave.
         is_inner = (component[mdp.targets] == component[branch_source]) & (component[branch_source] >= 0)
-        stays = mdp.all_branches(is_inner if allowed is None else is_inner & allowed)
+        stays = mdp.enforceable(mdp.all_branches(is_inner if allowed is None else is_inner & allowed))
         can_stay = np.zeros(mdp.states, np.bool_)
         can_stay[sources[stays]] = True
 

@@ -75,6 +75,10 @@ class Mdp:
         """Return, for each choice, whether all its branches are in ``mask``."""
         return np.logical_and.reduceat(mask, self.branches[:-1]) if mask.size else mask
 
+    def enforceable(self, choices: BoolArray) -> BoolArray:
+        """Return those of the choices that a scheduler can take, if the run must take no other."""
+        return choices
+
 
 @dataclass(frozen=True)
 class ModelMdp(Mdp):

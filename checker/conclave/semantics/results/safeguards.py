@@ -26,6 +26,7 @@ class Safeguard(Enum):
     INEXACT_GAPS = auto()
     SPURIOUS_RUN = auto()
     MISSING_RUN = auto()
+    UNLUCKY_DURATIONS = auto()
 
 
 _RELEASES = {
@@ -35,6 +36,7 @@ _RELEASES = {
     "0.10.0": "NO_PROGRESS_AT_CONSTANT UNSTEADY FAILED_ROUNDS END_OF_RANGE LASTING_TIES TIED_OUTAGES",
     "0.11.0": "INEXACT_GAPS SPURIOUS_RUN",
     "0.12.0": "MISSING_RUN",
+    "0.13.0": "UNLUCKY_DURATIONS",
 }
 TESTS_CHOSEN_BOUNDS = "0.12.0"
 """The first version that makes the tests of progress at a bound that Conclave has chosen."""

@@ -30,7 +30,7 @@ from conclave.semantics.results.notes import DetailNote, time_note
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method, belongs_to_environment
 from conclave.semantics.results.verdict import NO_VIOLATION, Outcome, Verdict, VerdictBuilder
-from conclave.semantics.traces.random_loops import refutable_by_one_run
+from conclave.semantics.traces.random_loops import needs_trap, refutable_by_one_run
 
 if TYPE_CHECKING:
     from conclave.checking.adapters.simulate.lassos import LassoFinder
@@ -135,7 +135,7 @@ class Simulation:
                 continue
 
             trace = finder.counterexample(self._walker)
-            if trace is not None:
+            if trace is not None and not needs_trap(prop, trace):
                 from conclave.checking.verdicts import temporal
 
                 verdict = self._builder.build(prop, Outcome.VIOLATED)

@@ -29,7 +29,7 @@ from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.limits import Limit
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder
-from conclave.semantics.traces.random_loops import refutable_by_one_run
+from conclave.semantics.traces.random_loops import needs_trap, refutable_by_one_run
 from conclave.semantics.traces.replay import ReplayError, replay
 
 
@@ -128,5 +128,9 @@ class TemporalCheck:
         verdict = builder.build(self._prop, result.outcome, result.reason, cause=result.cause)
         if result.initial is not None:
             trace = replay(self._query.model_of(result), result.initial, result.steps, result.loop_start)
+            if needs_trap(self._prop, trace):
+                reason = f"only --engine {EXPLORER} decides loops with random durations"
+                undecided = replace(result, outcome=Outcome.UNKNOWN, cause=Cause.INCONCLUSIVE, reason=reason)
+                return self._answer(replace(undecided, initial=None), horizon)
             verdict = confirm_violation(verdict, trace, self._prop, self._formula)
         return verdict, result

@@ -57,6 +57,7 @@ from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.outage import Failover
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder
+from conclave.semantics.traces.random_loops import needs_trap
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT, none_starves
 from conclave.semantics.traces.trace import Trace
@@ -225,8 +226,11 @@ class ZoneRuns:
             regular = {rule.name for rule in self.model.rules if rule.kind is not RuleKind.FAULT}
             further = [] if schedule.loop or is_ctl(formula) else run.interpreter.outcomes(run.state, regular)[:1]
             trace = run.trace(*(outcome.step for outcome in further))
+            is_trapped = needs_trap(prop, trace)
+            if is_trapped:
+                trace = self._trace(self._doomed_run(formula))
             try:
-                return confirm_violation(verdict, trace, prop, formula)
+                return confirm_violation(verdict, trace, prop, formula, is_trapped)
             except ReplayError:
                 raise Undecided("zones find a loop that strong fairness or chance may end") from None
 
@@ -295,6 +299,17 @@ class ZoneRuns:
                 return self._loop_among(zones, anywhere, query, ties)
         zones = self._from_trigger(shape)
         return self._loop_among(zones, self._where(shape.lasting, zones), query, ties)
+
+    def _doomed_run(self, formula: Formula) -> Schedule:
+        """Return a violating lasso from whose loop only a fault leads to the goal, or raise ``Undecided``."""
+        for shape in filter(None, map(shape_of, conjuncts(formula))):
+            is_bad = np.all([self._where(part) for part in (shape.hold, shape.lasting, *shape.recur)], axis=0)
+            hopeful = self.zones.locations[exists_until(self.graph, ~is_bad | self.at_horizon, labels=~self._faults)]
+            zones = self._from_trigger(shape)
+            query = LoopQuery(~self._ceasing(shape) & ~self._faults)
+            if schedule := query.find(zones, ~np.isin(zones.locations, hopeful)):
+                return schedule
+        raise Undecided("zones find a loop that chance may end")
 
     def _loop_among(self, zones: ZoneGraph, vertices: BoolArray, query: LoopQuery, ties: BoolArray) -> Schedule | None:
         """Return a lasso whose loop stays among the vertices, or None. Raise if ties or the horizon may hide one."""

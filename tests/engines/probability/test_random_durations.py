@@ -1,0 +1,82 @@
+"""A loop refutes a claim with probability 1 only if no draw of the random durations ends it."""
+
+from typing import Literal
+
+import pytest
+
+from conclave import Election, Map, Network, Param, check, receive, restart_timer, timeout, when, with_probability_1
+from conclave.semantics.results.verdict import Outcome
+
+
+class Unlucky(Election):
+    """Only one node can win. Each request of the other restarts its timer."""
+
+    claims = with_probability_1("termination")
+    n = Param(2)
+    slow_links = Param(0)
+    winner = Param(1)
+    shortest = Param(150, per=Election.Node)
+    longest = Param(300, per=Election.Node)
+
+    leads = Map(Election.Node, bool)
+    net = Network(Election.Node, carries=Literal["ask", "grant"])
+
+    @timeout(i=Election.Node, after=(shortest, longest), random=True)
+    def stand(self, i):
+        when(not self.leads[i])
+        self.net.send(i, 1 - i, "ask")
+
+    @receive(net)
+    def on_message(self, i, sender, message):
+        if message == "grant":
+            self.leads[i] = True
+        else:
+            restart_timer(self.stand, i)
+            if sender == self.winner:
+                self.net.send(i, sender, "grant")
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+
+class Meddled(Unlucky):
+    """A timeout that is not random lets the scheduler restart all timers before any may expire."""
+
+    @timeout(after=(75, 450))
+    def meddle(self):
+        for i in self.Node:
+            restart_timer(self.stand, i)
+
+
+def termination(cls=Unlucky, **arguments):
+    return check(cls, properties=["termination"], **arguments).verdict("termination")
+
+
+@pytest.mark.parametrize(
+    "arguments",
+    [
+        {},
+        {"shortest": 15, "longest": 31},  # zones
+        {"shortest": (2, 1), "longest": (2, 3)},  # the random timer never expires in the loop
+        {"engine": "simulate", "options": {"runs": 20}},
+        pytest.param({"engine": "bmc", "options": {"depth": 6}}, marks=pytest.mark.full),
+    ],
+    ids=str,
+)
+def test_bad_luck_is_no_violation(arguments):
+    assert termination(**arguments).outcome is Outcome.UNKNOWN
+
+
+@pytest.mark.parametrize(
+    "arguments",
+    [
+        {"winner": 2},
+        {"winner": 2, "shortest": 15_000_000, "longest": 30_000_001},  # too many ticks
+        {"shortest": (1, 3), "longest": (2, 4)},  # the winner is always too late
+        {"cls": Meddled},
+    ],
+    ids=["no winner", "zones", "late", "scheduler"],
+)
+@pytest.mark.filterwarnings("ignore:no node leads")
+def test_a_loop_that_no_draw_ends_is_a_violation(arguments):
+    assert termination(**arguments).outcome is Outcome.VIOLATED
