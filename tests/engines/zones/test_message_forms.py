@@ -297,9 +297,10 @@ class ThroughShiftedLocal(OptionalField):
 
     def handle(self, message):
         until = None if message.at is None else message.at + 300
-        self.until = until
-        if until is not None and until > self.now(1):
-            self.seen = until - 300
+        if until != self.until:
+            self.until = until
+        if self.until is not None and self.until > self.now(1):
+            self.seen = self.until - 300
 
 
 class ThroughVariable(OptionalField):

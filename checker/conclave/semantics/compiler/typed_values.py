@@ -209,11 +209,16 @@ def unwrap(terms: Terms, value: Value) -> tuple[Value, Expr]:
     # A scalar encodes None as 0, and every other value as its ordinal plus 1.
     present = terms.not_(terms.eq(value.leaf, terms.int(0)))
     leaf = value.leaf
-    if types.holds_instants(value_type):
+    if _may_be_time(value_type.element_type):
         # Zones follow each case of an instant, and None would decode to a time that none of them can hold.
         leaf = _without_none(terms, leaf) or constant(terms, value_type, 0).leaf
     index = terms.narrow(terms.sub(leaf, terms.int(1)), 0, max(leaf.high, value_type.element_type.size) - 1)
     return Value(value_type.element_type, (from_index(terms, value_type.element_type, index),)), present
+
+
+def _may_be_time(value_type: Type) -> bool:
+    """Return whether a type has the range of an instant, as has a plain integer that is computed from one."""
+    return isinstance(value_type, types.IntType) and value_type.size > types.ORIGIN and value_type.contains(0)
 
 
 def _without_none(terms: Terms, leaf: Expr) -> Expr | None:
