@@ -26,6 +26,11 @@ class Position:
             return self.file
 
 
+def with_position(clause: str, position: Position | None) -> str:
+    """Return a part of a sentence, followed by its position if that is known."""
+    return f"{clause} ({position})" if position else clause
+
+
 class ConclaveError(Exception):
     """Base class of the errors whose message is meant for the user."""
 

@@ -5,11 +5,12 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from conclave.base.deadline import Cause
-from conclave.base.errors import UsageError
+from conclave.base.errors import UsageError, with_position
 from conclave.base.text import join_sentences
 from conclave.checking.decision import decide
 from conclave.checking.evidence import Weaker
 from conclave.engines.smt.effort import BOUNDED, INDUCTION, REACHABILITY
+from conclave.language.diagnostics.source_positions import definition_of
 from conclave.language.faults.clocks import has_drift_steps
 from conclave.language.formulas.formula import steps_of
 from conclave.language.model import Model
@@ -66,7 +67,8 @@ def tick_features(request: Request, engine: str = EXPLORER) -> Iterator[TickFeat
     yield from _of_model(request.model)
     for temporal, formula in request.selection.temporal:
         if any("=" in text and _names_message(request.model, text) for text in steps_of(formula)):
-            yield TickFeature(f"{temporal.name} names the message of a step", "note that message in a variable")
+            cause = with_position(f"{temporal.name} names the message of a step", definition_of(temporal.function))
+            yield TickFeature(cause, "note that message in a variable")
     yield from _of_state_properties(request)
 
 
@@ -74,7 +76,9 @@ def _of_state_properties(request: Request) -> Iterator[TickFeature]:
     states = request.selection.states
     for prop in states:
         if prop.is_about_steps:
-            yield TickFeature(f"{prop.name} is a step property", "assert it in the steps, or omit it with --property")
+            method = getattr(prop.function, "method", None)
+            cause = with_position(f"{prop.name} is a step property", definition_of(method))
+            yield TickFeature(cause, "assert it in the steps, or omit it with --property")
     if len(states) > _MAX_PREDICATES:
         yield TickFeature(f"there are more than {_MAX_PREDICATES} invariants", "choose some with --property")
 
@@ -106,13 +110,16 @@ def _of_model(model: Model) -> Iterator[TickFeature]:
         yield TickFeature("drift= counts them", "give the drift as a rate, as in drift_rate=1%")
     for rule in model.rules if timing.waits_for_halts else ():
         if timing.is_random_tie(rule) or (timing.waits_for_others(rule) and rule.timing is Pace.PROMPT):
-            yield TickFeature(f"the random or prompt timeout {rule.method} has no duration", "give it one with after=")
+            cause = with_position(f"the random or prompt timeout {rule.method} has no duration", rule.position)
+            yield TickFeature(cause, "give it one with after=")
     for name, timeout in timing.timeouts.items():
         if timeout.can_tie and not timeout.has_deadline:
-            yield TickFeature(f"the random timeout {name} has no duration", "give it a range with after=")
-    grouped = (rule.method for rule in model.rules if timing.is_urgent(rule) and rule.per is not FairnessGroup.STEP)
-    for name in dict.fromkeys(grouped):
-        yield TickFeature(f"{name} is in a group of fair steps", "remove its fair=, since the step is due anyway")
+            cause = with_position(f"the random timeout {name} has no duration", timeout.rule.position)
+            yield TickFeature(cause, "give it a range with after=")
+    grouped = (rule for rule in model.rules if timing.is_urgent(rule) and rule.per is not FairnessGroup.STEP)
+    for name, position in {rule.method: rule.position for rule in grouped}.items():
+        cause = with_position(f"{name} is in a group of fair steps", position)
+        yield TickFeature(cause, "remove its fair=, since the step is due anyway")
 
 
 def with_tick_features(result: Run, features: Iterable[TickFeature]) -> Run:

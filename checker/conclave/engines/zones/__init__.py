@@ -32,7 +32,8 @@ The files:
 * The search: ``kernels_search.py`` has the passed and waiting lists, ``kernels_locations.py`` makes locations and
   edges, and ``kernels_matrix.py`` has the operations on DBMs. ``kernels_backward.py`` searches backward.
 * ``Timer`` and ``Instant``: ``comparisons.py`` finds what a model asks of them, and ``phases.py`` makes clocks of that.
-  Any other use raises an exception of ``undecided.py``. ``ways_out.py`` proves that their loops are no dead ends.
+  Any other use raises an exception of ``undecided.py``, at the line that ``places.py`` finds.
+  ``ways_out.py`` proves that their loops are no dead ends.
 * A stall of any length: ``folding.py`` says how links fold, and ``kernels_folding.py`` does it.
 * Random runs with a single valuation, which only refute: ``kernels_runs.py`` takes them, and ``runs.py`` shrinks them.
 * Liveness: ``graph.py`` has a path for each run, but also cycles that no run follows. ``loops.py`` tells them apart.

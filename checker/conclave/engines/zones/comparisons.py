@@ -14,7 +14,9 @@ from itertools import product
 from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
+from conclave.base.errors import Position
 from conclave.base.work import ORDER_BIT, spend
+from conclave.engines.zones.places import Place
 from conclave.engines.zones.undecided import UnsupportedTime
 from conclave.language.data.types import ORIGIN, Plain
 from conclave.language.instants import is_reading
@@ -31,6 +33,11 @@ _MAX_SUMS = 256
 _ARITHMETIC = {Op.ADD: operator.add, Op.SUB: operator.sub, Op.MUL: operator.mul}
 _USES = {Op.MUL: "multiplies", Op.FLOORDIV: "divides", Op.MOD: "takes a remainder of"}
 
+_ONLY_COMPARE = "only set, copy and compare times, and add fixed durations to them"
+_ONE_KIND = "replace the Timer by the Instant at which it runs out"
+_COMPARE_TWO = "compare one time, plus a fixed duration, with a clock or another time"
+_FEWER_DURATIONS = "use fewer different durations, and set a time anew instead of adding to it"
+
 
 class TimeCell(NamedTuple):
     """A cell that each tick decrements.
@@ -39,6 +46,7 @@ class TimeCell(NamedTuple):
     clock: the name of the clock that it follows; empty for real time.
     node: the node that has this clock, if any.
     zero: the number by which it encodes 0. That differs in an ``Optional``.
+    position: of its declaration.
     """
 
     name: str
@@ -47,6 +55,7 @@ class TimeCell(NamedTuple):
     clock: str
     node: Plain
     zero: int = 0
+    position: Position | None = None
 
 
 class Sum(NamedTuple):
@@ -73,7 +82,7 @@ class Comparisons:
 
     presents: the cells of the clocks. They are among the times of a ``Sum``.
     new_bit: declares the cell of an order bit.
-    place: names the rule or the predicate in hand, for the message of a refusal.
+    place: the rule or the predicate in hand, for the message of a refusal.
     is_closed: whether a new question comes too late.
     """
 
@@ -95,15 +104,18 @@ class Comparisons:
         self.cuts: dict[int, set[int]] = {cell: set() for cell in times}
         self.bits: dict[Question, Expr] = {}
         self.questions: list[Question] = []
-        self.place = "the model"
+        self.place = Place()
+        self._use: Expr | None = None
         self.is_closed = False
 
-    def refusal(self, use: str, cells: Iterable[int]) -> UnsupportedTime:
+    def refusal(self, use: str, cells: Iterable[int], remedy: str = _ONLY_COMPARE) -> UnsupportedTime:
         """Return the exception for a use, in which ``{}`` stands for the times among the cells."""
         times = [self._times[cell] for cell in sorted(self._times.keys() & cells)]
         kind = "timer" if all(time.stops for time in times) else "instant"
         names = f"the {kind} {' and '.join(time.name for time in times)}" if times else "a reading of a clock"
-        return UnsupportedTime(f"{self.place} {use.format(names)}")
+        declaration = next((time.position for time in times if time.position), None)
+        position = self.place.position_of_use(self._use) or declaration
+        return UnsupportedTime(f"{self.place.name} {use.format(names)}", remedy, position)
 
     def stored(self, one: Sum) -> tuple[tuple[int, int], ...]:
         """Return the times of a sum without the presents."""
@@ -114,7 +126,7 @@ class Comparisons:
         target = self._times[cell]
         is_instant = self._has_instants(one)
         if one.times and is_instant == target.stops:
-            raise self.refusal("mixes a Timer and an Instant in {}", [cell])
+            raise self.refusal("mixes a Timer and an Instant in {}", [cell], _ONE_KIND)
         if target.stops:
             return
         if one.times and (self._readings(one) != 1 or any(factor != 1 for _, factor in self.stored(one))):
@@ -127,12 +139,13 @@ class Comparisons:
     def require_duration(self, ticks: int, cells: Iterable[int]) -> None:
         """Raise unless a distance from the present fits into a zone."""
         if abs(ticks) > MAX_TICKS:
-            raise self.refusal(f"combines {{}} with a number beyond {MAX_TICKS}", cells)
+            remedy = "count in a larger unit; for an instant that never comes, use None in an Optional(Instant)"
+            raise self.refusal(f"combines {{}} with a number beyond {MAX_TICKS}", cells, remedy)
 
     def _has_instants(self, one: Sum) -> bool:
         kinds = {cell in self.presents or not self._times[cell].stops for cell, _ in one.times}
         if len(kinds) > 1:
-            raise self.refusal("mixes a Timer and an Instant in {}", dict(one.times))
+            raise self.refusal("mixes a Timer and an Instant in {}", dict(one.times), _ONE_KIND)
         return any(kinds)
 
     def _readings(self, one: Sum) -> int:
@@ -149,7 +162,7 @@ class Comparisons:
             zeros = sum(factor * self._times[cell].zero for cell, factor in stored)
             self.require_duration(limit - zeros, dict(stored))
         elif stored and presents:
-            raise self.refusal("compares a sum of {}", dict(stored))
+            raise self.refusal("compares a sum of {}", dict(stored), _COMPARE_TWO)
         elif is_reading(abs(limit)):
             self.require_duration(limit, dict(stored))
         limit -= presents * ORIGIN
@@ -165,6 +178,7 @@ class Comparisons:
     def rewritten(self, root: Expr) -> Expr:
         """Return an expression with order bits in place of the comparisons of two times."""
         for expr in postorder([root], self._rewritten):
+            self._use = expr
             args = [self._rewritten[arg] for arg in expr.args]
             new = expr if tuple(args) == expr.args else with_args(self._terms, expr, args)
             is_present = expr.op is Op.CELL and expr.data in self.presents
@@ -178,6 +192,7 @@ class Comparisons:
                 else:
                     self._sums[expr] = self._computed(expr)
             self._rewritten[expr] = new
+            self._use = None
         return self._rewritten[root]
 
     def has_seen(self, expr: Expr) -> bool:
@@ -193,7 +208,9 @@ class Comparisons:
         """Return the values that the offset of a sum may have."""
         values = self._values_of(one.offset)
         if values is None:
-            raise self.refusal(f"combines {{}} with a number that has more than {_MAX_CUTS} values", dict(one.times))
+            use = f"combines {{}} with a number that has more than {_MAX_CUTS} values"
+            remedy = "store or send the time with that number added, or look the number up in a short tuple"
+            raise self.refusal(use, dict(one.times), remedy)
         return sorted(values)
 
     def cut(self, cell: int, limit: int) -> Expr:
@@ -201,7 +218,7 @@ class Comparisons:
         condition = self._terms.le(self._times[cell].value, self._terms.int(limit))
         if not condition.is_const and limit not in self.cuts[cell]:
             if len(self.cuts[cell]) == _MAX_CUTS:
-                raise self.refusal(f"makes more than {_MAX_CUTS} values of {{}} matter", [cell])
+                raise self.refusal(f"makes more than {_MAX_CUTS} values of {{}} matter", [cell], _FEWER_DURATIONS)
             self._ask(Question(cell, None, limit))
             self.cuts[cell].add(limit)
         return condition
@@ -236,7 +253,7 @@ class Comparisons:
                 return self._terms.not_(self.cut(cell, (-limit - 1) // -factor))
             case ((cell, 1), (other, -1)) | ((other, -1), (cell, 1)):
                 return self._ordered(cell, other, limit)
-        raise self.refusal("compares a sum of {}", dict(times))
+        raise self.refusal("compares a sum of {}", dict(times), _COMPARE_TWO)
 
     def _ordered(self, cell: int, other: int, limit: int) -> Expr:
         """Return the condition ``cell`` - ``other`` <= ``limit``. Its bit counts only while neither has stopped."""
@@ -250,7 +267,7 @@ class Comparisons:
         question = Question(cell, other, limit)
         if question not in self.bits:
             if len(self.bits) == self._max_bits:
-                raise self.refusal("makes too many differences of {} matter", [cell, other])
+                raise self.refusal("makes too many differences of {} matter", [cell, other], _FEWER_DURATIONS)
             spend(ORDER_BIT)
             self._ask(question)
             self.bits[question] = self._new_bit(question)
@@ -264,7 +281,8 @@ class Comparisons:
     def _ask(self, question: Question) -> None:
         check_deadlines()
         if self.is_closed:
-            raise self.refusal("compares {} in a way that no rule or property does", [question.cell])
+            remedy = "make the same comparison in an @invariant"
+            raise self.refusal("compares {} in a way that no rule or property does", [question.cell], remedy)
         self.questions.append(question)
 
     def _computed(self, expr: Expr) -> Sums:
@@ -303,7 +321,7 @@ class Comparisons:
             cases.append((Sum(times, offset), terms.and_(if_one, if_other)))
         sums = self._merged(cases)
         if len(sums) > _MAX_SUMS:
-            raise self.refusal("computes too much with {}", cells_in([left, right]))
+            raise self.refusal("computes too much with {}", cells_in([left, right]), _COMPARE_TWO)
         return sums
 
     def _merged(self, cases: Iterable[tuple[Sum, Expr]]) -> Sums:

@@ -20,12 +20,14 @@ from dataclasses import replace
 from itertools import product
 from typing import Any
 
+from conclave.base.errors import Position
 from conclave.engines.liveness.graph.labels import is_tick
 from conclave.engines.search.symmetry.renaming import cells_of
 from conclave.engines.zones.clocks import Slot, owed_leader
 from conclave.engines.zones.comparisons import Comparisons, Question, TimeCell
 from conclave.engines.zones.instant_clocks import InstantRates, instant_clocks
 from conclave.engines.zones.kernels_matrix import UNBOUNDED
+from conclave.engines.zones.places import Place
 from conclave.language.data.types import ORIGIN, ScalarLeaf
 from conclave.language.faults.skew import OFFSET_VARIABLES
 from conclave.language.instants import clock_variables, instant_leaves, is_reading
@@ -51,6 +53,7 @@ from conclave.semantics.transitions.system import (
 _DUE = "due"
 _RESET = "reset"
 _COPIED = "copied"
+_SET_AFTER_START = "let the timer begin at 0, and set it in a step of its node"
 
 
 def time_cells(control: TransitionSystem) -> dict[int, TimeCell]:
@@ -70,7 +73,12 @@ def time_cells(control: TransitionSystem) -> dict[int, TimeCell]:
     times = {cell: time for cell, time in times.items() if cell not in control.constants}
     if has_drifting_timers(control.model) and (instants := [cell for cell in times if cell not in timers]):
         times |= {cell: times[cell]._replace(clock=clock) for cell, clock in instant_clocks(control, instants).items()}
-    return times
+    return {cell: time._replace(position=_declared_at(control, cell)) for cell, time in times.items()}
+
+
+def _declared_at(control: TransitionSystem, cell: int) -> Position | None:
+    declaration = control.model.declared_variables.get(control.cells[cell].variable)
+    return None if declaration is None else declaration.position
 
 
 def _holds(control: TransitionSystem) -> dict[int, int]:
@@ -247,11 +255,13 @@ class Phases:
         assert question.other is not None
         if self._holds.get(question.cell) != self._holds.get(question.other):
             use = "compares {}, of which one waits for the start of its node"
-            raise self._comparisons.refusal(use, [question.cell, question.other])
+            raise self._comparisons.refusal(use, [question.cell, question.other], _SET_AFTER_START)
         cells = question.cell, question.other
         clocks = {self.times[cell].clock for cell in self._stopping(question)}  # no drift reorders two instants
         if has_drifting_timers(self.original.model) and len(clocks) > 1:
-            raise self._comparisons.refusal("compares {}, whose clocks drift apart", cells)
+            raise self._comparisons.refusal(
+                "compares {}, whose clocks drift apart", cells, "compare each with a number"
+            )
         return self._flag(f"exceeds by at most {question.limit}", question.cell, question.other)
 
     # The analysis.
@@ -262,7 +272,9 @@ class Phases:
         comparisons = self._comparisons
         for cell, time in self.times.items():
             if time.stops and time.value.high - time.value.low > UNBOUNDED // 2:
-                raise comparisons.refusal(f"lets {{}} run for more than {UNBOUNDED // 2} ticks", [cell])
+                raise comparisons.refusal(
+                    f"lets {{}} run for more than {UNBOUNDED // 2} ticks", [cell], "count in a larger unit"
+                )
         for name, initial in original.model.initial_values.items():
             for (leaf, zero), value in product(instant_leaves(initial.type), initial.listed):
                 if number := initial.type.split(value)[leaf]:  # 0 may stand for None
@@ -271,11 +283,14 @@ class Phases:
         if original.normalizer is not None:
             normalizer = original.normalizer()
             if read := cells_in([*normalizer.minima, *normalizer.updates.values()]) & {*self.times, *self.presents}:
-                raise comparisons.refusal("has a counter that is in use only while {} runs", read)
+                remedy = "let a bool say whether the counter is in use"
+                raise comparisons.refusal("has a counter that is in use only while {} runs", read, remedy)
         for step in original.instances:
             rule = original.rules[step.rule]
             if rule.timing is Pace.TICK and not is_tick(rule):
-                raise comparisons.refusal(f"counts down {{}} in {rule.name}", step.own_updates)
+                raise comparisons.refusal(
+                    f"counts down {{}} in {rule.name}", step.own_updates, "leave that to the tick"
+                )
 
     def _rewritten_system(self) -> TransitionSystem:
         original = self.original
@@ -283,7 +298,7 @@ class Phases:
         rewritten = [*map(self._step, steps)]
         cut_off = []
         for one in original.cut_off:
-            self._comparisons.place = original.rules[one.block.rule].method
+            self._comparisons.place = Place.of_rule(original.rules[one.block.rule])
             cut_off.append(replace(one, condition=self._comparisons.steady(one.condition)))
         deadlines = original.deadlines and self._deadlines(original.deadlines)
         predicates = tuple(map(self._predicate, original.predicates))
@@ -320,7 +335,7 @@ class Phases:
         return replace(condition, value=value, error=error)
 
     def _step(self, step: Instance) -> Instance:
-        self._comparisons.place = self.original.rules[step.rule].method
+        self._comparisons.place = Place.of_rule(self.original.rules[step.rule], step.log)
         steady = self._comparisons.steady
         return replace(
             step,
@@ -348,7 +363,7 @@ class Phases:
         return replace(check, path=path, guard=guard, holds=holds, capacity_of=queue)
 
     def _predicate(self, predicate: Predicate) -> Predicate:
-        self._comparisons.place = predicate.name
+        self._comparisons.place = Place.of_predicate(predicate)
         value, error = map(self._comparisons.steady, (predicate.value, predicate.error))
         return replace(predicate, value=value, error=error, checks=tuple(map(self._check, predicate.checks)))
 
@@ -356,9 +371,10 @@ class Phases:
         comparisons = self._comparisons
         timers = {}
         for timer, state in deadlines.timers.items():
-            comparisons.place = timer.timeout.rule.method
+            comparisons.place = Place.of_rule(timer.timeout.rule)
             if read := cells_in([state.shortest, state.longest]) & {*self.times, *self.presents}:
-                raise comparisons.refusal("has a duration that depends on {}", read)
+                remedy = "write a @timeout for each duration, with a guard"
+                raise comparisons.refusal("has a duration that depends on {}", read, remedy)
             timers[timer] = TimerState(state.cell, *map(comparisons.steady, state[1:]))
         receivable = {link: comparisons.steady(condition) for link, condition in deadlines.receivable.items()}
         overdue = {link: comparisons.steady(condition) for link, condition in deadlines.overdue.items()}
@@ -367,7 +383,7 @@ class Phases:
     def _origins(self, step: Instance) -> Iterator[tuple[int, Expr]]:
         """Yield the updates of the marks that tell which clocks a step resets or copies."""
         terms = self._terms
-        self._comparisons.place = self.original.rules[step.rule].method
+        self._comparisons.place = Place.of_rule(self.original.rules[step.rule], step.log)
         for cell in sorted(step.own_updates.keys() & self.times.keys()):
             marks: dict[int, Expr] = {}
             for one, condition in self._comparisons.sums(step.own_updates[cell]).items():
@@ -396,7 +412,7 @@ class Phases:
         for cell in self._holds.keys() & times:
             is_alive = self.original.places["alive"][1][self.times[cell].node]
             if substitute(terms, step.guard, {is_alive: terms.false}, {}) is not terms.false:
-                raise self._comparisons.refusal("may copy {} before a node has started", times)
+                raise self._comparisons.refusal("may copy {} before a node has started", times, _SET_AFTER_START)
 
     def _asked_before(self, step: Instance, question: Question) -> dict[int, Expr]:
         """Add the questions that answer one after a step. Return the step's update of its bit, if there is one."""
@@ -404,7 +420,7 @@ class Phases:
         updates = step.own_updates
         if question.cell not in updates and question.other not in updates:
             return {}
-        comparisons.place = self.original.rules[step.rule].method
+        comparisons.place = Place.of_rule(self.original.rules[step.rule], step.log)
         left = updates.get(question.cell, self.times[question.cell].value)
         if question.other is None and is_reading(question.limit):
             present = self._values[self.presents[0]]

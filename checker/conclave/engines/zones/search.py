@@ -164,7 +164,8 @@ class ZoneSearch:
             if self.space.fields.obstacle == FULL:
                 raise MemoryError
             if self.space.fields.obstacle == TOO_MANY_CLOCKS:
-                raise Undecided(f"more than {MAX_CLOCKS - 2} timers and messages are under way at once")
+                problem = f"more than {MAX_CLOCKS - 2} timers and messages are under way at once"
+                raise Undecided(problem, "send less often, or only after the answer to the last message")
             if self.has_failed and self._is_further:
                 raise Undecided("a model error that no run has stops a search of the zones")
             yield self.fields.work

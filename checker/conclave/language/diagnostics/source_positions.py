@@ -48,6 +48,11 @@ def is_conclave_file(file: str) -> bool:
     return is_checker_file(file) or file in _ENVIRONMENT_FILES
 
 
+def is_author_file(file: str) -> bool:
+    """Return whether a file belongs to one model, and so has lines that its author can change."""
+    return not is_checker_file(file) and not is_environment_file(file)
+
+
 def user_frame() -> FrameType | None:
     """Return the innermost stack frame outside the checker."""
     frame: FrameType | None = sys._getframe(1)
@@ -110,6 +115,13 @@ def position_of(function: Callable[..., Any]) -> Position:
     code = function.__code__
     line = linecache.getline(code.co_filename, code.co_firstlineno, function.__globals__)
     return Position(code.co_filename, code.co_firstlineno, len(line) - len(line.lstrip()) + 1)
+
+
+def definition_of(function: object) -> Position | None:
+    """Return the position of a function, if the model's author has written it."""
+    if inspect.isfunction(function) and is_author_file(function.__code__.co_filename):
+        return position_of(function)
+    return None
 
 
 def class_position(cls: type) -> Position | None:

@@ -10,7 +10,7 @@ from enum import EnumMeta
 from itertools import chain, product
 from typing import Any
 
-from conclave.base.errors import ModelMistake
+from conclave.base.errors import ModelMistake, Position
 from conclave.base.exact import Time, exact
 from conclave.language.classes.bound_rules import Rule
 from conclave.language.classes.marks import mark_value
@@ -62,7 +62,14 @@ from conclave.language.timeouts.parameters import (
     start_window,
 )
 from conclave.language.timeouts.python_draws import RANGE_REMEDY, find_draw
-from conclave.language.timeouts.resolution import choose_resolution, common_factor
+from conclave.language.timeouts.resolution import (
+    NamedTime,
+    choose_resolution,
+    common_factor,
+    finest_time,
+    parameter_position,
+    time_parameters,
+)
 from conclave.language.timeouts.stretching import (
     SHARED_CLOCK,
     clock_name,
@@ -123,7 +130,7 @@ def complete_clock(clock: Clock, model: Any, rules: Sequence[Rule], add_timed: C
     cls = type(model)
     declared = [rule for rule in rules if rule.name in cls.rule_names]
     timeouts = [rule for rule in declared if mark_value(cls, rule.name).is_timeout]
-    _fitting(clock, LATENCY, clock.latency)
+    _fitting(clock, model, LATENCY, clock.latency)
     _add_links(clock, model, {rule.name for rule in rules})
     for rule in timeouts:
         if mark_value(cls, rule.name).after is not None:
@@ -140,17 +147,17 @@ def complete_clock(clock: Clock, model: Any, rules: Sequence[Rule], add_timed: C
             _add_alike(clock, model, Timeout(rule, clock.longest_stall), Duration(0, clock.longest_stall))
 
     if clock.links and (model.parameters[SLOW_LINKS] or clock.pauses):
-        _fitting(clock, LONGEST_STALL, clock.longest_stall)
+        _fitting(clock, model, LONGEST_STALL, clock.longest_stall)
 
     for rule in rules:
         if rule.is_start:
-            ticks = _fitting(clock, START_WITHIN, clock.limit_in_ticks(start_window(model)))
+            ticks = _fitting(clock, model, START_WITHIN, clock.limit_in_ticks(start_window(model)))
             _add_alike(clock, model, Timeout(rule, ticks), Duration(0, ticks))
 
     if (limit := outage_limit(model)) is not None:
-        _limit_outages(clock, model, rules, _fitting(clock, LONGEST_OUTAGE, clock.limit_in_ticks(limit)))
+        _limit_outages(clock, model, rules, _fitting(clock, model, LONGEST_OUTAGE, clock.limit_in_ticks(limit)))
     if (limit := leader_limit(model)) is not None:
-        clock.leader_within = _fitting(clock, LEADER_WITHIN, limit // clock.resolution)
+        clock.leader_within = _fitting(clock, model, LEADER_WITHIN, limit // clock.resolution)
         least = AFTER_TIE if any(timeout.can_tie for timeout in clock.timeouts.values()) else 0
         clock.variables[LEADERLESS_TICKS] = HiddenVariable(IntType(least, clock.leader_within + 1), Bool, 0)
 
@@ -160,12 +167,23 @@ def complete_clock(clock: Clock, model: Any, rules: Sequence[Rule], add_timed: C
         clock.variables[NODE_CLOCK_RUNS] = HiddenVariable(MapType(_nodes(model), one_tick), Map(cls.Node, Bool))
 
 
-def _fitting(clock: Clock, name: str, ticks: int, limit: int = MAX_TICKS) -> int:
-    """Return ``ticks``, and note the first number that has too many."""
-    if ticks > limit and not clock.too_long:
-        length = f"{name} is {ticks * clock.resolution}, or {ticks} ticks of {clock.resolution}"
-        clock.too_long = f"{length}, and at most {limit} are possible: shorten it"
+def _fitting(clock: Clock, model: Any, name: str, ticks: int, position: Position | None = None) -> int:
+    """Return ``ticks``, and note the first number that has too many. Without a position, it is a parameter."""
+    if ticks > MAX_TICKS and not clock.too_long:
+        time = NamedTime(name, ticks * clock.resolution, position or parameter_position(model, name))
+        clock.too_long = _too_many_ticks(clock, model, time, ticks)
     return ticks
+
+
+def _too_many_ticks(clock: Clock, model: Any, time: NamedTime, ticks: int) -> str:
+    """Blame the length of a time or the digits of the finest one, whichever multiplies the ticks more."""
+    excess = f"{ticks} ticks of {clock.resolution}, and at most {MAX_TICKS} are possible"
+    if model.parameters[RESOLUTION]:
+        return f"{time}, or {excess}: shorten it, or leave out {RESOLUTION}="
+    finest = clock.finest
+    if finest is not None and 1 / (clock.resolution * clock.parts) > time.value:
+        return f"{finest}, which makes the tick too short: round it, since {time.name} takes {excess}"
+    return f"{time}, or {excess}: shorten it"
 
 
 def _limit_outages(clock: Clock, model: Any, rules: Sequence[Rule], ticks: int) -> None:
@@ -257,22 +275,28 @@ def _empty_clock(
             common_duration=original.common_duration,
             parts=original.parts,
             slack=original.slack,
+            finest=original.finest,
         )
 
     # A back-off over an ``int`` has no longest duration, so its first few stand for it.
     longest = {
         rule.name: max(most for _, most in _all(durations_of(model, rule, range(INITIAL_SIZE)))) for rule in rules
     }
-    ends = {end for name in durations.keys() - further for end in chain(*_all(durations[name]))}
-    guesses = {end for name in further for end in chain(*_all(durations[name]))}
-    guesses |= {end for end in chain(*further.values()) if end < MAX_TICKS and end * _FINEST_GUESS % 1 == 0}
-    exact_tick = choose_resolution(model, ends if model.parameters[RESOLUTION] else ends | guesses)
+    ends: list[NamedTime] = []
+    guesses: list[NamedTime] = []
+    for rule in rules:
+        values = {end for end in further.get(rule.name, ()) if end < MAX_TICKS and end * _FINEST_GUESS % 1 == 0}
+        values.update(*_all(durations[rule.name]))
+        named = (NamedTime(f"the duration of {rule.name}", value, rule.position) for value in sorted(values))
+        (guesses if rule.name in further else ends).extend(named)
+    times = time_parameters(model) + (ends if model.parameters[RESOLUTION] else ends + guesses)
+    exact_tick = choose_resolution(model, times)
 
     longest |= longest_own_times(model)
     all_waits = on_slowest_clock(model, sum(longest.values()), exact_tick)
     stall = exact(model.parameters[LONGEST_STALL]) or all_waits + exact(extra_stall) + exact_tick
 
-    unit = common_factor(ends | guesses)
+    unit = common_factor({time.value for time in ends + guesses})
     resolution = drifting_resolution(model, exact_tick, unit, max(longest.values(), default=0))
     latency = exact(model.parameters[LATENCY]) // resolution
     slack = slack_of_real_time(model, resolution)
@@ -285,6 +309,7 @@ def _empty_clock(
         common_duration=max(exact(unit) // resolution, 1),
         parts=exact_tick // resolution,
         slack=slack,
+        finest=finest_time(times),
     )
 
 
@@ -317,7 +342,7 @@ def _add_timeout(clock: Clock, model: Any, rule: Rule, durations: Durations, fur
         most = min(most, MAX_TICKS)
     timeout = Timeout(
         rule=rule,
-        most=_fitting(clock, f"the duration of {rule.name}", most),
+        most=_fitting(clock, model, f"the duration of {rule.name}", most, rule.position),
         function=mark.after if reads_state else None,
         can_tie=mark.is_random and (reads_state or any(by.is_wider(one, clock.latency) for by, one in stretched)),
         can_be_instant=reads_state or any(0 == least < most for _, (least, most) in stretched),

@@ -18,6 +18,7 @@ from conclave.language.steps import Argument
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, AnyTiming, has_timeouts
 from conclave.language.timeouts.clock import HiddenVariable, RuleTimer, TimedLinks, Timeout
 from conclave.language.timeouts.parameters import has_durations
+from conclave.language.timeouts.resolution import NamedTime
 
 TIMING = "__timing__"
 """Attribute of a bound model."""
@@ -59,6 +60,8 @@ class Timing:
     """The ticks into which drifting clocks divide the tick of exact ones."""
     slack: int = 0
     """The part of ``latency`` and ``longest_stall`` that stands for drift."""
+    finest: NamedTime | None = None
+    """The time whose digits ask for the shortest tick."""
     too_long: str = ""
     """Says which time has too many ticks. Such a model can be bound, since a proof for every n ignores them."""
 
@@ -67,8 +70,9 @@ class Timing:
         if self.too_long:
             raise TooManyTicks(f"{self.too_long}; --engine every-n proves safety without ticks")
         if to_compile and any(links.ages for links in self.links.values()):
-            length = f"{self.latency * self.resolution} takes {self.latency} ticks of {self.resolution}"
-            raise TooManyTicks(f"{length}, which are too many to search; --engine every-n proves safety without ticks")
+            length = f"latency is {self.latency * self.resolution}, or {self.latency} ticks of {self.resolution}"
+            problem = f"{length}, which are too many to search: round all times to multiples of a longer tick"
+            raise TooManyTicks(f"{problem}; --engine every-n proves safety without ticks")
 
     def timer_of(self, rule: Rule, arguments: Sequence[Argument]) -> RuleTimer | None:
         """Return the timer that expires in a step."""

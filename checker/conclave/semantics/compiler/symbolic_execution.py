@@ -133,7 +133,8 @@ class SymbolicExecution(Evaluator):
                 context.record_access(number, READ)
         for check in memo.checks:
             context.check(check.holds, check.problem, check.position, check.path, check.is_assertion)
-        context.log.append(ReachedCall(memo.log, context.path, context.enabled))
+        result = memo.value.leaves if isinstance(memo.value, Value) else ()
+        context.log.append(ReachedCall(memo.log, context.path, context.enabled, result))
         context.accesses = memo.accesses
         return self.box(memo.value) if memo.is_new else memo.value
 

@@ -28,11 +28,15 @@ class Reached(NamedTuple):
 
 
 class ReachedCall(NamedTuple):
-    """A call of a pure function that was executed once for all callers; the paths in ``log`` start at the call."""
+    """A call of a pure function that was executed once for all callers; the paths in ``log`` start at the call.
+
+    result: the leaves of the returned value, if it has a type.
+    """
 
     log: ExecutionLog
     path: Expr
     enabled: Expr
+    result: Sequence[Expr] = ()
 
 
 ExecutionLog = Sequence[Reached | ReachedCall]

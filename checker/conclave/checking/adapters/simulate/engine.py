@@ -5,19 +5,20 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
-from conclave.base.deadline import GaveUp, interruptible
+from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
-from conclave.checking.asking.unknown import compilation_stopped
+from conclave.checking.asking.unknown import all_unknown, compilation_stopped
 from conclave.checking.engine import Engine, PortfolioRole
 from conclave.checking.questions import uses_zones
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.parameter_text import shown_parameters
+from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import BRIEF_RUNS, DEFAULT_RUNS, RUNS, SEED, STEPS
 from conclave.semantics.results.engine_names import SIMULATE
-from conclave.semantics.results.verdict import Run
+from conclave.semantics.results.verdict import Run, Stop
 
 _BYTES_PER_STEP = 16
 
@@ -44,7 +45,9 @@ class SimulateEngine(Engine):
         _validate_options(request)
         try:
             return simulate_with_durations(request, sized_check)
-        except UnsupportedTime:
+        except UnsupportedTime as use:
+            if has_instants(request.model):
+                return all_unknown(request, SIMULATE, Stop(Cause.UNSUPPORTED, use.without_ticks()))
             return sized_check(request)
 
     def check(self, request: Request) -> Run:

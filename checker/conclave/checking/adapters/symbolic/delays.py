@@ -130,7 +130,7 @@ class _DelayCheck:
                 self._decide(work, Limits(seconds, memory=z3_megabytes(self._request.memory)))
         except Undecided as obstacle:
             self.is_refused = True
-            self._stop = Stop(Cause.UNSUPPORTED if self._search is None else Cause.INCONCLUSIVE, str(obstacle))
+            self._stop = Stop(Cause.UNSUPPORTED if self._search is None else Cause.INCONCLUSIVE, obstacle.with_remedy())
         except (GaveUp, KeyboardInterrupt) as problem:
             self._stop = Stop(deadline.cause_of(problem), str(problem) or "interrupted")
 

@@ -51,7 +51,6 @@ from conclave.language.rules import RuleKind
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.waits import (
     NO_DRIFTING_TICKS,
-    NO_TICKS_FOR_INSTANTS,
     can_count_ticks,
     control_copy,
     has_drifting_timers,
@@ -102,14 +101,15 @@ def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run
         return all_unknown(request, EXPLORER, Stop(Cause.INCONCLUSIVE, str(path)))
     except UnsupportedTime as use:
         if has_instants(request.model):
-            return all_unknown(request, EXPLORER, Stop(Cause.UNSUPPORTED, str(use)))
+            return all_unknown(request, EXPLORER, Stop(Cause.UNSUPPORTED, use.without_ticks()))
         if has_drifting_timers(request.model):
-            return all_unknown(request, EXPLORER, Stop(Cause.UNSUPPORTED, f"{use}, and {NO_DRIFTING_TICKS}"))
+            reason = f"{use}, and {NO_DRIFTING_TICKS}; or {use.remedy}"
+            return all_unknown(request, EXPLORER, Stop(Cause.UNSUPPORTED, reason))
         feature = TickFeature(str(use), "only set, copy and compare timers, or count them in a larger unit")
         return with_tick_features(logged_search(EXPLORER, check_with_ticks, request), [feature])
     except Undecided as obstacle:
         if has_instants(request.model):
-            return all_unknown(request, EXPLORER, Stop(Cause.UNSUPPORTED, f"{obstacle}, and {NO_TICKS_FOR_INSTANTS}"))
+            return all_unknown(request, EXPLORER, Stop(Cause.UNSUPPORTED, obstacle.without_ticks()))
         return with_tick_features(logged_search(EXPLORER, check_with_ticks, request), [TickFeature(str(obstacle))])
     except GaveUp as problem:
         return all_unknown(request, EXPLORER, stop_with_remedy(problem.cause, problem))
@@ -181,7 +181,11 @@ def require_exact_stalls(automaton: Automaton) -> None:
     shares_ends = len({link.ends for link in clocks.links}) < len(clocks.links)
     has_rivals = shares_ends or automaton.control.model.parameters.get(SLOW_LINKS) != 1
     if clocks.selective and clocks.stalls and automaton.timing.latency and has_rivals:
-        raise Undecided("a guard reads the message of an unordered link, and several links may stall at once")
+        problem = "a guard reads the message of an unordered link, and several links may stall at once"
+        networks = {automaton.control.cells[queue].variable for queue in clocks.selective}
+        handlers = (rule for rule in automaton.control.rules if rule.network in networks and rule.function)
+        remedy = "take each message, and test it with if instead of when"
+        raise Undecided(problem, remedy, next((rule.position for rule in handlers), None))
 
 
 def _is_usable(link: IgnoredMessages, automaton: Automaton) -> bool:

@@ -29,9 +29,9 @@ from conclave.engines.zones.kernels_matrix import Location
 from conclave.engines.zones.schedule import schedule_to, stay_in
 from conclave.engines.zones.search import Approximation, ZoneSearch, initial_locations
 from conclave.engines.zones.undecided import Undecided, UnrealPath
+from conclave.language.diagnostics.source_positions import definition_of
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty, is_checked_if_enabled
-from conclave.language.timeouts.waits import NO_TICKS_FOR_INSTANTS
 from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
@@ -195,7 +195,8 @@ class ZoneFindings:
                 remedy = f"resolution= searches them all, or {ROUND_DURATIONS}"
             reason = f"{problem}, and ticks have too many states; {remedy}"
             if has_instants(self._model):
-                reason = f"{problem}, and {NO_TICKS_FOR_INSTANTS}"
+                problem.position = problem.position or definition_of(prop.function)
+                reason = problem.without_ticks()
             self.verdicts[prop.name] = self.builder.unknown(prop, Stop(Cause.INCONCLUSIVE, reason))
 
     def _state_verdict(self, runs: ZoneRuns, prop: Property) -> Verdict:

@@ -75,7 +75,7 @@ class Outages:
         search, excludes_ties = self._deciding_search()
         longest = search.fields.longest_outage
         if longest == _MAX_OUTAGE:
-            raise Undecided(f"an outage lasts for more than {_MAX_OUTAGE} ticks")
+            raise Undecided(f"an outage lasts for more than {_MAX_OUTAGE} ticks", "count in a larger unit")
         if excludes_ties and not variant_of(self._model).asks_only_untied and self.have_forced_ties(longest):
             if self._has_hulls:
                 raise Undecided("the hulls may have valuations that cannot avoid ties, although all runs can")

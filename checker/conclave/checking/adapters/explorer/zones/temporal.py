@@ -277,7 +277,8 @@ class ZoneRuns:
             if shape is not None and not shape.forbidden:
                 yield self._run_of_shape(shape)
             elif prop.function is not stability:
-                raise Undecided("zones do not decide a formula of this form")
+                remedy = "write it with always, eventually or leads_to over state predicates"
+                raise Undecided("zones do not decide a formula of this form", remedy)
 
     def _run_of_shape(self, shape: FormulaShape) -> Schedule | None:
         """Return a run with the shape of a violation, or None if there is none."""
@@ -333,7 +334,7 @@ class ZoneRuns:
         if not self._space.automaton.timing.has_durations:  # then each step but the tick has its own moves
             names = {name for name in names if rules[name].timing is Pace.TICK}
         if not all(rules[name].kind is RuleKind.FAULT for name in (names - ties if ties <= names else names)):
-            raise Undecided("zones do not decide a formula about these steps")
+            raise Undecided("zones do not decide a formula about these steps", "note the step in a variable")
         masks = [np.zeros_like(self._ties), *(self.step_mask(step.name) for step in shape.ceasing)]
         return np.asarray(np.any(masks, axis=0))
 
@@ -416,7 +417,9 @@ class ZoneRuns:
     def _require_passing_time(self) -> None:
         """Raise ``Undecided`` if a fair run without faults may be Zeno."""
         if self._may_stop_time:
-            raise Undecided("steps may follow each other forever in one instant")
+            raise Undecided(
+                "steps may follow each other forever in one instant", "give one step of their loop a duration"
+            )
 
     def _require_avoidable_ties(self) -> None:
         """Raise ``Undecided`` unless the range of each random timeout is wide enough to avoid all ties.
@@ -437,7 +440,7 @@ class ZoneRuns:
             is_narrow = terms.not_(is_wider(terms, timer.stretch, state.shortest, state.longest, too_few))
             are_narrow.append(terms.and_(state.runs, state.is_random, is_narrow))
         if self._ties.any() and self.zones.values([terms.or_(*are_narrow)])[0].any():
-            raise Undecided("the range of a random timeout may be too narrow to stop the ties")
+            raise Undecided("the range of a random timeout may be too narrow to stop the ties", "widen it")
 
     def _require_room(self, zones: ZoneGraph, vertices: BoolArray, query: LoopQuery) -> None:
         """Raise ``_AtHorizon`` if a run of the query may continue past the horizon."""
