@@ -7,7 +7,8 @@ with what the model could have done there. ``explanation_as_dict`` has the same 
 """
 
 import json
-from collections.abc import Sequence
+from collections.abc import Callable, Iterator, Sequence
+from math import ceil, floor
 from typing import Any
 
 from conclave.base.numerals import plural
@@ -19,7 +20,7 @@ from conclave.semantics.traces.trace_text import join_with_and, node_name, print
 from conclave.systems.logs.elections import FailedElection
 from conclave.systems.logs.event import Event, Logs
 from conclave.systems.logs.explain import Explanation
-from conclave.systems.logs.leaders import LeaderPeriod
+from conclave.systems.logs.leaders import Bounds, LeaderPeriod
 from conclave.systems.logs.log_line import Line, abbreviate
 from conclave.systems.logs.rules import Breach
 from conclave.systems.logs.step_matcher import StuckEvent
@@ -66,7 +67,7 @@ def explanation_result(report: Explanation, name: str) -> Run:
     parameters = {key: value for key, value in shown_parameters(report.trace.model).items() if value != "unlimited"}
     if report.logs.complete:
         parameters = {key: value for key, value in parameters.items() if key not in FIXED_PARAMETERS}
-    return Run(report.trace.model, name, parameters, (verdict,))
+    return Run(report.trace.model, name, parameters, (verdict,), notes=tuple(_guess_notes(report.logs)))
 
 
 def show_explanation(report: Explanation, result: Run, diagram: bool) -> None:
@@ -123,10 +124,18 @@ def _show_remarks(report: Explanation) -> None:
 
 
 def _notes(logs: Logs) -> list[str]:
+    notes = [*logs.notes, *_guess_notes(logs)]
     if not logs.down:
-        return list(logs.notes)
+        return notes
     down = f"there is no log of {join_with_and(logs.down)}, and no message from there has arrived: taken to be down"
-    return [*logs.notes, down]
+    return [*notes, down]
+
+
+def _guess_notes(logs: Logs) -> Iterator[str]:
+    for address, guess in logs.guessed_owners.items():
+        owners = logs.possible_owners[address]
+        options = f"one of {join_with_and(owners)}," if len(owners) > 1 else guess
+        yield f"{address} is {options} or a member without a log: no line shows which, and the run assumes {guess}"
 
 
 def _late_start_text(logs: Logs) -> str:
@@ -143,23 +152,32 @@ def _lead_rows(leads: Sequence[LeaderPeriod], term: str) -> list[tuple[str, ...]
     rows: list[tuple[str, ...]] = [("leader", term, "from", "for", "nobody led for", "why the election began")]
     for lead in leads:
         since = lead.line.when
-        if lead.is_implied:
+        if lead.is_late:
             since = f"before {since}"
-        gap = ""
-        if lead.gap is not None and lead.line.time:
-            gap = _duration(lead.gap)
+        gap = _bounds_text(lead.vacancy)
         rows.append((str(lead.leader), str(lead.term or ""), since, _length_text(lead), gap, lead.why))
     return rows
 
 
 def _length_text(lead: LeaderPeriod) -> str:
-    if lead.end is not None:
-        return f"until {lead.end.when}"
-    if lead.is_implied or not lead.line.time:  # its start is not known
-        return ""
-    if lead.seconds is None:
+    if lead.is_late and lead.end is not None:
+        return f"until {lead.end.when}" if lead.is_end_exact else f"at most until {lead.end.when}"
+    if lead.is_lasting and lead.line.time:
         return "to the end"
-    return _duration(lead.seconds)
+    return _bounds_text(lead.length)
+
+
+def _bounds_text(bounds: Bounds) -> str:
+    """Describe a duration. Bounds are rounded outward, so that they stay true."""
+    if bounds.least == bounds.most:
+        return _duration(bounds.least)
+
+    least = _duration(bounds.least, floor)
+    has_least = least != _duration(0)
+    if bounds.most is None:
+        return f"at least {least}" if has_least else ""
+    most = _duration(bounds.most, ceil)
+    return f"{least} to {most}" if has_least else f"at most {most}"
 
 
 def _show_failures(failures: Sequence[FailedElection], term: str) -> None:
@@ -169,7 +187,11 @@ def _show_failures(failures: Sequence[FailedElection], term: str) -> None:
         terms = " to ".join(map(str, dict.fromkeys(f.terms)))
         votes = _votes_text(f)
         last = "" if f.last is f.first else f.last.when
-        rows.append((f.candidate, times, terms, f.first.when, last, votes, printable(f.why)))
+        first = f.first.when
+        if f.is_inferred:
+            times = f"at least {times}"
+            first = f"before {first}"
+        rows.append((f.candidate, times, terms, first, last, votes, printable(f.why)))
     _print_table(rows)
 
 
@@ -202,10 +224,11 @@ def _print_table(rows: Sequence[tuple[str, ...]]) -> None:
     print()
 
 
-def _duration(seconds: float) -> str:
+def _duration(seconds: float, rounded: Callable[[float], int] = round) -> str:
+    milliseconds = round(1000 * seconds)  # a difference of timestamps has floating-point noise
     if seconds < 120:
-        return f"{seconds:.1f} s"
-    minutes = int(seconds // 60)
+        return f"{rounded(milliseconds / 100) / 10:.1f} s"
+    minutes = rounded(milliseconds / 60_000)
     if minutes < 120:
         return f"{minutes} min"
     return f"{minutes // 60} h {minutes % 60} min"
@@ -274,6 +297,7 @@ def explanation_as_dict(report: Explanation, result: Run) -> dict[str, Any]:
         "notes": _notes(report.logs),
         "missing": list(report.missing),
         "nodes": {str(name): str(node) for name, node in report.names.nodes.items()},
+        "guessed addresses": dict(report.logs.guessed_owners),
         "steps": [
             {"step": name, "lines": [] if event is None else [line.location for line in event.lines]}
             for name, event in zip(report.trace.names, report.events, strict=True)
@@ -291,6 +315,8 @@ def _lead_as_dict(lead: LeaderPeriod) -> dict[str, Any]:
         "seconds": lead.seconds,
         "nobody before": lead.gap,
         "why": lead.why,
+        "elected earlier": lead.is_late,
+        "bounds": {"seconds": list(lead.length), "nobody before": list(lead.vacancy)},
     }
 
 
@@ -306,6 +332,7 @@ def _failure_as_dict(failure: FailedElection) -> dict[str, Any]:
         "needed": failure.needed or None,
         "others": dict(failure.refusals),
         "why": failure.why,
+        "seen by voters only": failure.is_inferred,
     }
 
 

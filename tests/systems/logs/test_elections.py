@@ -77,7 +77,7 @@ def patroni(term: int) -> list[str]:
     ("model", "attempt", "row"),
     [
         ("raft", etcd_candidate, f"a 3 times 5 to 7 10:00:05 10:00:07 1 of 3 {B} refused; {C} did not answer"),
-        ("raft", etcd_voter, f"{B} 3 times 5 to 7 10:00:05 10:00:07 a refused (its log is newer)"),
+        ("raft", etcd_voter, f"{B} at least 3 times 5 to 7 before 10:00:05 10:00:07 a refused (its log is newer)"),
         ("raft", nomad, "a 3 times 5 10:00:05 10:00:07 1 of 3 h2:4647 did not answer; lost the pre-vote"),
         ("raft", mongodb, "a 3 times 8 10:00:05 10:00:07 1 of 2 h2:27017 refused (candidate's data is staler)"),
         ("sentinel", sentinel, f"a 3 times 5 to 7 10:00:05 10:00:07 1 of 2 {S2} voted for {S2}"),
@@ -141,5 +141,5 @@ def test_a_voter_shows_the_attempts_that_it_answers_and_no_others(tmp_path: Path
     lines = [f"2026-01-01 10:00:{10 + 3 * k} {event}" for k, event in enumerate(events)]
     main(["explain", "raft", *saved({"a": lines}, tmp_path)])
     (row,) = capsys.readouterr().out.partition("not elected")[2].partition("\n\n")[0].splitlines()[1:]
-    assert re.match(rf" +{B} +({failed} times|twice) .*10:00:10 +10:00:{7 + 3 * failed} ", row)
+    assert re.match(rf" +{B} +at least {failed} times .*before 10:00:10 +10:00:{7 + 3 * failed} ", row)
     assert row.endswith("a voted for it" if ending == "vote" else "a granted each pre-vote")

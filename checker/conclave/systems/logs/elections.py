@@ -28,6 +28,7 @@ class FailedElection:
     terms: the first and the last term, if the system has terms.
     votes: the most votes that it received, if logged, out of ``voters`` with quorum ``needed`` (0 if unknown).
     refusals: for each member, why it gave no vote. Other causes are in ``reasons``.
+    is_inferred: whether only voters show the attempts, so that there may be more, and each began before its line.
     """
 
     candidate: str
@@ -40,6 +41,7 @@ class FailedElection:
     needed: int
     refusals: Mapping[str, str]
     reasons: tuple[str, ...]
+    is_inferred: bool
 
     @property
     def why(self) -> str:
@@ -59,6 +61,7 @@ class _Attempt:
     is_pre_vote: bool = False
     has_won: bool = False
     is_open: bool = False
+    is_inferred: bool = False
     end_reason: str = ""
     votes: int | None = None
     voters: int = 0
@@ -70,7 +73,8 @@ class _Attempt:
     """Pairs of a voter whose log mentions the attempt, and whether that was in the pre-vote."""
 
 
-def failed_elections(evidence: Evidence) -> list[FailedElection]:
+def failed_elections(evidence: Evidence, owners: Mapping[str, Sequence[str]]) -> list[FailedElection]:
+    """List the failed elections. ``owners`` has the logs to which each unmatched address may belong."""
     attempts = {node: list(_logged_attempts(node, acts)) for node, acts in evidence.acts.items()}
     _add_voters(evidence, attempts)
     winners, times = _victories(evidence)
@@ -86,7 +90,8 @@ def failed_elections(evidence: Evidence) -> list[FailedElection]:
             winner = None
             if attempt.term is not None and last[attempt.term] is attempt:
                 winner = winners.get(attempt.term)
-            if attempt.has_won or winner == node or (not attempt.was_candidate and attempt.line.time < settled):
+            may_have_won = winner in (node, *owners.get(node, ())) or node in owners.get(winner or "", ())
+            if attempt.has_won or may_have_won or (not attempt.was_candidate and attempt.line.time < settled):
                 continue
 
             if winner is not None:
@@ -94,6 +99,8 @@ def failed_elections(evidence: Evidence) -> list[FailedElection]:
                 attempt.end_reason = ""
             elif attempt.is_open:
                 attempt.reasons.append("its log shows no result of the last attempt")
+            elif attempt.is_inferred and attempt is node_attempts[-1]:
+                attempt.reasons.append("no line shows the result")
             streaks.setdefault((node, bisect_right(times, attempt.line.time)), []).append(attempt)
 
     return sorted(map(_summarize, streaks.values()), key=lambda failure: failure.first.time)
@@ -238,7 +245,7 @@ def _infer_attempt(attempts: list[_Attempt], in_term: list[_Attempt], candidate:
     # A voter responds once to an attempt, so a second response reveals another attempt.
     if not in_term or (voter, act.is_pre_vote) in in_term[-1].responses:
         if act.is_pre_vote or not attempts or not _is_pre_vote_for(attempts[-1], act):
-            attempts.append(_Attempt(candidate, act.line, act.term))
+            attempts.append(_Attempt(candidate, act.line, act.term, is_inferred=True))
         attempts[-1].term = act.term
         attempts[-1].is_pre_vote = act.is_pre_vote
         in_term.append(attempts[-1])
@@ -285,4 +292,5 @@ def _summarize(attempts: Sequence[_Attempt]) -> FailedElection:
         needed=max(attempt.needed for attempt in attempts),
         refusals=refusals,
         reasons=tuple(dict.fromkeys(filter(None, reasons))),
+        is_inferred=any(attempt.is_inferred for attempt in attempts),
     )

@@ -1,7 +1,7 @@
 """Events: the atomic steps of a node as its log records them, independent of the log format."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import Enum
 from functools import cached_property
 from math import inf
@@ -75,7 +75,9 @@ class FactKind(Enum):
     STARTS = "starts"
     SEEKS = "begins an election"
     GIVES_UP = "follows again"
+    LOSES = "is no longer known to be a candidate"
     LEADS = "leads"
+    HOLDS = "still leads"
     ENDS = "leads no more"
 
 
@@ -94,6 +96,8 @@ class Fact:
     why: str = ""
     is_implied: bool = False
     """Whether the line only implies a leader that was elected at an unknown time before it."""
+    is_late: bool = False
+    """Whether the line shows only the result of a change, which happened at an unknown time before it."""
 
 
 @dataclass(frozen=True)
@@ -138,6 +142,20 @@ class Logs:
     """The system's word for a term."""
     is_size_unknown: bool = False
     """Whether the logs have one member, and nothing shows that the cluster has no others."""
+    possible_owners: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    """For each address that no line ties to a log, the logs to which it may belong."""
+    guessed_owners: Mapping[str, str] = field(default_factory=dict)
+    """The logs that ``nodes``, ``facts`` and ``evidence`` assume for such addresses."""
+    unguessed: "Logs | None" = None
+    """The same lines, parsed without these guesses, if there are any."""
+
+    @property
+    def stated(self) -> "Logs":
+        """These logs with only the facts and acts that need no guessed address."""
+        if self.unguessed is None:
+            return self
+        plain = self.unguessed
+        return replace(self, facts=plain.facts, evidence=plain.evidence, missing=plain.missing, unguessed=None)
 
     @cached_property
     def already_running(self) -> dict[Any, Line]:
@@ -149,5 +167,6 @@ class Logs:
         return {
             node: steps[0].lines[0]
             for node, steps in self.nodes.items()
+            if node not in self.missing
             if self.facts and steps and not steps[0].is_inferred and starts.get(node, inf) > steps[0].lines[-1].time
         }

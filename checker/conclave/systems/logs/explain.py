@@ -28,14 +28,8 @@ from conclave.systems.logs.elections import FailedElection, failed_elections
 from conclave.systems.logs.event import HEARD, SEEN, Event, Logs
 from conclave.systems.logs.format import UNREAD
 from conclave.systems.logs.hidden_steps import MatchedStep
-from conclave.systems.logs.leaders import (
-    HEARSAY,
-    LeaderPeriod,
-    facts_from_trace,
-    implied_leaders,
-    leader_periods,
-    leaders_named_by_followers,
-)
+from conclave.systems.logs.leader_facts import facts_from_lines, facts_from_trace
+from conclave.systems.logs.leaders import LeaderPeriod, leader_periods
 from conclave.systems.logs.log_line import Line, abbreviate
 from conclave.systems.logs.rules import Breach, disputed, find_breaches, find_cluster_reset
 from conclave.systems.logs.search import Interleaving, SearchPoint, TraceSearch
@@ -120,22 +114,13 @@ class Explanation:
     @cached_property
     def leads(self) -> list[LeaderPeriod]:
         if self.logs.evidence is None:
-            return leader_periods(list(facts_from_trace(self.trace, self.events, self.names)))
-
-        facts = [*self.logs.facts, *leaders_named_by_followers(self.logs.evidence, self.logs.facts)]
-        periods = leader_periods([*implied_leaders(self.logs.evidence, facts), *facts])
-        if not self.logs.missing:
-            return periods
-
-        # A member without a log may have led in a term that is left out.
-        return [
-            lead if lead.term <= prev + 1 or lead.why == HEARSAY or lead.is_implied else replace(lead, gap=None, why="")
-            for prev, lead in zip([1, *(lead.term for lead in periods)], periods, strict=False)
-        ]
+            return leader_periods(list(facts_from_trace(self.trace, self.events, self.names)), self.logs)
+        return leader_periods(facts_from_lines(self.logs.stated), self.logs.stated)
 
     @cached_property
     def failures(self) -> list[FailedElection]:
-        return failed_elections(self.logs.evidence) if self.logs.evidence else []
+        evidence = self.logs.stated.evidence
+        return [] if evidence is None else failed_elections(evidence, self.logs.possible_owners)
 
 
 @dataclass(frozen=True)

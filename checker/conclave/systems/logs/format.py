@@ -15,7 +15,7 @@ without timestamps, prefixes, colors or JSON wrappers. A new format needs:
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache
 from importlib import import_module
@@ -104,6 +104,8 @@ class LogFormat:
     has_member_names: whether the logged IDs are names that people chose, which say more than those of the files.
     model: the shipped model of the system.
     prepare: adds fields that depend on other lines, such as ``group``.
+    peers: for systems whose logs may be anonymous; given one log and the fields of all, yields the addresses that
+        cannot be its writer's.
     older: for each unsupported version, a text that completes "in the wording of", and a pattern of its lines.
     """
 
@@ -118,6 +120,7 @@ class LogFormat:
     has_member_names: bool = False
     model: str = ""
     prepare: Callable[[ByFile], ByFile] | None = None
+    peers: Callable[[Sequence[LogEntry], Sequence[Fields]], Iterable[str]] | None = None
     older: Mapping[str, str] = field(default_factory=dict)
 
     def older_version(self, line: Line) -> str:

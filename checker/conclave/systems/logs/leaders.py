@@ -1,27 +1,37 @@
 """The table of leaders: who led when, how long there was no leader, and why each election began.
 
-The input is a list of facts, such as that a node seeks the leadership, leads, or stops leading. Most come from the
-parser of a format; the functions at the end derive more from acts, or from a run of the model. ``leader_periods`` sorts
-the facts by time, and makes a period of each election. A leader that crashes logs nothing, so its period ends when the
-next election begins. The table trusts the clocks of all members, and no verdict uses it.
+The input is a list of facts, such as that a node seeks the leadership, leads, or stops leading. ``leader_periods``
+sorts them by time, and makes a period of each election. A leadership ends when the leader steps down or fails, or when
+a majority turns away from it. A leader that crashes logs nothing, and a follower learns of a leader late, so each
+duration is a pair of bounds. The table trusts the clocks of all members, and no verdict uses it.
 """
 
-from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
 from math import inf
-from typing import Any
+from typing import Any, NamedTuple
 
-from conclave.semantics.traces.trace import Trace
-from conclave.systems.logs.acts import Act, ActKind, Evidence
-from conclave.systems.logs.event import RESTARTED, Event, Fact, FactKind
+from conclave.systems.logs.event import RESTARTED, Fact, FactKind, Logs
+from conclave.systems.logs.leader_facts import CLOCK_SKEW_SECONDS
 from conclave.systems.logs.log_line import Line
-from conclave.systems.logs.value_matching import NodeNames
 
-HEARSAY = "only a follower names this leader"
 IMPLIED = "no line shows its election"
 
-CLOCK_SKEW_SECONDS = 2.0
-"""How far a line that names a leader may precede that leader's own line."""
+_OWN_DECISIONS = (
+    "handed over", "was stopped", "was deleted", "was reset", "left the cluster", "could not renew its lock",
+    "did not reach etcd",
+)  # fmt: skip
+"""With any other reason for stepping down, a leader may only be noticing that it was replaced long ago."""
+
+_FAILOVER_RESULTS = ("done", "found no replica", "promoted a replica")
+"""A sentinel leads until its failover has a result, even if another one is elected meanwhile."""
+
+
+class Bounds(NamedTuple):
+    """What the lines show of a duration, in seconds. ``most`` is None if they set no limit."""
+
+    least: float = 0
+    most: float | None = None
 
 
 @dataclass(frozen=True)
@@ -29,197 +39,252 @@ class LeaderPeriod:
     """A period in which one node was the leader.
 
     term: 0 if the system has no terms.
-    line: the line that shows the new leader.
-    seconds: the duration; None for the last period.
-    gap: the preceding time without a leader; None if unknown.
+    line: the first line that shows this leader.
+    is_late: whether it was elected at an unknown time before ``line``.
+    is_implied: whether ``line`` only implies that it has led, perhaps long ago.
+    end: the line at which it no longer leads; unless ``is_end_exact``, it may have stopped earlier.
+    is_lasting: whether it leads to the end of its own log, unchallenged.
+    vacancy: the preceding time without a leader.
     why: the cause of the election.
     """
 
     leader: Any
     term: int
     line: Line
-    seconds: float | None
-    gap: float | None
+    is_late: bool
+    is_implied: bool
+    end: Line | None
+    is_end_exact: bool
+    is_lasting: bool
+    length: Bounds
+    vacancy: Bounds
     why: str
-    is_implied: bool = False
-    """Whether ``line`` only implies the leader, which was elected at an unknown time before it."""
-    end: Line | None = None
-    """The line in which an implied leader stops leading."""
+
+    @property
+    def seconds(self) -> float | None:
+        return self.length.most
+
+    @property
+    def gap(self) -> float | None:
+        return self.vacancy.most
 
 
-def _ends_of_leadership(ordered: Sequence[Fact]) -> dict[int, Fact | None]:
-    """Return for the index of each election the next fact that ends that node's leadership."""
-    ends = {}
-    following: dict[Any, Fact] = {}
-    for k in reversed(range(len(ordered))):
-        if ordered[k].kind is FactKind.ENDS:
-            following[ordered[k].node] = ordered[k]
-        elif ordered[k].kind is FactKind.LEADS:
-            ends[k] = following.get(ordered[k].node)
-    return ends
+@dataclass
+class _Leadership:
+    """An election, the facts up to the next one, and the leader's next ``ENDS``, which may come after these."""
+
+    election: Fact
+    facts: list[Fact] = field(default_factory=list)
+    stop: Fact | None = None
+
+    @property
+    def is_late(self) -> bool:
+        return self.election.is_late or self.election.is_implied
 
 
-def _implied_period(fact: Fact, stop: Fact | None) -> LeaderPeriod:
-    if stop and stop.why == RESTARTED:
-        stop = None  # a restart does not show when the node went down
+class _End(NamedTuple):
+    """The lines between which a leadership has ended. Either is None if no line sets that limit."""
 
-    why = f"{IMPLIED}; it {stop.why}" if stop and stop.why else IMPLIED
-    end = stop.line if stop else None
-    return LeaderPeriod(fact.node, fact.term, fact.line, seconds=None, gap=None, why=why, is_implied=True, end=end)
+    earliest: Line | None
+    latest: Line | None
 
 
-def leader_periods(facts: Sequence[Fact]) -> list[LeaderPeriod]:
-    ordered = sorted(facts, key=lambda fact: fact.line.time)
-    elections = [k for k, fact in enumerate(ordered) if fact.kind is FactKind.LEADS]
-    candidacies = {(fact.node, fact.term): fact for fact in ordered if fact.kind is FactKind.SEEKS}
-    ends = _ends_of_leadership(ordered)
+def leader_periods(facts: Sequence[Fact], logs: Logs) -> list[LeaderPeriod]:
+    prelude, leaderships = _split_at_elections(sorted(facts, key=lambda fact: fact.line.time))
+    if not leaderships:
+        return []
 
     periods = []
-    for before, index, after in zip([None, *elections], elections, [*elections[1:], None], strict=False):
-        fact = ordered[index]
-        if fact.is_implied:
-            periods.append(_implied_period(fact, ends[index]))
-            continue
-
-        candidacy = candidacies.get((fact.node, fact.term))
-        if candidacy is not None and candidacy.line.time > fact.line.time:
-            candidacy = None  # it belongs to a later election
-        previous_end = None if before is None else ends[before]
-        gap, why = _gap_and_cause(ordered, before, index, candidacy=candidacy, previous_end=previous_end)
-
-        end = _end_time(ordered, index, after)
-        seconds = None
-        if end is not None and fact.line.time:
-            seconds = max(end - fact.line.time, 0)
-        periods.append(LeaderPeriod(fact.node, fact.term, fact.line, seconds=seconds, gap=gap, why=fact.why or why))
+    vacancy, cause = _first_election(prelude, leaderships[0], logs)
+    for current, successor in zip(leaderships, [*leaderships[1:], None], strict=True):
+        is_direct = _is_direct(current, successor, logs)
+        end = _end_of(current, successor, is_direct, logs)
+        is_lasting = successor is None and end.latest is None and _is_unchallenged(current, logs)
+        periods.append(_period(current, end, is_lasting, vacancy, cause))
+        if successor is not None:
+            vacancy = _vacancy(end, successor.election, is_direct)
+            cause = _cause(current, successor.election, is_direct, logs)
     return periods
 
 
-def _end_time(ordered: Sequence[Fact], index: int, after: int | None) -> float | None:
-    """Return when the leadership at ``index`` ended, if known.
+def _split_at_elections(ordered: Sequence[Fact]) -> tuple[list[Fact], list[_Leadership]]:
+    """Return the facts before the first election, and the leaderships."""
+    prelude: list[Fact] = []
+    leaderships: list[_Leadership] = []
+    latest: dict[Any, _Leadership] = {}
+    for fact in ordered:
+        current = leaderships[-1] if leaderships else None
+        if fact.kind is not FactKind.LEADS:
+            (current.facts if current else prelude).append(fact)
+        elif current and _is_confirmed_by(current, fact):
+            current.election = replace(fact, line=current.election.line)
+        else:
+            latest[fact.node] = _Leadership(fact)
+            leaderships.append(latest[fact.node])
 
-    The leader's own line decides. If it crashed, the end is the start of the first election that was not abandoned.
-    """
-    seeking: set[Any] = set()
-    since: float | None = None
-    for fact in ordered[index + 1 : after]:
-        if fact.kind is FactKind.ENDS and fact.node == ordered[index].node:
-            has_crashed = fact.why == RESTARTED
-            return since if has_crashed and since is not None else fact.line.time
+        if fact.kind is FactKind.ENDS and fact.node in latest:
+            latest.pop(fact.node).stop = fact
+    return prelude, leaderships
 
+
+def _is_confirmed_by(current: _Leadership, fact: Fact) -> bool:
+    """Return whether a fact only shows an implied leader again, with no sign of another election."""
+    is_open = current.election.is_implied and current.stop is None
+    return is_open and fact.node == current.election.node and fact.is_late and not fact.term
+
+
+def _period(current: _Leadership, end: _End, is_lasting: bool, vacancy: Bounds, cause: str) -> LeaderPeriod:
+    election = current.election
+    is_end_exact = end.latest is not None and end.earliest is end.latest
+    if current.is_late:
+        reason = current.stop.why if current.stop and (election.is_implied or is_end_exact) else ""
+        cause = f"{IMPLIED}; it {reason}" if reason not in ("", RESTARTED) else IMPLIED
+
+    least = _seconds_between(election.line, end.earliest) or 0
+    most = None if current.is_late else _seconds_between(election.line, end.latest)
+    return LeaderPeriod(
+        leader=election.node,
+        term=election.term,
+        line=election.line,
+        is_late=current.is_late,
+        is_implied=election.is_implied,
+        end=end.latest,
+        is_end_exact=is_end_exact,
+        is_lasting=is_lasting,
+        length=Bounds(least, most),
+        vacancy=vacancy,
+        why=election.why or cause,
+    )
+
+
+def _seconds_between(first: Line | None, second: Line | None) -> float | None:
+    if first is None or second is None or not (first.time and second.time):
+        return None
+    return max(second.time - first.time, 0)
+
+
+def _has_all_logs(logs: Logs) -> bool:
+    return not (logs.missing or logs.down or logs.is_size_unknown)
+
+
+def _is_direct(current: _Leadership, successor: _Leadership | None, logs: Logs) -> bool:
+    """Return whether the logs show the very next election, or else that there was none."""
+    if successor is None:
+        return _has_all_logs(logs)
+    if successor.is_late:
+        return False
+
+    old = current.election
+    new = successor.election
+    if old.term and new.term == old.term + 1:
+        return True
+    others = logs.ends.keys() - {old.node, new.node}
+    since = min(current.stop.line.time if current.stop else inf, new.line.time)
+    until = new.line.time - CLOCK_SKEW_SECONDS
+    return _has_all_logs(logs) and all(logs.begins[name] <= since and until <= logs.ends[name] for name in others)
+
+
+def _end_of(current: _Leadership, successor: _Leadership | None, is_direct: bool, logs: Logs) -> _End:
+    election = current.election
+    stop = current.stop
+    is_logged = stop in current.facts and stop is not None and not stop.is_late and stop.why != RESTARTED
+    is_prompt = is_direct or (stop is not None and stop.why in _OWN_DECISIONS)
+    if stop and ((is_logged and is_prompt) or stop.why in _FAILOVER_RESULTS):
+        return _End(stop.line, stop.line)
+
+    limits = [stop.line] if stop else []
+    if successor and not successor.election.is_implied and not 0 < successor.election.term < election.term:
+        # A leader that hands over still leads during the candidacy, which only its own log would show.
+        has_both_logs = election.node in logs.ends and not successor.is_late
+        candidacy = _candidacy(current.facts, successor.election) if has_both_logs else None
+        limits.append((candidacy or successor.election).line)
+    if _has_all_logs(logs) and (desertion := _desertion(current.facts, len(logs.nodes))):
+        limits.append(desertion)
+    latest = min(limits, key=lambda line: line.time, default=None)
+
+    # Only the leader's own lines show that it is alive: a follower goes on naming a leader that has crashed.
+    signs = [] if current.is_late else [election.line]
+    holds = (fact.line for fact in current.facts if fact.kind is FactKind.HOLDS and fact.node == election.node)
+    # A leader that wakes from a pause acts as one for a moment before it steps down.
+    until = min(latest.time if latest else inf, stop.line.time - CLOCK_SKEW_SECONDS if stop else inf)
+    signs += [line for line in holds if line.time < until]
+    return _End(signs[-1] if signs else None, latest)
+
+
+def _desertion(facts: Sequence[Fact], size: int) -> Line | None:
+    """Return the line at which a majority seeks a new leader, unless the old one acts as the leader again."""
+    seeking = set()
+    since = None
+    for fact in facts:
         if fact.kind is FactKind.SEEKS:
-            if since is None:
-                since = fact.line.time
             seeking.add(fact.node)
-        elif fact.kind is FactKind.GIVES_UP:
+        elif fact.kind in (FactKind.GIVES_UP, FactKind.LOSES):
             seeking.discard(fact.node)
-            if not seeking:
-                since = None
 
-    if since is None and after is not None:
-        return ordered[after].line.time
+        if fact.kind is FactKind.HOLDS or (fact.kind is FactKind.GIVES_UP and not seeking):
+            since = None
+        elif since is None and 2 * len(seeking) > size:
+            since = fact.line
     return since
 
 
-def _gap_and_cause(
-    ordered: Sequence[Fact], before: int | None, index: int, candidacy: Fact | None, previous_end: Fact | None
-) -> tuple[float | None, str]:
-    """Return the leaderless time before the election at ``index``, and the cause of that election.
-
-    ``candidacy`` starts the winner's campaign; ``previous_end`` ends the previous leadership.
-    """
-    fact = ordered[index]
-    start = 0 if before is None else before + 1
-    candidacies = [f for f in ordered[start:index] if f.kind is FactKind.SEEKS]
-    fallback = candidacies[-1] if candidacies else None
-    candidacy = candidacy or next((f for f in reversed(candidacies) if f.node == fact.node), fallback)
-
-    if before is None:
-        starts = [earlier for earlier in ordered[:index] if earlier.kind is FactKind.STARTS]
-        cause = candidacy.why if candidacy else ""
-        if starts:
-            return fact.line.time - starts[0].line.time, cause or "start"
-        if candidacy:
-            return None, cause or f"{candidacy.node} had no leader"
-        return None, ""
-
-    end = _end_time(ordered, before, index)
-    gap = None if end is None else max(fact.line.time - end, 0)
-    if candidacy is not None and candidacy.why:
-        return gap, candidacy.why
-
-    old = ordered[before]
-    if previous_end is not None and previous_end.why == RESTARTED and previous_end.line.time > fact.line.time:
-        return gap, f"{old.node} was down, until {previous_end.line.clock[:8]}"
-    if previous_end is not None and previous_end.why and previous_end.line.time <= fact.line.time:
-        return gap, f"{old.node} {previous_end.why}"
-    candidate = candidacy.node if candidacy else fact.node
-    if candidate == old.node:  # no line says why it has stopped leading, or that it has
-        return gap if candidacy or not old.is_implied else None, ""
-    return gap, f"{candidate} heard nothing from {old.node}"
+def _is_unchallenged(current: _Leadership, logs: Logs) -> bool:
+    """Return whether the leader has a log, and nobody is left seeking another leader."""
+    seeking = set()
+    for fact in current.facts:
+        if fact.kind is FactKind.SEEKS:
+            seeking.add(fact.node)
+        elif fact.kind is FactKind.GIVES_UP:
+            seeking.discard(fact.node)
+    return not seeking and not current.election.is_implied and current.election.node in logs.ends
 
 
-def leaders_named_by_followers(evidence: Evidence, facts: Sequence[Fact]) -> list[Fact]:
-    """Return the leaders that only followers mention, each with the first line that names it."""
-    known = {fact.term for fact in facts if fact.kind is FactKind.LEADS}
-    named = [act for _, act in evidence.all_acts if act.kind is ActKind.FOLLOW and act.other]
-    first: dict[int, Fact] = {}
-    for act in sorted(named, key=lambda act: act.line.time):
-        if act.term is not None and act.term not in known:
-            first.setdefault(act.term, Fact(FactKind.LEADS, act.other, act.line, act.term, HEARSAY))
-    return list(first.values())
+def _vacancy(end: _End, election: Fact, is_direct: bool) -> Bounds:
+    if election.is_implied:
+        return Bounds()
+    least = _seconds_between(end.latest, election.line) if is_direct else 0
+    return Bounds(least or 0, _seconds_between(end.earliest, election.line))
 
 
-def implied_leaders(evidence: Evidence, facts: Sequence[Fact]) -> list[Fact]:
-    """Return the leaders whose election no line shows, and their ends, from the first line that implies each."""
-    elected = [fact for fact in facts if fact.kind is FactKind.LEADS]
-    first: dict[Any, Fact] = {}
-    for fact in sorted(elected, key=lambda fact: fact.line.time):
-        first.setdefault(fact.node, fact)
-    acts = [
-        (act.other or node, act)
-        for node, act in evidence.all_acts
-        if act.kind is ActKind.IMPLY and not (act.other == node and node in evidence.ambiguous)  # that name is a guess
-    ]
-
-    begins: dict[str, Fact] = {}
-    ends: dict[str, Fact] = {}
-    for leader, act in sorted(acts, key=lambda pair: pair[1].line.time):
-        known = first.get(leader)
-        if known is not None and _is_explained_by(act, known):
-            continue
-        if leader not in begins:
-            # A member may learn late that a leader is gone, so the time of the line would misplace that leader.
-            later = [fact.line.time for fact in elected if leader in evidence.acts or fact.term >= (act.term or inf)]
-            time = min([act.line.time, *later])
-            begins[leader] = Fact(FactKind.LEADS, leader, replace(act.line, time=time), is_implied=True)
-        if act.why:
-            ends.setdefault(leader, Fact(FactKind.ENDS, leader, act.line, why=act.why))
-
-    return [*begins.values(), *ends.values()]
+def _candidacy(facts: Sequence[Fact], election: Fact) -> Fact | None:
+    """Return the winner's last candidacy, unless that was for another term."""
+    own = (fact for fact in reversed(facts) if fact.kind is FactKind.SEEKS and fact.node == election.node)
+    return next((fact for fact in own if election.term in (0, fact.term)), None)
 
 
-def _is_explained_by(act: Act, election: Fact) -> bool:
-    """Return whether ``election`` precedes the act. Terms decide if both have one, since clocks may be skewed."""
-    if election.term and act.term:
-        return election.term <= act.term
-    skew = 0 if act.why else CLOCK_SKEW_SECONDS
-    return election.line.time <= act.line.time + skew
+def _first_election(prelude: Sequence[Fact], first: _Leadership, logs: Logs) -> tuple[Bounds, str]:
+    """Return the time without a leader since the first start of a member, and the cause of the first election."""
+    if first.is_late:
+        return Bounds(), ""
+
+    candidacy = _candidacy(prelude, first.election)
+    cause = candidacy.why if candidacy else ""
+    start = next((fact.line for fact in prelude if fact.kind is FactKind.STARTS), None)
+    seconds = _seconds_between(start, first.election.line)
+    if start and (_has_all_logs(logs) or first.election.term == 1):
+        return Bounds(seconds or 0, seconds), cause or "start"
+    if candidacy:
+        cause = cause or f"{candidacy.node} had no leader"
+    return Bounds(0, seconds), cause
 
 
-def facts_from_trace(trace: Trace, events: Sequence[Event | None], names: NodeNames) -> Iterator[Fact]:
-    """Derive leadership facts from a run of the model, for formats that yield none."""
-    if not hasattr(type(trace.model), "is_leader"):
-        return
+def _cause(previous: _Leadership, election: Fact, is_direct: bool, logs: Logs) -> str:
+    """Return why an election began, or "" if the lines do not show it."""
+    candidacy = _candidacy(previous.facts, election)
+    if candidacy and candidacy.why:
+        return candidacy.why
+    if not (is_direct or _has_all_logs(logs)):
+        return ""
 
-    was_leader = dict.fromkeys(names.nodes.values(), False)
-    for state, event in zip(trace.states[1:], events, strict=False):
-        if event is None or not event.lines:
-            continue
+    old = previous.election.node
+    stop = previous.stop
+    if stop and stop.why == RESTARTED and stop.line.time > election.line.time:
+        return f"{old} was down, until {stop.line.clock[:8]}"
+    if stop and stop.why and (stop.is_late or stop.line.time <= election.line.time):
+        return f"{old} {stop.why}"
 
-        node = names.nodes[event.node]
-        is_leader = bool(trace.view(state, "is_leader", node))
-        if is_leader != was_leader[node]:
-            was_leader[node] = is_leader
-            term = trace.view(state, "term_of", node) if hasattr(type(trace.model), "term_of") else 0
-            yield Fact(FactKind.LEADS if is_leader else FactKind.ENDS, event.node, event.lines[-1], int(term or 0))
+    has_timed_out = candidacy is not None and candidacy.line != election.line
+    rules_out_handover = logs.ends.get(old, 0) >= election.line.time
+    if election.node != old and (has_timed_out or rules_out_handover):
+        return f"{election.node} heard nothing from {old}"
+    return ""

@@ -1,26 +1,23 @@
 """Finds the members of a cluster: who wrote each entry, and which members the lines only name or imply.
 
 A file may hold several members, a member may have several files, and some systems never name the writer of a line.
-``group_by_member`` splits the entries by logged ID, file and origin, and merges files that overlap. Formats that name
-only peers call ``resolve_addresses``, which assigns addresses to logs by elimination. ``read_all_members`` adds unnamed
-members if a logged quorum implies more, since a model with too few nodes would have the wrong majority.
+``group_by_member`` splits the entries by logged ID, file and origin, and merges files that overlap.
+``read_all_members`` gives addresses to anonymous logs (``addresses.py``). It adds unnamed members if a logged quorum
+implies more, since a model with too few nodes would have the wrong majority.
 """
 
-import re
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from itertools import permutations
 from pathlib import Path
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
 from conclave.systems.logs.acts import Act, ActKind, Evidence
+from conclave.systems.logs.addresses import guess_owners, known_owners, possible_addresses, possible_owners, with_owners
 from conclave.systems.logs.event import FactKind, Logs
 from conclave.systems.logs.format import UNNAMED, ByFile, LogEntry, LogFormat, MemberLogs
 from conclave.systems.logs.lines import stem
-
-MAX_PERMUTED_LOGS = 7
 
 MAX_IMPLIED_SIZE = 15
 """The largest size that is taken from a number in a line, so that a damaged number cannot make the model huge."""
@@ -120,12 +117,22 @@ def _merge_files(parts: Iterable[_NumberedEntries]) -> Iterator[LogEntry]:
             seen.update((entry.line.time, entry.line.text) for entry in part)
 
 
-def _member_names(parts: Mapping[str, Mapping[str, object]], labels: Mapping[str, str]) -> dict[str, str]:
-    """Name each member after its file if it alone wrote that file, and otherwise by its logged ID."""
+def _member_names(parts: Mapping[str, Mapping[str, _NumberedEntries]], labels: Mapping[str, str]) -> dict[str, str]:
+    """Name each member after its file if it alone wrote that file, or else after its host, or else by its logged ID."""
     files = {member: {labels[file] for file in by_file} for member, by_file in parts.items()}
     taken = Counter(name for names in files.values() for name in names)
     unique = {member: name for member, names in files.items() for name in names if len(names) == taken[name] == 1}
-    return {member: unique.get(member, member) for member in parts}
+    names = {member: unique.get(member, member) for member in parts}
+
+    hosts = {member: _host(by_file.values()) for member, by_file in parts.items() if member not in unique}
+    are_distinct = len(set((names | hosts).values())) == len(names)
+    return names | hosts if len(hosts) > 1 and all(hosts.values()) and are_distinct else names
+
+
+def _host(parts: Iterable[_NumberedEntries]) -> str:
+    """Return the host or container that all these entries name, or "". In syslog, the program follows the host."""
+    hosts = {entry.line.origin.partition(" ")[0] for part in parts for _, entry in part}
+    return hosts.pop() if len(hosts) == 1 else ""
 
 
 def _with_member_names(log_format: LogFormat, entry: LogEntry, names: Mapping[str, str]) -> LogEntry:
@@ -136,45 +143,18 @@ def _with_member_names(log_format: LogFormat, entry: LogEntry, names: Mapping[st
     return replace(entry, fields=fields)
 
 
-def resolve_addresses(members: MemberLogs, peers_of: Callable[[Sequence[LogEntry]], Iterable[str]]) -> MemberLogs:
-    """Replace addresses by member names.
-
-    An anonymous log gets the address that matches its file name, as in ``rabbit@n1``, or else the one that it never
-    uses for a peer (``peers_of``). If a choice remains and every address has a log, any consistent assignment is taken;
-    no protocol rule relies on such names.
-    """
-    by_member = members.entries
-    unnamed = sorted(members.ambiguous, key=list(by_member).index)
-    addresses = [address for address in members.missing if not address.startswith(UNNAMED)]
-    candidates = {
-        name: {address for address in addresses if name in re.split("[@.:]", address)}
-        or {address for address in addresses if "@" not in address} - set(peers_of(by_member[name]))
-        for name in unnamed
-    }
-
-    # A log with one candidate left takes it, which may leave another log with only one.
-    names: dict[str, str] = {}
-    while forced := next(((name, *options) for name, options in candidates.items() if len(options) == 1), None):
-        name, address = forced
-        names[address] = name
-        candidates = {log: options - {address} for log, options in candidates.items() if log != name}
-
-    remaining = [address for address in addresses if address not in names]
-    if len(remaining) <= len(candidates) <= MAX_PERMUTED_LOGS:
-        guesses = (dict(zip(remaining, logs, strict=True)) for logs in permutations(candidates, len(remaining)))
-        names |= next((g for g in guesses if all(address in candidates[g[address]] for address in g)), {})
-    if not names:
-        return members
-
-    def renamed(entry: LogEntry) -> LogEntry:
-        return replace(entry, fields={k: names.get(v, v) if isinstance(v, str) else v for k, v in entry.fields.items()})
-
-    entries = {name: list(map(renamed, log)) for name, log in by_member.items()}
-    return replace(members, entries=entries, missing=tuple(name for name in members.missing if name not in names))
-
-
 def read_all_members(log_format: LogFormat, members: MemberLogs, chosen: int | None) -> Logs:
-    """Read the logs, and add the members that no line names. ``chosen`` is the size that the user gave."""
+    """Read the logs with guessed addresses, and also without. ``chosen`` is the size that the user gave."""
+    candidates = possible_addresses(log_format, members)
+    members = with_owners(members, known_owners(candidates))
+    guesses = guess_owners(members, candidates)
+    logs = _read_with_unnamed(log_format, with_owners(members, guesses), chosen)
+    unguessed = log_format.read(members) if guesses else None
+    return replace(logs, possible_owners=possible_owners(candidates), guessed_owners=guesses, unguessed=unguessed)
+
+
+def _read_with_unnamed(log_format: LogFormat, members: MemberLogs, chosen: int | None) -> Logs:
+    """Read the logs, and add the members that no line names."""
     logs = log_format.read(members)
     if logs.evidence is None:
         return logs

@@ -49,6 +49,9 @@ _decode = json.JSONDecoder().raw_decode
 PROCESS = re.compile(r"\b\d+:[A-Z]\s*$|^\s*\[\d+\]\s*$")
 """The process ID with which Redis begins its lines. It changes at a restart."""
 
+HOST_AND_PROGRAM = re.compile(r" [\w.-]+ [\w./-]+\[\d+\]: ")
+"""What follows the time in syslog, whichever form the time has."""
+
 
 def unwrap(file: str, number: int, text: str) -> Line:
     embedded = _find_object(text)
@@ -127,7 +130,8 @@ def _text_time(text: str) -> tuple[float, str, str]:
     best = max(matches, key=_preference)
 
     first = matches[0]
-    rest = text[first.end() :] if first["name"] else ""  # in syslog, the host follows the time
+    is_syslog = first["name"] or HOST_AND_PROGRAM.match(text, first.end())
+    rest = text[first.end() :] if is_syslog else ""  # in syslog, the host follows the time
     origin = _origin(text[: first.start()]) or " ".join(re.split(r"[\[:]", rest.strip(), maxsplit=1)[0].split()[:2])
     return _seconds(best), best["clock"].replace(",", "."), origin
 

@@ -19,9 +19,15 @@ from conclave.systems.logs.event import RESTARTED, Event, FactKind, Logs
 from conclave.systems.logs.event_parser import RAFT, RULES, RaftParser, build_logs
 from conclave.systems.logs.format import UNNAMED, Fields, LogEntry, LogFormat, MemberLogs
 from conclave.systems.logs.formats.hashicorp_acts import STEPS_DOWN, evidence
-from conclave.systems.logs.formats.hashicorp_lines import OLDER, STOP, find, is_relevant, peer_addresses
+from conclave.systems.logs.formats.hashicorp_lines import (
+    OLDER,
+    STOP,
+    find,
+    is_relevant,
+    peer_addresses,
+    with_leaders_as_writers,
+)
 from conclave.systems.logs.log_line import Line
-from conclave.systems.logs.members import resolve_addresses
 
 SLACK_SECONDS = 1.0
 """Allowance for message delay and clock skew."""
@@ -44,7 +50,7 @@ class _Win:
 
 
 class _HashicorpParser(RaftParser):
-    ignored = ("configure", "no_answer", "would_lose", "reject", "replicate", "peer", *DEBUG_LINES)
+    ignored = ("configure", "no_answer", "would_lose", "reject", "replicate", "peer", "contact", *DEBUG_LINES)
 
     def __init__(self, name: str, cluster: _Cluster) -> None:
         super().__init__(name, cluster.names)
@@ -272,7 +278,8 @@ class _Cluster:
         self.size = len(self.names)
 
         is_new = all(log[0].name == "start" and log[0].fields["index"] == "0" for log in by_member.values())
-        self.is_complete = is_new and self.size == len(by_member)
+        self.has_all_logs = self.size == len(by_member)
+        self.is_complete = is_new and self.has_all_logs
         """Whether every member has a log that begins when the cluster is created."""
         self.candidacy_terms = {int(entry.fields["term"]) for entry in entries if entry.name == "stand"}
         self.sizes = sorted((e.line.time, len(e.fields["voters"].split())) for e in entries if e.fields.get("voters"))
@@ -324,7 +331,7 @@ class _Cluster:
 
     def leader_at(self, time: float) -> str:
         index = bisect_left(self.led, (time, ""))
-        return self.led[index - 1][1] if index else "the leader"
+        return self.led[index - 1][1] if index and self.has_all_logs else "the leader"
 
     def voters_at(self, win: _Win) -> int:
         """Return the number of voters at ``win``. Only leaders log configuration changes."""
@@ -367,8 +374,7 @@ def _transfers(entries: Sequence[LogEntry]) -> Iterator[Line]:
     return (entry.line for last, entry in pairwise(marks) if entry.name == "stand" and last.name not in TIMEOUTS)
 
 
-def _read(by_address: MemberLogs) -> Logs:
-    members = resolve_addresses(by_address, peer_addresses)
+def _read(members: MemberLogs) -> Logs:
     cluster = _Cluster(members)
     parsers = [_HashicorpParser(name, cluster) for name in cluster.names]
     for member in parsers:
@@ -387,5 +393,7 @@ FORMAT = LogFormat(
     members=("me", "sender", "leader", "replica", "target", "voters"),
     addressed=("target", "voters"),
     model="raft",
+    peers=lambda log, _: peer_addresses(log),
+    prepare=with_leaders_as_writers,
     older=OLDER,
 )

@@ -80,7 +80,7 @@ class _CandidacyTracker:
                 yield Act(ActKind.LEAD, line)
             case "lose_quorum" | "stale":
                 yield Act(ActKind.IMPLY, line, why=STEPS_DOWN[entry.name])
-            case "peer" | "replicate":  # only a leader replicates
+            case "peer" | "replicate" | "contact":  # only a leader replicates, and watches its followers
                 yield Act(ActKind.IMPLY, line)
             case "has_voted":
                 yield Act(ActKind.TERM, line, term)
@@ -167,5 +167,5 @@ def _named_leader(entries: Sequence[LogEntry], index: int) -> Iterator[Act]:
 def _replicas(entries: Sequence[LogEntry], win_index: int) -> set[str]:
     """Return the voters to which a new leader replicates right after its victory."""
     later = (entries[k] for k in range(win_index + 1, len(entries)))
-    first = takewhile(lambda entry: entry.name in ("lead", "replicate", "no_answer", "peer"), later)
+    first = takewhile(lambda entry: entry.name in ("lead", "replicate", "no_answer", "peer", "contact"), later)
     return {entry.fields["replica"] for entry in first if entry.name == "replicate"}

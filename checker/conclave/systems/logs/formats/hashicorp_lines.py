@@ -2,8 +2,9 @@
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 
-from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry
+from conclave.systems.logs.format import IRRELEVANT, ByFile, Fields, LogEntry
 from conclave.systems.logs.log_line import Line
 
 MESSAGES = {
@@ -21,6 +22,7 @@ MESSAGES = {
     "has_voted": ("duplicate requestVote for same term", "term"),
     "no_answer": ("failed to make requestVote RPC", "target error"),
     "lose_quorum": ("failed to contact quorum of nodes, stepping down", ""),
+    "contact": (r"failed to contact(?:$| \S+ in \d)", ""),
     "stale": ("peer has newer term, stopping replication|new leader elected, stepping down", ""),
     "leave": ("removed ourself", ""),
     "replicate": ("pipelining replication", "target"),
@@ -183,6 +185,34 @@ def find(line: Line) -> tuple[str, Fields] | None:
 def is_relevant(line: Line) -> bool:
     parts = _split_line(line)
     return parts is not None and bool(RELEVANT.search(parts[0]))
+
+
+def with_leaders_as_writers(files: ByFile) -> ByFile:
+    """Add the writer to the anonymous logs of leaders."""
+    known = {entry.fields.get("me") for entries in files.values() for entry in entries}
+    return {file: list(_with_writers(entries, known)) for file, entries in files.items()}
+
+
+def _with_writers(entries: Sequence[LogEntry], known: set[str | None]) -> Iterator[LogEntry]:
+    logs: dict[tuple[str, str | None], list[LogEntry]] = {}
+    for entry in entries:
+        logs.setdefault((entry.line.origin, entry.fields.get("group")), []).append(entry)
+    addresses = {source: _address_of_leader(log) for source, log in logs.items()}
+
+    for entry in entries:
+        address = addresses[entry.line.origin, entry.fields.get("group")]
+        yield replace(entry, fields={**entry.fields, "me": address}) if address and address not in known else entry
+
+
+def _address_of_leader(log: Sequence[LogEntry]) -> str:
+    """Return the leader that a server names while it leads itself, or "".
+
+    Only a leader fails to contact a follower. The lines about replication prove less: they may follow its resignation.
+    """
+    kinds = {entry.name for entry in log}
+    keeps_role = kinds <= {"contact", "refuse", "reject", "peer", "replicate", "configure", "lose_quorum"}
+    leaders = {entry.fields["leader"] for entry in log if entry.name == "refuse"}
+    return leaders.pop() if "contact" in kinds and keeps_role and len(leaders) == 1 else ""
 
 
 def peer_addresses(entries: Sequence[LogEntry]) -> Iterator[str]:

@@ -14,7 +14,6 @@ from conclave.systems.logs.event_parser import RAFT, RaftParser, build_logs, par
 from conclave.systems.logs.format import Fields, LogEntry, LogFormat, MemberLogs
 from conclave.systems.logs.formats.mongodb_acts import evidence
 from conclave.systems.logs.formats.mongodb_lines import KEYWORDS, NUMBERED, OLDER, find, is_relevant, prepare
-from conclave.systems.logs.members import resolve_addresses
 
 
 class _MongoParser(RaftParser):
@@ -292,8 +291,7 @@ def _voters(members: MemberLogs) -> int:
     return 2 * max_granted + 1  # with the winner's own vote, the granted ones are a bare majority
 
 
-def _read(by_address: MemberLogs) -> Logs:
-    members = resolve_addresses(by_address, lambda entries: _peer_addresses(entries, by_address.all_fields))
+def _read(members: MemberLogs) -> Logs:
     names = [*members.entries, *members.missing]
     voters = next((int(f["voters"]) for f in members.all_fields if "voters" in f), 0) or _voters(members) or len(names)
     parsers = parse_members(members, lambda name: _MongoParser(name, names, voters))
@@ -317,6 +315,7 @@ FORMAT = LogFormat(
     members=("me", "sender", "target"),
     addressed=("target",),
     model="raft",
+    peers=_peer_addresses,
     prepare=prepare,
     older=OLDER,
 )

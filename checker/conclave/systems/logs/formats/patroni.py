@@ -136,13 +136,16 @@ class _PatroniParser(EventParser):
         self.may_own = True
         self.sees = self.name
         is_implied = self.entry.fields.get("is_implied", False)
-        self.facts.append(Fact(FactKind.LEADS, self.name, self.entry.line, is_implied=is_implied))
+        is_late = self.entry.name == "lead" or self.entry.fields.get("is_late", False)
+        self.facts.append(Fact(FactKind.LEADS, self.name, self.entry.line, is_implied=is_implied, is_late=is_late))
 
     def on_follow(self, fields: Fields) -> None:
         if self.is_leader and self.last is not None:
             if self.saw_other or self.entry.line.time - self.last.time > HANG_SECONDS:
                 self.stop("hang", "go_on")
-            self.facts.append(Fact(FactKind.ENDS, self.name, self.last, why="stopped renewing its lock"))
+            self.facts.append(
+                Fact(FactKind.ENDS, self.name, self.entry.line, why="stopped renewing its lock", is_late=True)
+            )
 
         if self.recovery_step is not None or fields["leader"] != self.sees:
             self.recover()
@@ -159,7 +162,8 @@ class _PatroniParser(EventParser):
         """Handle a lost or unrenewed lock, which the model treats as an outage of the store."""
         if self.is_leader and self.last is not None and self.entry.line.time - self.last.time > HANG_SECONDS:
             self.stop("hang", "go_on")
-        self.step_down("had lost the lock" if self.recovery_step else "could not renew its lock")
+        is_lost = self.saw_other or fields.get("cause") == "do not have"
+        self.step_down("had lost the lock" if is_lost else "could not renew its lock")
 
     def on_demoted(self, fields: Fields) -> None:
         """Old versions log only this result of a demotion; later ones announce the demotion first."""
@@ -199,7 +203,8 @@ def _implied_takeovers(members: MemberLogs) -> dict[str, list[LogEntry]]:
         named = entry.fields["leader"] if entry.name == "follow" else name
         if entry.name in (*HOLDS, "follow") or owner is None:
             first = next((e.name for e in members.entries.get(named, ()) if e.name in (*LOCK_PATTERNS, "start")), "")
-            implied = replace(entry, name="take", fields={"is_implied": entry.name not in (*HOLDS, "follow")})
+            is_implied = entry.name not in (*HOLDS, "follow")
+            implied = replace(entry, name="take", fields={"is_implied": is_implied, "is_late": True})
             is_unlogged = named in members.missing or (owner is None and first not in HOLDS)
             if named != owner and is_unlogged:
                 synthetic = takeovers.setdefault(named, [])

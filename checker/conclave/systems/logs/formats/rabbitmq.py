@@ -22,7 +22,6 @@ from conclave.systems.logs.event_parser import RAFT, RaftParser, build_logs, par
 from conclave.systems.logs.format import IRRELEVANT, ByFile, Fields, LogEntry, LogFormat, MemberLogs, finder
 from conclave.systems.logs.formats.rabbitmq_acts import STEPS_DOWN, evidence
 from conclave.systems.logs.log_line import Line
-from conclave.systems.logs.members import resolve_addresses
 
 QUEUE = r"queue '(?P<queue>[^']*)' in vhost '(?P<vhost>[^']*)':? "
 SERVER = r"\{'?[^,']*'?, ?'?(?P<sender>[^'}]+)'?\}"
@@ -351,8 +350,7 @@ def _only_queues(files: ByFile) -> ByFile:
     return {file: [entry for entry in log if entry.fields.get("group") in queues] for file, log in files.items()}
 
 
-def _read(by_address: MemberLogs) -> Logs:
-    members = resolve_addresses(by_address, lambda log: (e.fields["sender"] for e in log if e.fields.get("sender")))
+def _read(members: MemberLogs) -> Logs:
     size = next((int(fields["size"]) for fields in members.all_fields if "size" in fields), 0)
 
     relevant = {name: [e for e in log if e.name not in ("node", "declare")] for name, log in members.entries.items()}
@@ -373,5 +371,6 @@ FORMAT = LogFormat(
     _read,
     members=("me", "sender"),
     model="raft",
+    peers=lambda log, _: (entry.fields["sender"] for entry in log if entry.fields.get("sender")),
     prepare=_only_queues,
 )

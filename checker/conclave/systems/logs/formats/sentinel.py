@@ -22,7 +22,6 @@ from conclave.systems.logs.event_parser import EventParser, build_logs, parse_me
 from conclave.systems.logs.format import IRRELEVANT, UNNAMED, ByFile, Fields, LogEntry, LogFormat, MemberLogs, finder
 from conclave.systems.logs.formats.sentinel_acts import evidence
 from conclave.systems.logs.log_line import Line
-from conclave.systems.logs.members import resolve_addresses
 
 ID = r"[0-9a-f]{40}"
 ADDRESS = r"(?P<host>\S+) (?P<port>\d+)"
@@ -395,8 +394,7 @@ def _peer_ids(entries: Sequence[LogEntry], all_fields: Sequence[Fields]) -> Iter
             yield fields["sender"]
 
 
-def _read(by_id: MemberLogs) -> Logs:
-    members = resolve_addresses(by_id, lambda entries: _peer_ids(entries, by_id.all_fields))
+def _read(members: MemberLogs) -> Logs:
     cluster = _Cluster(members)
     parsers = parse_members(members, lambda name: _SentinelParser(name, cluster))
 
@@ -435,6 +433,7 @@ FORMAT = LogFormat(
     members=("me", "sender", "leader", "target"),
     addressed=("target",),
     model="sentinel",
+    peers=_peer_ids,
     prepare=prepare,
     older=OLDER,
 )
