@@ -4,9 +4,10 @@ import pytest
 
 from conclave.checking.loading.find_model import find_model
 from conclave.semantics.interpreter.rebinder import Rebinder
-from conclave.systems.actors.growth import describe_growth, probe_rare_growth
+from conclave.systems.actors.growth import describe_growth, growth_in, probe_rare_growth
+from conclave.systems.programs.machine import scheduler
 from tests.random_cases import middle
-from tests.systems.programs.test_programs import behavior_of, write_program
+from tests.systems.programs.test_programs import behavior_of, results_of, write_program
 
 CHECK = """
 from conclave import KubernetesServer, Party, Program
@@ -98,3 +99,51 @@ def test_a_number_that_grows_only_with_ties_is_named(tmp_path, draw, most):
     path = write_program(tmp_path, TIES.format(draw=draw, most=most), "import random, socket")
     advice = probe_rare_growth(behavior_of(path, n=2))
     assert ("self.ties" in advice and "is_within" in advice) == (most > 3)
+
+
+LIBRARY = """
+import time
+polls = 0
+history = []
+
+class Retry:
+    total = 0
+
+    def __init__(self):
+        self.attempts = 0
+
+    def wait(self):
+        global polls
+        tries = 0
+        while tries >= 0 and self:
+            {change}
+            time.sleep(1)
+
+usual = Retry()
+"""
+IN_LIBRARY = {
+    "tries += 1": "self.locals.get('locks.Retry.wait.tries', 0)",
+    "self.attempts += 1": "self.locals['locks.Retry.wait.self'].attempts",
+    "polls += 1": "sys.modules['locks'].polls",
+    "Retry.total += 1": "sys.modules['locks'].Retry.total",
+    "usual.attempts += 1": "sys.modules['locks'].usual.attempts",
+    "history.append(0)": "len(sys.modules['locks'].history)",
+}
+
+
+@pytest.mark.parametrize("change", IN_LIBRARY)
+def test_a_counter_of_a_library_is_named_and_the_advice_bounds_it(tmp_path, monkeypatch, change):
+    home = tmp_path / "site-packages"
+    home.mkdir()
+    (home / "locks.py").write_text(LIBRARY.format(change=change))
+    monkeypatch.syspath_prepend(home)
+    monkeypatch.setattr(scheduler, "LIBRARY_DIRS", (*scheduler.LIBRARY_DIRS, str(home)))
+    main = "time.sleep(1); __import__('locks').Retry().wait()"
+
+    advice = growth_in(behavior_of(write_program(tmp_path, main), n=1))
+    assert advice.startswith(f"{IN_LIBRARY[change]} keeps growing")
+
+    (tmp_path / "bounded").mkdir()
+    bounded = behavior_of(write_program(tmp_path / "bounded", main, "import sys", advice.partition("as in: ")[2]), n=1)
+    results_of(bounded)
+    assert 3 < max(local.depth for local in bounded.states.values()) < 10

@@ -1,5 +1,6 @@
 """Names the number or collection that keeps growing in an actor, with a template of ``is_within``."""
 
+import re
 from collections import Counter, defaultdict, deque
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import closing
@@ -23,6 +24,8 @@ _MIN_RECORDS = 5
 _ENDLESS_RECORDS = 16
 _SAMPLE = 60
 """So many states are compared. To look at one means to repeat its long history."""
+_PASSING_ENTRY = re.compile(r"(?:-|\w+\()?(?P<mapping>self\.locals|sys\.modules)\[(?P<key>'[^']*')\]")
+"""A local variable exists only during its call, and a module only after its import."""
 
 
 def probe_growth(searched: Behavior, is_endless: bool = False) -> str:
@@ -97,6 +100,8 @@ def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = Tr
             return f"a counter of {cls.__name__}, such as a version, keeps growing, so the states never repeat"
         problem = f"{name} keeps growing, to {records[name][-1]} so far"
         bound = f"{name} <= {records[name][3]}"  # an early maximum keeps the bounded search small
+        if entry := _PASSING_ENTRY.match(name):
+            bound = f"{entry['key']} not in {entry['mapping']} or {bound}"
     elif is_certain:
         problem = f"an actor gets into ever new states, {_most_varied(behavior, local.me)}"
         bound = "..."
@@ -137,8 +142,9 @@ def _numbers_of_actor(behavior: Behavior, process: CheckedProcess) -> Iterator[t
         return
     roots, depth = behavior.growth_roots(process)
     is_skipped = partial(behavior.is_endless_anyway, process.me)
-    for attribute, item in (user_attributes(process.actor) | roots).items():
-        yield from _numbers(item, f"self.{attribute}", depth - 1, is_skipped)
+    attributes = {f"self.{name}": item for name, item in user_attributes(process.actor).items()}
+    for name, item in (attributes | roots).items():
+        yield from _numbers(item, name, depth - 1, is_skipped)
 
 
 def _numbers(value: Any, name: str, depth: int, is_skipped: Callable[[str, Any], bool]) -> Iterator[tuple[str, int]]:
@@ -153,14 +159,19 @@ def _numbers(value: Any, name: str, depth: int, is_skipped: Callable[[str, Any],
     if depth and has_type(value, tuple | list | dict):
         is_dict = has_type(value, dict)
         for key, item in value.items() if is_dict else enumerate(value):
-            entry = f"{name}.get({format_value(key)}, 0)"  # the first states may lack the key
+            entry = f"{name}.get({_key_text(key)}, 0)"  # the first states may lack the key
             if is_dict and type(item) is bytes and item.isdigit():  # a counter in a store
                 yield f"int({entry})", int(item)
-            element = entry if is_dict and type(item) is int else f"{name}[{format_value(key)}]"
+            element = entry if is_dict and type(item) is int else f"{name}[{_key_text(key)}]"
             yield from _numbers(item, element, depth - 1, is_skipped)
     elif depth and not has_type(value, type) and not _is_conclaves(value):
         for attribute, item in user_attributes(value).items():
             yield from _numbers(item, f"{name}.{attribute}", depth - 1, is_skipped)
+
+
+def _key_text(key: Any) -> str:
+    """Return the code for a key. A long name must not be shortened."""
+    return repr(key) if type(key) is str else format_value(key)
 
 
 def _is_conclaves(value: Any) -> bool:

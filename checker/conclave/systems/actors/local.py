@@ -224,8 +224,8 @@ class Behavior:
         return format_message(message)
 
     def growth_roots(self, process: CheckedProcess) -> tuple[dict[str, Any], int]:
-        """Return what may grow in a running actor besides its attributes, by name, and how deep to look."""
-        return {"disk": process.disk}, 5
+        """Return what may grow in an actor besides its attributes, by the code that reads it, and how deep to look."""
+        return {"self.disk": process.disk}, 5
 
     def is_endless_anyway(self, me: int, path: str, value: Any) -> bool:
         """Return whether the growth of a value is nothing that the user has to bound."""

@@ -16,7 +16,7 @@ from collections.abc import Callable, Hashable, Iterator, Sequence
 from contextlib import AbstractContextManager
 from copy import deepcopy
 from dataclasses import replace
-from functools import partial
+from functools import cached_property, partial
 from types import ModuleType
 from typing import Any
 
@@ -36,6 +36,7 @@ from conclave.systems.programs.config import ProgramConfig
 from conclave.systems.programs.directory import DirectoryProcess, sharing_mistakes
 from conclave.systems.programs.formatting import format_option, format_packet, format_program
 from conclave.systems.programs.growth import is_private, is_time
+from conclave.systems.programs.library_globals import LibraryGlobals
 from conclave.systems.programs.loading.modules import Modules
 from conclave.systems.programs.machine.gaps import as_failure
 from conclave.systems.programs.machine.packets import Alarm, Reset
@@ -144,11 +145,17 @@ class ProgramBehavior(Behavior):
             for name, value in process.globals.items()
             if str(name).isidentifier() and not name.startswith("__") and type(value) is not ModuleType
         }
-        return {"disk": dict(process.disk), "globals": variables, "locals": process.locals.in_use()}, 4
+        roots = {"self.disk": dict(process.disk), "self.globals": variables, "self.locals": process.locals.in_use()}
+        return roots | dict(self._library_globals.changed(process.modules)), 4
+
+    @cached_property
+    def _library_globals(self) -> LibraryGlobals:
+        return LibraryGlobals()
 
     def is_endless_anyway(self, me: int, path: str, value: Any) -> bool:
         """In absolute time, the last tick also bounds the versions that a store counts."""
-        return is_time(value) or (self.world.is_absolute and self.is_internal(me, path))
+        is_harmless = path.rpartition(".")[2] in getattr(self.config.classes[me], "harmless", ())
+        return is_harmless or is_time(value) or (self.world.is_absolute and self.is_internal(me, path))
 
     def is_internal(self, me: int, path: str) -> bool:
         is_store = self.config.classes[me].__module__.startswith("conclave.")
