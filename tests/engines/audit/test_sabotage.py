@@ -1,11 +1,14 @@
 """Whatever the compiler gets wrong, no engine says "holds", and the message names the rule or property."""
 
 import re
+import time
+from itertools import count
 
 import pytest
 
 from conclave.checking.run_engine import run_engine
 from conclave.engines.audit import by_coverage, random_runs
+from conclave.engines.audit.comparison import StateComparison
 from conclave.engines.audit.discrepancy import AuditError, property_discrepancy
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.native import expressions
@@ -23,12 +26,6 @@ from tests.random_models import random_models
 def coverage_alone(monkeypatch):
     """No random states: what is caught, the probes have found."""
     monkeypatch.setattr(by_coverage, "_in_random_order", lambda exploration: iter(()))
-
-
-@pytest.fixture
-def long_runs(monkeypatch):
-    """A budget in steps, so that a test does not depend on the speed of the machine."""
-    monkeypatch.setattr(random_runs, "time_budget", lambda *_: iter([*[True] * 150, *[False] * 9]).__next__)
 
 
 def error_of(model, properties, engine="explorer", **options):
@@ -89,22 +86,43 @@ def test_a_search_from_disk_is_audited_by_coverage(monkeypatch, tmp_path):
 
 
 @pytest.mark.parametrize("engine", ["bmc", "pdr", "induction", "bdd"])
-def test_a_prover_is_audited_along_random_runs(engine, monkeypatch, long_runs):
+def test_a_prover_is_audited_along_random_runs(engine, monkeypatch):
     OF_STEPS[0].apply(monkeypatch)
     assert "in the step act()" in error_of(model_with(2, OF_STEPS[0].line), ["fine"], engine)
 
 
 @pytest.mark.parametrize("engine", ["bmc", "pdr", "induction", "bdd"])
-def test_a_proved_property_is_evaluated_in_python(engine, monkeypatch, long_runs):
+def test_a_proved_property_is_evaluated_in_python(engine, monkeypatch):
     OF_PREDICATES[0].apply(monkeypatch)
     assert "Python:       False" in error_of(model_with(2, predicate=OF_PREDICATES[0].line), ["fine"], engine)
 
 
+@pytest.mark.parametrize("engine", ["explorer", "induction"])
+def test_a_slow_machine_audits_the_same_states(engine, monkeypatch):
+    check_steps = StateComparison.check_steps
+
+    def audited(seconds_per_reading):
+        states = []
+
+        def recording(self, state, *rest):
+            states.append(state)
+            return check_steps(self, state, *rest)
+
+        monkeypatch.setattr(StateComparison, "check_steps", recording)
+        monkeypatch.setattr(time, "thread_time", count(0, seconds_per_reading).__next__)
+        run_engine(Request(model_with(3_000), properties=["fine"], threads=1), engine)
+        return states
+
+    on_slow_machine = audited(1)
+    assert len(on_slow_machine) > 10
+    assert on_slow_machine == audited(1e-4)
+
+
 @batches(2, middle=10, full=40)
-def test_random_runs_of_a_random_model_raise_no_false_alarm(seeds, long_runs):
+def test_random_runs_of_a_random_model_raise_no_false_alarm(seeds):
     def confirm(made):
         audit = random_runs.RandomRunAudit(compile_model(made.model(), []), [])
-        audit.confirm([], 0)
+        audit.confirm([])
         assert audit._contradictions.keys() <= {"no model error"}
 
     map_examples(confirm, random_models(), seeds=seeds)

@@ -7,6 +7,7 @@ differential testing on the very configuration that was checked. It tests a samp
 * ``by_coverage.py`` chooses the states after a search: one for each branch that the search has taken, and random ones.
   The branches come from ``semantics/compiler/branches.py`` and ``semantics/native/probes.py``.
 * ``random_runs.py`` serves the engines that list no states.
+* ``budget.py`` limits the random states of both.
 * ``gaps.py`` compares runs with real numbers to their saturated forms.
 * ``discrepancy.py`` reports a difference, with its rule or property.
 * ``unreached.py`` turns the same coverage into a note for the author.

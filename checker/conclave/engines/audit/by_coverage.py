@@ -9,7 +9,8 @@ from numpy.typing import NDArray
 
 from conclave.base.stopwatch import AUDIT, activity
 from conclave.base.work import unmetered
-from conclave.engines.audit.comparison import StateComparison, time_budget, value_of
+from conclave.engines.audit.budget import SampleBudget
+from conclave.engines.audit.comparison import StateComparison, value_of
 from conclave.engines.search.exploration import Exploration
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.classes.referenced_names import reachable_names
@@ -30,6 +31,9 @@ Words = NDArray[np.uint64]
 
 _GOLDEN_SECTION = 0.618
 
+_MIN_STEPS = 140
+"""Comparing so many steps with machine code takes a few milliseconds."""
+
 
 @activity(AUDIT)
 @unmetered()
@@ -48,17 +52,17 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
 
         audit_gaps(exploration.compiled, exploration.system.gaps)
 
-    has_time = time_budget(exploration.seconds)
     if exploration.has_random_access:
+        budget = SampleBudget(_MIN_STEPS, exploration.search.states)
         for state in _in_random_order(exploration):
-            audit.check_state(state)
+            audit.check_state(state, budget)
             exploration.request.deadline.attend()
-            if not has_time() or exploration.is_out_of_time:
+            if budget.is_spent or exploration.is_out_of_time:
                 break
     else:
         from conclave.engines.audit.random_runs import RandomRunAudit
 
-        RandomRunAudit(exploration.compiled.system, ()).confirm((), exploration.seconds)
+        RandomRunAudit(exploration.compiled.system, (), exploration.search.states).confirm(())
 
     # A resumed or reduced search has not taken every step, so it cannot tell which lines are unreached.
     is_resumed = exploration.persistent is not None and exploration.persistent.resumed is not None
@@ -141,17 +145,21 @@ class _SearchAudit:
 
         self._check_steps(sample.state, cells, state, steps, is_wanted)
 
-    def check_state(self, words: Words) -> None:
-        """Compare all steps and all predicates."""
+    def check_state(self, words: Words, budget: SampleBudget) -> None:
+        """Compare all steps and all predicates, and charge them to the budget."""
         cells = self._native.layout.unpack(words)
         state = self._system.decode(cells)
-        self._check_all_steps(words, cells, state)
+        tried = self._check_all_steps(words, cells, state)
         self._check_predicates(words, cells, state, only=None)
+        budget.count_state()
+        budget.count_steps(tried)
 
-    def _check_all_steps(self, words: Words, cells: CellState, state: State) -> None:
+    def _check_all_steps(self, words: Words, cells: CellState, state: State) -> int:
+        """Compare all steps, and return their number."""
         steps = list(self._comparison.interpreter.steps(state))
         if self._check_steps(words, cells, state, steps, lambda block: True):
             self._comparison.check_at_horizon(state, cells, steps)
+        return len(steps)
 
     def _check_steps(
         self,

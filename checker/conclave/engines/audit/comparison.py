@@ -1,30 +1,13 @@
 """Compares the compiled model with the interpreter in one state."""
 
-import time
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 
 from conclave.base.errors import Beyond, ModelFault
-from conclave.base.thresholds import threshold
 from conclave.language.model import State
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
 from conclave.semantics.transitions.evaluate_expr import evaluate
 from conclave.semantics.transitions.system import CellState, Predicate, TransitionSystem
-
-_MIN_SECONDS = 0.004
-_TIME_FRACTION = 0.01
-_LONG_SEARCH_SECONDS = 5.0
-"""With low thresholds, the audit compares as many states as after a search of this length."""
-
-
-def time_budget(seconds_so_far: float, minimum: float = _MIN_SECONDS) -> Callable[[], bool]:
-    """Return a test of whether time remains for random comparisons: ``minimum`` plus 1 % of the engine's time.
-
-    It measures processor time, so a busy machine compares as much as an idle one.
-    """
-    seconds = threshold(minimum, low=_LONG_SEARCH_SECONDS * _TIME_FRACTION) + _TIME_FRACTION * seconds_so_far
-    end = time.thread_time() + seconds
-    return lambda: time.thread_time() < end
 
 
 class StateComparison:

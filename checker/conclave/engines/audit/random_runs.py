@@ -8,7 +8,8 @@ from random import Random
 
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.base.work import unmetered
-from conclave.engines.audit.comparison import StateComparison, time_budget, value_of
+from conclave.engines.audit.budget import SampleBudget
+from conclave.engines.audit.comparison import StateComparison, value_of
 from conclave.engines.audit.discrepancy import AuditError, error_discrepancy, property_discrepancy
 from conclave.language.data.sizes import Overflow, with_large_sizes
 from conclave.language.model import Model, Rule, State
@@ -21,7 +22,12 @@ from conclave.semantics.interpreter.swarm import random_run
 from conclave.semantics.transitions.evaluate_expr import apply_updates, evaluate
 from conclave.semantics.transitions.system import CellState, Instance, TransitionSystem
 
-_MIN_SECONDS = 0.025
+_MIN_STEPS = 700
+"""Comparing so many steps with expressions takes about 25 ms."""
+
+_STEPS_PER_INSTANCE = 5
+"""A large model tries many steps in each state, so its sample grows with the instances of its rules."""
+
 _MAX_RUN_LENGTH = 200
 
 _PREDICATES_EVERY = 8
@@ -33,9 +39,12 @@ class RandomRunAudit:
 
     subject: the compiled model, against which every attempted step is compared; or the model, if the engine has none.
     properties: the state properties that the engine may prove.
+    searched_states: the states that the engine has listed, if any. The sample grows with them.
     """
 
-    def __init__(self, subject: TransitionSystem | Model, properties: Sequence[Property]) -> None:
+    def __init__(
+        self, subject: TransitionSystem | Model, properties: Sequence[Property], searched_states: int = 0
+    ) -> None:
         self._system: TransitionSystem | None = None
         if isinstance(subject, TransitionSystem):
             self._system = subject
@@ -43,31 +52,33 @@ class RandomRunAudit:
         else:
             self._model = subject
         self._properties = properties
+        self._searched_states = searched_states
         self._contradictions: dict[str, Callable[[], AuditError]] | None = None
 
     @unmetered()
-    def confirm(self, names: Iterable[str], seconds_so_far: float) -> None:
-        """Raise ``AuditError`` if a run contradicts the compiled model, or one of the properties with these names.
-
-        The runs take a share of ``seconds_so_far``, the time of the engine.
-        """
+    def confirm(self, names: Iterable[str]) -> None:
+        """Raise ``AuditError`` if a run contradicts the compiled model, or one of the properties with these names."""
         if self._contradictions is None:
-            self._contradictions = self._find_contradictions(time_budget(seconds_so_far, _MIN_SECONDS))
+            self._contradictions = self._find_contradictions()
 
         for name in names:
             if name in self._contradictions:
                 raise self._contradictions[name]()
 
-    def _find_contradictions(self, has_time: Callable[[], bool]) -> dict[str, Callable[[], AuditError]]:
+    def _find_contradictions(self) -> dict[str, Callable[[], AuditError]]:
+        instances = 0 if self._system is None else len(self._system.instances)
+        budget = SampleBudget(max(_MIN_STEPS, _STEPS_PER_INSTANCE * instances), self._searched_states)
         random = Random(0)  # a fixed seed, so that an error can be reproduced
         contradictions: dict[str, Callable[[], AuditError]] = {}
-        runs = _RandomRuns(self._model, self._system, self._properties, random, contradictions)
+        runs = _RandomRuns(self._model, self._system, self._properties, random, budget, contradictions)
 
-        while has_time():
-            has_outgrown_size = runs.run(has_time)
+        while not budget.is_spent:
+            has_outgrown_size = runs.run()
             # A proof may be for every size, so the runs go on in a larger model, which has no compiled form.
             if has_outgrown_size and runs.model is self._model:
-                runs = _RandomRuns(with_large_sizes(self._model), None, self._properties, random, contradictions)
+                runs = _RandomRuns(
+                    with_large_sizes(self._model), None, self._properties, random, budget, contradictions
+                )
         return contradictions
 
 
@@ -80,10 +91,12 @@ class _RandomRuns:
         system: TransitionSystem | None,
         properties: Sequence[Property],
         random: Random,
+        budget: SampleBudget,
         contradictions: dict[str, Callable[[], AuditError]],
     ) -> None:
         self.model = model
         self._random = random
+        self._budget = budget
         self._contradictions = contradictions
         self._comparison = None if system is None else StateComparison(system)
         self._interpreter = Interpreter(model)
@@ -96,16 +109,17 @@ class _RandomRuns:
             for instance in system.instances:
                 self._instances[system.rules[instance.rule].name, instance.arguments].append(instance)
 
-    def run(self, has_time: Callable[[], bool]) -> bool:
+    def run(self) -> bool:
         """Simulate one run, and return whether it ends because an open size is too small."""
         start = random_initial_state(self.model, self._random)
         run = random_run(self._interpreter, start, self._random, self._perform)
         for length, (state, outcome) in enumerate(islice(run, _MAX_RUN_LENGTH)):
+            self._budget.count_state()
             self._check_properties(state, None if outcome is None else self._rules[outcome.step.rule])
             if length % _PREDICATES_EVERY == _PREDICATES_EVERY // 2:
                 self._compare_predicates(state)
 
-            if outcome is None or not has_time():
+            if outcome is None or self._budget.is_spent:
                 break
             if isinstance(outcome.fault, Overflow) and outcome.fault.size.is_open:
                 return True
@@ -123,6 +137,7 @@ class _RandomRuns:
 
     def _perform(self, state: State, step: Step) -> StepOutcome | None:
         """Try a step, and compare the result with that of the compiled model."""
+        self._budget.count_steps(1)
         if is_wait(step):  # the compiled model has only its first tick
             self._perform(state, wait(self.model, 1))
         if self._comparison is None or is_wait(step):

@@ -162,7 +162,7 @@ class RuleComparison:
 
         for version, entered in ((self._old, self._in_old), (self._new, self._in_new)):
             with entered():
-                RandomRunAudit(version.system, ()).confirm((), 0)
+                RandomRunAudit(version.system, ()).confirm(())
         self._is_audited = True
         prover.refute()
 

@@ -129,7 +129,7 @@ class BddCheck:
                     for verdict in found:
                         self._accept(verdict, prover)
                 if prover.open:  # if a compiler bug made a proof fail, the audit locates it
-                    self._audit.confirm((), request.deadline.elapsed)
+                    self._audit.confirm(())
         except GaveUp as problem:
             stopped = problem
 
@@ -212,14 +212,14 @@ class BddCheck:
         vacuities = self._vacuities(proved, prover, names)  # these come first, since Z3 may use up the time
 
         self._report_progress("Z3 confirms a proof", is_promising=True, nodes=0)
-        self._audit.confirm((), self._request.deadline.elapsed)  # its random runs come first: Z3 may use up the time
+        self._audit.confirm(())  # its random runs come first: Z3 may use up the time
         script, check = self._confirm(proved, self._confirmation_limits(prover, names))
         if check.refuted:
             reason = f"a proof was found, but it fails when it is checked: {check.refuted}"
             prover.reasons |= dict.fromkeys(names, reason)
             return []
 
-        self._audit.confirm(names, self._request.deadline.elapsed)
+        self._audit.confirm(names)
         confirmed = [name for name in names if _is_confirmed(self._properties[name], script, check)]
         unconfirmed = [name for name in names if name not in confirmed]
         self._notes += _confirmation_notes(subject, check, confirmed, unconfirmed)

@@ -326,7 +326,7 @@ def _test_proofs(request: Request, small: SmallInstances, verdicts: list[Verdict
     unrefuted = [name for name in proved if name not in violated]
     if unrefuted:
         states = [prop for prop in request.selection.states if prop.name in unrefuted]
-        RandomRunAudit(request.model, states).confirm(unrefuted, request.deadline.elapsed)
+        RandomRunAudit(request.model, states).confirm(unrefuted)
 
     def refuted(verdict: Verdict) -> Verdict:
         problem = f"{verdict.property} is violated with n={violated[verdict.property]}"

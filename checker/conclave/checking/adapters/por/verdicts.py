@@ -285,7 +285,7 @@ class ReducedCheck:
 
         if is_audited:  # the proof also rests on compiled steps in states that the search skips
             proved = [v.property for v in verdicts if v.outcome is Outcome.HOLDS and not v.has_witness]
-            RandomRunAudit(exploration.compiled.system, self._states).confirm(proved, exploration.seconds)
+            RandomRunAudit(exploration.compiled.system, self._states, exploration.search.states).confirm(proved)
 
         figures = replace(search_statistics(exploration), states=search.representatives or search.states)
         return Run(

@@ -211,7 +211,7 @@ class _DelayCheck:
 
     def _accept_proofs(self) -> None:
         properties = [*self._properties.values()]
-        RandomRunAudit(self._model, properties).confirm(self.undecided, self._request.deadline.elapsed)
+        RandomRunAudit(self._model, properties).confirm(self.undecided)
         reason = "all runs end, and all have been searched"
         for prop, predicate in zip(properties, self._automaton.system.predicates, strict=True):
             if prop.name in self.undecided:

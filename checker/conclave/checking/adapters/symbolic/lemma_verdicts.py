@@ -77,7 +77,7 @@ class LemmaCheck:
                     else:
                         # Random runs pass the open sizes, of which a conditional proof says nothing.
                         is_testable = find_gap(proof_limits(subject, result.open_errors)) is None
-                        audit.confirm([claim.name] if is_testable else [], request.deadline.elapsed)
+                        audit.confirm([claim.name] if is_testable else [])
                         verdict = self._holds(subject, claim, result)
                     del pending[claim.name]
                     yield replace(verdict, seconds=time.perf_counter() - started)

@@ -124,7 +124,7 @@ class _StagedCheck:
     def _accept(self, prop: Property | TemporalProperty, verdict: Verdict, result: SymbolicResult) -> None:
         request = self._request
         if result.outcome is Outcome.HOLDS:  # a proof has no run to replay, so random runs test the compiled model
-            self._audit.confirm([prop.name], request.deadline.elapsed)
+            self._audit.confirm([prop.name])
         if verdict.cause is Cause.TIME or (result.interrupted and not request.deadline.is_ctrl_c()):
             verdict = verdict.as_unknown(_out_of_time(request, prop, result.depth))
         if verdict.outcome is Outcome.UNKNOWN and result.depth and has_waits(request.model):
