@@ -141,7 +141,7 @@ class _Outages:
         # Two timers may be about to tie already. That is harmless if the outage can then end as soon as any other.
         moves = Moves.of(part.part(paths_from(part, np.flatnonzero(must_tie)).depth >= 0, self._goes_on))
         order = np.argsort(moves.targets, kind="stable")
-        offsets = np.append(0, np.bincount(moves.targets, minlength=moves.states).cumsum())
+        offsets = np.append(np.int64(0), np.bincount(moves.targets, minlength=moves.states).cumsum())
         backward = Graph.from_arrays(offsets, moves.sources[order], moves.labels[order], np.flatnonzero(ends))
         soonest, *_ = dijkstra(backward, backward.labeled(self._is_tick).astype(np.uint32), np.zeros_like(ends))
         return bool(((soonest < 0) | (soonest > longest))[must_tie].any())

@@ -191,7 +191,7 @@ class TrapSearch:
         stays = self._transitions_of(choices)
         stays = np.insert(stays, self._graph.offsets[variant.idle + 1], True)  # the stuttering edges
 
-        offsets = np.append(graph.offsets, graph.transitions)
+        offsets = np.append(graph.offsets, np.int64(graph.transitions))
         return Graph.from_arrays(offsets, np.where(stays, graph.targets, graph.states), graph.labels, entries)
 
     @property

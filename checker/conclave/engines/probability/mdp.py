@@ -97,7 +97,7 @@ class ModelMdp(Mdp):
 
     def weights(self, costs: NDArray[Any]) -> UInt32Array:
         """Translate costs per transition to weights per branch."""
-        return np.append(costs, 0).astype(np.uint32)[self.transitions]
+        return np.append(costs, np.int64(0)).astype(np.uint32)[self.transitions]
 
     def may_take(self, transitions: BoolArray) -> BoolArray:
         """Return, for each choice, whether one of its branches is in the mask ``transitions``."""
@@ -148,7 +148,7 @@ def build_unweighted_mdp(runs: RunGraph, graph: Graph) -> ModelMdp:
 
     starts_choice[1:] |= chosen[1:] != chosen[:-1]
     first = np.flatnonzero(starts_choice)
-    branches = np.append(first, targets.size)
+    branches = np.append(first, np.int64(targets.size))
     _check_complete(rules, chosen[first], np.diff(branches))
 
     labels_or_none = np.where(labels[first] == label, -1, labels[first].astype(np.int64))

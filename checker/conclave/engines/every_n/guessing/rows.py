@@ -62,11 +62,11 @@ class _Entries:
         self.keys = keys.reshape(len(self.states), len(leaf.keys)).T
         codes = _code(self.states, list(self.keys))
         order = np.argsort(codes)
-        self._codes = np.append(codes[order], np.iinfo(np.int64).max)
+        self._codes = np.append(codes[order], np.int64(np.iinfo(np.int64).max))
         self._values = None
         if isinstance(tables[0], dict):
             values = np.fromiter(chain.from_iterable(table.values() for table in tables), np.int64)
-            self._values = np.append(values[order], 0)
+            self._values = np.append(values[order], np.int64(0))
 
     def at(self, states: Values, keys: Sequence[Values]) -> Values:
         codes = _code(states, keys)

@@ -127,7 +127,7 @@ class Graph:
             targets = np.zeros(self.transitions, np.uint32)
             region = np.zeros(self.states, np.int32) if region is None else region
             call(divert_edges, self.offsets, self.targets, self.labels, self.states, region, avoided, targets)
-        return Graph(np.append(self.offsets, self.transitions), targets, self.labels, self.initial)
+        return Graph(np.append(self.offsets, np.int64(self.transitions)), targets, self.labels, self.initial)
 
     def labeled(self, labels: BoolArray) -> BoolArray:
         """Return the mask of the transitions whose labels are in the mask ``labels``."""

@@ -83,7 +83,7 @@ class DoomedStates:
         degrees = np.tile(np.bincount(sources[is_kept], minlength=states.size), count)
         labels = np.tile(graph.labels[edges], count)
         is_goal = np.concatenate([self._valuation.states(goal, graph.states)[states] for goal in self._goals])
-        return Graph.from_arrays(np.append(0, np.cumsum(degrees)), targets.ravel(), labels, ()), is_goal
+        return Graph.from_arrays(np.append(np.int64(0), np.cumsum(degrees)), targets.ravel(), labels, ()), is_goal
 
     def _by_goal(self, copies: BoolArray) -> BoolArray:
         """Return a row for each doomed state, and a column for each goal."""

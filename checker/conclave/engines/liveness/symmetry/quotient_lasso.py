@@ -122,7 +122,7 @@ def unfold(threads: ThreadAnalysis, scc: AnnotatedScc) -> UnfoldedScc | None:
         edge_targets[inner] = composed[generator_of] * size + targets[inner]
         action = threads.action(inverse(perm))
         all_targets.append(edge_targets)
-        all_labels.append(np.where(root_group >= 0, np.append(action, 0)[root_group] + 1, 0))
+        all_labels.append(np.where(root_group >= 0, np.append(action, np.int64(0))[root_group] + 1, 0))
         for bit, is_accepting in enumerate(accepted):
             acceptance[k * size : (k + 1) * size] |= is_accepting << (action[to_root[:, groups + bit]] - groups)
 
