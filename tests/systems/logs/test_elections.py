@@ -142,4 +142,5 @@ def test_a_voter_shows_the_attempts_that_it_answers_and_no_others(tmp_path: Path
     main(["explain", "raft", *saved({"a": lines}, tmp_path)])
     (row,) = capsys.readouterr().out.partition("not elected")[2].partition("\n\n")[0].splitlines()[1:]
     assert re.match(rf" +{B} +at least {failed} times .*before 10:00:10 +10:00:{7 + 3 * failed} ", row)
-    assert row.endswith("a voted for it" if ending == "vote" else "a granted each pre-vote")
+    response = "a voted for it" if ending == "vote" else "a granted each pre-vote"
+    assert row.endswith(response if "victory" in ending else f"{response}; no line shows the result")

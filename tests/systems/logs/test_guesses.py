@@ -9,7 +9,7 @@ from conclave.base.errors import UsageError
 from conclave.systems.logs.files import LogFiles
 from conclave.systems.logs.leader_facts import facts_from_lines
 from conclave.systems.logs.leaders import leader_periods
-from tests.systems.logs.samples import saved
+from tests.systems.logs.samples import judged, saved
 from tests.systems.logs.test_excerpts import HEALTHY, SYSTEMS, explained, of_system
 
 REJECTION = "Rejecting vote request from 192.0.2.3:8300 since we have a leader: 192.0.2.2:8300"
@@ -47,6 +47,14 @@ def test_a_periodic_line_does_not_date_an_election(tmp_path, capsys):
     _, output = explained(tmp_path, capsys, "patroni", lines)
     assert "x before 08:00:00 until 08:00:30" in output and "y before 08:00:50 at most 20.0 s" in output
     assert "could not renew its lock" in output and "y already ran" not in output
+
+
+def test_the_address_of_an_anonymous_winner_is_neither_a_loser_nor_another_leader(tmp_path):
+    sample = "rabbitmq-leader-paused"
+    logs = {f"host-{name}": [line for line in log if "queue '" in line] for name, log in HEALTHY[sample].items()}
+    _, result = judged(sample, logs, tmp_path)
+    assert [lead.leader for lead in result.leads] == ["host-n1", "host-n3"]
+    assert not result.failures
 
 
 def periods(lines, folder):

@@ -1,4 +1,8 @@
-"""Audits a complete search on one state for each covered branch, and then on random states."""
+"""Audits a complete search on one state for each covered branch, and then on random states.
+
+Probes in the machine code have kept a state for each branch. ``audit_search`` compares the steps or the predicate of
+that branch with the interpreter, and then compares whole states until its ``SampleBudget`` is spent.
+"""
 
 import ctypes
 from collections.abc import Callable, Iterator, Sequence

@@ -40,10 +40,14 @@ def known_owners(candidates: Candidates) -> dict[str, str]:
     return {address: name for name, address in single.items() if _is_named(address, name)}
 
 
-def possible_owners(candidates: Candidates) -> dict[str, tuple[str, ...]]:
-    """Return the logs to which each of the other addresses may belong."""
-    addresses = sorted(set[str]().union(*candidates.values()) - known_owners(candidates).keys())
-    return {address: tuple(name for name in candidates if address in candidates[name]) for address in addresses}
+def possible_owners(members: MemberLogs, candidates: Candidates) -> dict[str, tuple[str, ...]]:
+    """Return the logs to which each of the other addresses may belong.
+
+    An address that fits no log may belong to any: a file may have any name, and a leader may name itself like a peer.
+    """
+    known = known_owners(candidates).values()
+    logs = tuple(name for name in candidates if name not in known)
+    return {address: tuple(log for log in logs if address in candidates[log]) or logs for address in members.missing}
 
 
 def guess_owners(members: MemberLogs, candidates: Candidates) -> dict[str, str]:

@@ -150,7 +150,8 @@ def read_all_members(log_format: LogFormat, members: MemberLogs, chosen: int | N
     guesses = guess_owners(members, candidates)
     logs = _read_with_unnamed(log_format, with_owners(members, guesses), chosen)
     unguessed = log_format.read(members) if guesses else None
-    return replace(logs, possible_owners=possible_owners(candidates), guessed_owners=guesses, unguessed=unguessed)
+    owners = possible_owners(members, candidates)
+    return replace(logs, possible_owners=owners, guessed_owners=guesses, unguessed=unguessed)
 
 
 def _read_with_unnamed(log_format: LogFormat, members: MemberLogs, chosen: int | None) -> Logs:

@@ -1,4 +1,8 @@
-"""Parses the text and JSON lines of ``hashicorp/raft``, the library that Consul and Nomad use."""
+"""Parses the text and JSON lines of ``hashicorp/raft``, the library that Consul and Nomad use.
+
+``find`` translates old wordings into the present one, and gives the fields the same names in all versions. Only a
+change of role names the writer, so the functions at the end say what else a log shows of its writer's address.
+"""
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
