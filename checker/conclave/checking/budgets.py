@@ -69,6 +69,8 @@ SATURATION_STATES = 300_000
 """A search that follows the first may have this many, or four times as many as that."""
 AFFORDABLE_STATES = 20_000_000
 AFFORDABLE_ZONES = 500_000
+AFFORDABLE_DEPTH = 100_000
+"""A level of a search has a fixed cost, however few states it has. So many take several seconds."""
 PROBE_STATES = 500_000
 """Searched for violations once the states are known not to end. More would delay the advice on what grows."""
 SIZING_STATES = 3_000_000

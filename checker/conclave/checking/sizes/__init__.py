@@ -5,5 +5,6 @@ a larger model. Start with ``sizing.py``, which does that; ``sampling.py`` saves
 
 An ``int`` that grows forever gets saturated gaps: ``growing_numbers.py`` finds those that qualify, and
 ``saturation.py`` searches with them. Any other gets a bound, as does one that ends too late (``affordable.py``).
+``timed_growth.py`` finds the numbers that grow without a short loop, since timers are out of phase.
 If no size suffices for a collection, or a search does not end, ``growth_text.py`` explains why.
 """

@@ -17,6 +17,12 @@ def affordable(request: Request) -> Request:
     return replace(request, max_states=request.max_states or affordable_states(uses_zones(request)))
 
 
+def is_too_deep(bounded: Run, doubled: Run, factor: float) -> bool:
+    """Return whether ``factor`` times a bound needs too many levels, given searches with the bound and its double."""
+    assert bounded.figures is not None and doubled.figures is not None
+    return factor * (doubled.figures.depth - bounded.figures.depth) > budgets.AFFORDABLE_DEPTH
+
+
 def is_unaffordable(found: Run) -> bool:
     """Return whether a search has stopped at that limit, without a model error to show for it."""
     figures = found.figures

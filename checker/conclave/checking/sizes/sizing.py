@@ -21,9 +21,10 @@ from conclave.checking import budgets
 from conclave.checking.asking.log import call_engine
 from conclave.checking.asking.unknown import all_unknown, stop_with_remedy
 from conclave.checking.questions import has_default_stall, uses_zones
-from conclave.checking.sizes.affordable import affordable, affordable_states, is_unaffordable
+from conclave.checking.sizes.affordable import affordable, affordable_states, is_too_deep, is_unaffordable
 from conclave.checking.sizes.growth_text import describe_growth
 from conclave.checking.sizes.sampling import backlog_of_stalls, keeps_growing, with_room_for_nodes, with_sampled_sizes
+from conclave.checking.sizes.timed_growth import find_timed_growth
 from conclave.language.data.domains import Domain, is_unbounded
 from conclave.language.data.lifted_bounds import (
     FIRST_BOUND,
@@ -59,7 +60,7 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import BDD, EXPLORER, POR, SIMULATE
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
-from conclave.semantics.traces.pumping import MAX_VALUE, Climb, PumpingResult, find_pump, fullest_slot
+from conclave.semantics.traces.pumping import MAX_VALUE, SHORT_CLIMB, Climb, PumpingResult, find_pump, fullest_slot
 from conclave.semantics.traces.trace import Trace
 
 MAX_CAPACITY = 128
@@ -79,8 +80,6 @@ _ROOM_FOR_ELECTIONS = 20
 """The elections that a stall causes add to its backlog. In eight models, links needed two to three times as much."""
 _LARGE_INT = 64
 """If some ``int`` needs more, a growing one would overflow too late to be noticed."""
-_SHORT_CLIMB = 1 << 10
-"""A number that ends by then gets no bound. The widest limits that a check tries by itself get as far."""
 _FIRST_TIMESTAMPS = 2
 _LINK_BITS = 63
 """A link whose messages have at most this many bits takes one word of the state."""
@@ -325,7 +324,10 @@ class _SizeSearch:
             key = next((s for s in self._minimum if s.name == size.name), size)
             needed = max(overflow.needed, growth.needed.get(size.name, 0))
             climb = growth.climb
-            if climb is not None and (climb.end or needed) > _SHORT_CLIMB and self._may_bound(result.model, climb.slot):
+            has_known_end = climb is not None and climb.end is not None
+            if not has_known_end and (ended := self._end_timed_growth(result.model, trace, size)) is not None:
+                return ended
+            if climb is not None and (climb.end or needed) > SHORT_CLIMB and self._may_bound(result.model, climb.slot):
                 needed = max(needed, climb.end or 0)
                 if (bounded := self._bounded_if_too_large(result.model, climb, size, needed)) is not None:
                     return self._within_bound(bounded)
@@ -353,6 +355,20 @@ class _SizeSearch:
         if self._bounded is not None and is_unaffordable(result):
             return self._within_bound(self._bounded)
         return self._with_violations(result)
+
+    def _end_timed_growth(self, model: Model, trace: Trace, size: Size) -> Run | None:
+        """Answer with saturated gaps, or else with a bound, if a number grows while timers are out of phase."""
+        if not self._ends_growth or is_lifted(model):
+            return None
+        with interruptible(self._request.deadline):
+            climb = find_timed_growth(trace, size)
+        if climb is None or not self._may_bound(model, climb.slot):
+            return None
+        may_saturate = size.name == INT_SIZE and variant_of(model).gap_limit is None
+        if may_saturate and (saturated := self._saturated(with_gap_limit(model, first_gap(model)))) is not None:
+            return saturated
+        bounded = _with_bound(with_gap_limit(model, 0), climb.slot, size, climb.first)
+        return self._enlarge_until_enough(self._search(bounded))
 
     def _within_bound(self, bounded: Run) -> Run:
         """Add to the answer within a bound the runs that the searches without it have found."""
@@ -390,6 +406,8 @@ class _SizeSearch:
             return bounded
         if wider.figures is None or not wider.is_complete or wider.figures.states > limit:
             return replace(bounded, interrupted=bounded.interrupted or wider.interrupted)
+        if climb.end is not None and is_too_deep(bounded, wider, needed / abs(bounds[climb.slot])):
+            return bounded
         self._bounded = bounded
         self._request = affordable(self._request)
         return None

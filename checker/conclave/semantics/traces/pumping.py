@@ -43,6 +43,8 @@ from conclave.semantics.traces.trace import Trace
 
 MAX_VALUE = 1 << 24
 """The largest size of a number."""
+SHORT_CLIMB = 1 << 10
+"""A number that ends by then gets no bound. The widest limits that a check tries by itself get as far."""
 
 # A pump that is missed costs searches with ever larger sizes. A false one makes a finite model unknown, which
 # ``tests/checking/sizes/test_distant_limits.py`` guards against. No benchmark measures these values.
@@ -52,7 +54,7 @@ PUMP_ITERATIONS = 100
 _MIN_ITERATIONS = 8
 """This many suffice if the loop overflows even the large sizes, as one that doubles a number does."""
 _MAX_LENGTH = 5000
-_INT_BITS = 30
+INT_BITS = 30
 """The large sizes. Each step copies the collections, so much longer ones would take seconds."""
 _SUFFIX_STEPS = 48
 """Loops are sought in this many last steps of the run. Longer loops are missed; the segments grow with its square."""
@@ -109,7 +111,7 @@ class Climb(NamedTuple):
     """A number that rises far, though no loop is known to raise it forever.
 
     first: the size that it needs when it first exceeds the initial one.
-    end: the size that it needs where a loop stops raising it, as when it wraps; None if it grows exponentially.
+    end: the size that it needs where a loop stops raising it, as when it wraps; None if that is not known.
     """
 
     slot: str
@@ -133,7 +135,7 @@ def find_pump(trace: Trace, overflow: Overflow) -> PumpingResult:
         return PumpingResult()
     if not overflow.size.is_open:
         model = resized(model, {overflow.size.name: overflow.needed})
-    large = with_large_sizes(model, _MAX_LENGTH + INTERPRETER_CAPACITY, _INT_BITS)
+    large = with_large_sizes(model, _MAX_LENGTH + INTERPRETER_CAPACITY, INT_BITS)
     return _PumpSearch(large).search(trace, overflow.size.name)
 
 
@@ -143,6 +145,19 @@ def fullest_slot(trace: Trace, size: Size) -> str | None:
     used = (usage for (name, typ), value in variables for usage in _size_usage(typ, value, name))
     ranked = [(number, not part.is_element, part.slot) for part, number in used if part.size.name == size.name]
     return max(ranked)[-1] if ranked else None
+
+
+def constants_of(model: Model, rules: Sequence[Rule]) -> set[int]:
+    """Return the magnitudes of the literals, parameters and named constants in the code of some rules."""
+    cls = type(model)
+    methods = {rule.function for rule in rules}
+    values: list[object] = []
+    for function in (f for m in methods if isinstance(m, FunctionType) for f in reachable_functions(cls, m)):
+        names = set(names_in(function.__code__))
+        values += function.__code__.co_consts
+        values += map(function.__globals__.get, names)
+        values += (model.parameters.get(name, getattr(cls, name, None)) for name in names)
+    return {abs(value) for value in values if type(value) is int}
 
 
 class _PumpSearch:
@@ -332,16 +347,7 @@ class _PumpSearch:
         return False
 
     def _constants(self, loop: Sequence[Step]) -> set[int]:
-        """Return the magnitudes of the literals, parameters and named constants in the code of a loop."""
-        cls = type(self._model)
-        methods = {self._rules[step.rule].function for step in loop}
-        values: list[object] = []
-        for function in (f for m in methods if isinstance(m, FunctionType) for f in reachable_functions(cls, m)):
-            names = set(names_in(function.__code__))
-            values += function.__code__.co_consts
-            values += map(function.__globals__.get, names)
-            values += (self._model.parameters.get(name, getattr(cls, name, None)) for name in names)
-        return {abs(value) for value in values if type(value) is int}
+        return constants_of(self._model, [self._rules[step.rule] for step in loop])
 
     def _usage(self, state: State) -> _Usage:
         """Return how much of each open size each part of a state uses."""

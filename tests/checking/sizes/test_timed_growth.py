@@ -1,0 +1,58 @@
+"""A number that a timer raises gets its bound after a few searches, unless it ends soon."""
+
+import pytest
+
+from conclave.base.deadline import Deadline
+from conclave.checking.asking.log import recording
+from conclave.checking.cutoffs import with_cutoffs
+from conclave.checking.dispatch import dispatch
+from conclave.semantics.requests.request import Request
+from tests.language.snippets import load_class
+
+WATCHED = """
+from conclave import *
+
+class Watched(Model):
+    count = Var(int)
+    seen = Var(int)
+
+    @timeout(after=30)
+    def write(self):
+        x = self.count
+        self.count = {written}
+
+    @timeout(after={period})
+    def read(self):
+        x = self.count
+        self.seen = {read}
+"""
+
+
+def answer(written, read, period, max_searches):
+    model = load_class(WATCHED.format(written=written, read=read, period=period))()
+    with recording() as searches:
+        deadline = Deadline(is_needless=lambda: len(searches) > max_searches)
+        return with_cutoffs(dispatch(Request(model, deadline=deadline), "explorer")).verdict("no model error")
+
+
+@pytest.mark.parametrize(
+    ("written", "read", "period"),
+    [
+        ("x + 1", "2 * x", 71),
+        ("2 * x + 1", "x", 71),
+        ("(x + 1) % 65536", "x", 71),
+        ("(x + 1) % 65536", "x", 60),
+        ("x - 1", "x", 71),
+    ],
+)
+def test_a_number_without_a_near_end_gets_a_bound(written, read, period):
+    verdict = answer(written, read, period, max_searches=5)
+    assert verdict.sign == "◐" and verdict.qualifier.startswith(" while count")
+
+
+@pytest.mark.parametrize(
+    "written",
+    ["(x + 1) % 40", "min(x + 1000, 20000)", pytest.param("min(x + 1, 1100)", marks=pytest.mark.full)],
+)
+def test_a_number_with_a_near_end_is_searched(written):
+    assert answer(written, "x % 2", 71, max_searches=10).sign == "✓"
