@@ -27,8 +27,11 @@ from conclave.language.lemmas import needs_history
 from conclave.language.model import Model
 from conclave.language.rules import FairnessGroup
 from conclave.language.steps import Argument
+from conclave.language.timeouts.clock import Stretch
 from conclave.language.timeouts.rates import drift_rate_of
+from conclave.language.timeouts.timer_clocks import clock_of, monotonic_clocks, phase_stretch
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import own_timers
 from conclave.regression.comparing.correspondence import renamed_rules, scheduling, split_rules
 from conclave.regression.comparing.observations import observed_atoms, temporal_titles
 from conclave.regression.comparing.split_fairness import endless_faults, turn_taking, without_counters
@@ -387,6 +390,7 @@ class Miter:
 
 def _deadlines(system: TransitionSystem, names: Mapping[str, str], cells: Mapping[int, int]) -> Iterator[_Deadline]:
     """Yield what zones read beside the steps: a key that must be equal, and expressions that must agree."""
+    yield from ((("drifts", cells.get(cell, cell), *rate), ()) for cell, *rate in _drifting_cells(system))
     if system.deadlines is None:
         return
     clock = timing_of(system.model)
@@ -400,8 +404,25 @@ def _deadlines(system: TransitionSystem, names: Mapping[str, str], cells: Mappin
     for timer, state in system.deadlines.timers.items():
         timeout = timer.timeout
         rules = frozenset((names.get(r.name, r.name), r.expiry) for r in system.rules if r.method == timeout.rule.name)
-        owner = timer.clock if drift_rate_of(system.model) else timer.node
-        yield (cells.get(state.cell, state.cell), rules, owner, timeout.can_tie, timeout.has_deadline), state[1:]
+        yield (cells.get(state.cell, state.cell), rules, timer.node, timeout.can_tie, timeout.has_deadline), state[1:]
+
+
+def _drifting_cells(system: TransitionSystem) -> Iterator[tuple[int, str, Stretch]]:
+    """Yield each cell that a drifting clock drives, with that clock and its rates. No step shows these."""
+    model = system.model
+    if not drift_rate_of(model):
+        return
+    for timer in own_timers(model):
+        clock = clock_of(model, timer)
+        yield system.places[timer.variable][1][timer.leaf], clock, phase_stretch(model, clock)
+    for name, clocks in monotonic_clocks(model).items():
+        for cell, clock in zip(system.places[name][1], clocks, strict=True):
+            yield cell, clock, phase_stretch(model, clock)
+    timing = timing_of(model)
+    for timeout in timing.timeouts.values():
+        timers = sorted((one for one in timing.timers.values() if one.timeout is timeout), key=lambda one: one.indices)
+        for cell, one in zip(system.places[timeout.waited][1], timers, strict=False):
+            yield cell, one.clock, one.stretch
 
 
 def _updates(step: Instance, is_raw: bool) -> Mapping[int, Expr]:

@@ -1,5 +1,6 @@
 """What two versions may differ in although the graphs of their first question agree: timing, and assumptions."""
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import nullcontext, suppress
 from dataclasses import replace
@@ -29,6 +30,7 @@ from conclave.semantics.requests.checker import Checker
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind, gained
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.scope_text import NO_FAULTS, Method, setting_of
 from conclave.semantics.results.verdict import Run
 from conclave.semantics.traces.trace_text import join_with_and
 
@@ -98,6 +100,23 @@ def changed_assumptions(old: Run, new: Run) -> Iterator[Figure]:
             yield Figure(join_with_and(names), "holds", f"holds by a weaker proof, which is limited to: {added}")
         if dropped and (not added or Traits.of(new.model).has_compiled_steps):  # another tick covers no more
             yield Figure(join_with_and(names), f"holds, limited to: {dropped}", "holds beyond that")
+
+
+def changed_coverage(old: Model, new: Model) -> Iterator[Figure]:
+    """Yield the faults that the verdicts cover, if a parameter changes them. No run needs to show that."""
+    if all(new.parameters.get(name, value) == value for name, value in old.parameters.items()):
+        return
+    renamed = renamed_rules(old, new)
+    before = _covered(old)
+    after = _covered(new)
+    with_old_names = {re.sub(r"\w+", lambda word: renamed.get(word[0], word[0]), phrase) for phrase in after}
+    if set(before) not in (set(after), with_old_names):
+        yield Figure("covered", ", ".join(before), ", ".join(after))
+
+
+def _covered(model: Model) -> list[str]:
+    setting = setting_of(model, Method.NONE)
+    return [*filter(None, [*setting.faults, setting.early_timeouts])] or [NO_FAULTS]
 
 
 def _without_environment(assumptions: list[Assumption]) -> list[Assumption]:

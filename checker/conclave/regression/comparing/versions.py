@@ -66,6 +66,7 @@ from conclave.regression.comparing.probabilities import (
 )
 from conclave.regression.comparing.timing import (
     changed_assumptions,
+    changed_coverage,
     changed_durations,
     changed_failover,
     further_difference,
@@ -120,6 +121,8 @@ def compare_versions(
         check_observed(request.model, visible)
     change = _Comparison(title, old, new, visible, in_old, in_new, until).decide()
     figures = (*_changed_limit(old.model, new.model), *changed_durations(old.model, new.model), *change.figures)
+    if not figures and (change.is_none or change.is_unknown):
+        figures = tuple(changed_coverage(old.model, new.model))
     return replace(change, figures=figures)
 
 
