@@ -80,14 +80,15 @@ def check_with_budget(request: Request, engine: str, check: Ask) -> Run:
     searches = DriftSearches(request, engine, check, with_clocks(model, _WIDENED), _BORDER)
     confirm = partial(with_drift_steps, model)
     for suspect in searches.suspects:
-        searches.accept(confirm(suspect))
+        searches.accept_if_confirmed(suspect, confirm)
 
     invariants = {prop.name for prop in request.selection.states} - {TIME_LIMIT}
-    if names := [suspect.property for suspect in searches.suspects if suspect.property in invariants]:
+    names = [suspect.property for suspect in searches.suspects if suspect.property in invariants]
+    if names and not searches.result.interrupted:
         halved = DriftSearches(_about(request, names), engine, check, with_clocks(model, _HALVED), _BORDER)
         searches.result = _with_answers(searches.result, halved.result)
         for suspect in halved.suspects:
-            searches.accept(confirm(suspect))
+            searches.accept_if_confirmed(suspect, confirm)
 
     if suspects := searches.suspects:
         assert suspects[0].trace is not None

@@ -9,6 +9,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
+from conclave.base.deadline import check_deadlines
 from conclave.base.exact import as_fraction, exact
 from conclave.checking.decision import has_run
 from conclave.checking.questions import has_default_stall
@@ -34,7 +35,7 @@ _SOLVER_WORK = 20_000_000
 
 
 def with_drift_steps(model: Model, verdict: Verdict) -> Verdict | None:
-    """Return the verdict with a run of ``model`` that has the same steps, or None if none is found."""
+    """Return the verdict with a run of ``model`` that has the same steps, if one is found. May raise ``GaveUp``."""
     trace = verdict.trace
     assert trace is not None
     clocks = variant_of(trace.model).clocks
@@ -43,7 +44,11 @@ def with_drift_steps(model: Model, verdict: Verdict) -> Verdict | None:
     if not has_run(verdict):
         return None
 
-    saved = _Schedule(model, trace).applied_to(save(Run(trace.model, "", {}, ()), verdict))
+    from conclave.engines.smt.solvers import session
+
+    stretched = save(Run(trace.model, "", {}, ()), verdict)
+    with session():
+        saved = _Schedule(model, trace).applied_to(stretched)
     if saved is None:
         return None
     replayed = replay_saved(model, saved)
@@ -65,16 +70,19 @@ class _Schedule:
     def __init__(self, model: Model, trace: Trace) -> None:
         import z3
 
+        from conclave.engines.smt.solvers import new_context
+
         self._model = model
         self._trace = trace
         self._timing = timing_of(model)
         self._stretched = timing_of(trace.model)
         self._scale = as_fraction(self._stretched.resolution) / as_fraction(self._timing.resolution)
         self._nodes = sorted({timer.node for timer in self._timing.timers.values() if timer.node is not None})
-        self._solver = z3.Optimize()
-        self._solver.set(rlimit=_SOLVER_WORK)
+        self._solver = z3.Optimize(ctx=new_context())  # only a whole context can be interrupted
+        self._solver.set(rlimit=_SOLVER_WORK, ctrl_c=False)
+        self._zero = z3.IntVal(0, self._solver.ctx)
         self._now = 0
-        self._readings: dict[int, dict[int | None, Any]] = {0: dict.fromkeys([None, *self._nodes], z3.IntVal(0))}
+        self._readings: dict[int, dict[int | None, Any]] = {0: dict.fromkeys([None, *self._nodes], self._zero)}
         self._started: dict[RuleTimer, int] = {}
         self._waits: dict[int, dict[int | None, Any]] = {}
         """The length of each wait on each clock, by the number of its step."""
@@ -82,6 +90,7 @@ class _Schedule:
         clocked = Interpreter(trace.model).clocked
         assert clocked is not None
         for step in trace:
+            check_deadlines()
             before = clocked.moment(step.before)
             self._started |= {timer: self._now for timer in self._stretched.timers.values() if not before.waited(timer)}
             if step.rule.timing is Pace.TICK:
@@ -117,7 +126,9 @@ class _Schedule:
 
         start = self._now
         ticks = ticks_of(step.step)
-        lengths = self._waits[step.number] = {clock: z3.FreshInt() for clock in self._readings[start]}
+        lengths = self._waits[step.number] = {
+            clock: z3.FreshInt(ctx=self._solver.ctx) for clock in self._readings[start]
+        }
         self._now += ticks
         self._readings[self._now] = {clock: self._readings[start][clock] + lengths[clock] for clock in lengths}
         is_in_loop = self._trace.loop_start is not None and step.number > self._trace.loop_start
@@ -143,20 +154,22 @@ class _Schedule:
         """Return the run with the least drift, or None if the budget allows none."""
         import z3
 
+        from conclave.engines.smt.solvers import stoppable
+
         deviations = {
             number: z3.Sum([z3.Abs(wait[node] - wait[None]) for node in self._nodes])
             for number, wait in self._waits.items()
         }
-        drift = z3.Sum([z3.IntVal(0), *deviations.values()])
+        drift = z3.Sum([self._zero, *deviations.values()])
         self._solver.add(drift <= exact(self._model.parameters["drift"]) // self._timing.resolution)
         self._solver.minimize(drift)
         # A reader expects the drift in the long waits, and of one kind.
         longest_first = sorted(self._waits, key=lambda number: -ticks_of(self._trace[number - 1].step))
         weighted = (rank * deviations[number] for rank, number in enumerate(longest_first))
-        self._solver.minimize(z3.Sum([z3.IntVal(0), *weighted]))
+        self._solver.minimize(z3.Sum([self._zero, *weighted]))
         missed = (wait[None] - wait[node] for wait in self._waits.values() for node in self._nodes)
-        self._solver.maximize(z3.Sum([z3.IntVal(0), *missed]))
-        if self._solver.check() != z3.sat:
+        self._solver.maximize(z3.Sum([self._zero, *missed]))
+        if stoppable(self._solver.check, self._solver.ctx.interrupt) != z3.sat:
             return None
 
         solution = self._solver.model()

@@ -4,10 +4,10 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
 
-from conclave.base.deadline import Cause
+from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible
 from conclave.base.errors import UsageError
 from conclave.checking import budgets
-from conclave.checking.asking.follow_up import Ask, follow_up
+from conclave.checking.asking.follow_up import GRACE_SECONDS, Ask, follow_up, with_grace
 from conclave.checking.asking.log import asking_all
 from conclave.checking.asking.search import sample
 from conclave.checking.asking.unknown import out_of_time, stop_with_remedy
@@ -70,6 +70,8 @@ class DriftSearches:
     def __init__(self, request: Request, engine: str, check: Ask, model: Model, border: Stop) -> None:
         self._request = request
         self._check = check
+        self._after_ctrl_c: Deadline | None = None
+        """The time for confirming all runs that an interrupted search has found."""
         quiet = replace(request, model=model, on_verdict=None, on_easier_answer=None, on_progress=self._report)
         self._widened = check(quiet.revising_partial_results(lambda run: proofs_of(request, run, border)), engine)
         self.result = proofs_of(request, self._widened, border)
@@ -92,6 +94,17 @@ class DriftSearches:
             return
         shown = replace(verdict, is_shortest=False)  # other rates may have a shorter run
         self.result = decide(self.result, [Answer(shown, Carries.RUNS | Carries.DOUBTS)])
+
+    def accept_if_confirmed(self, verdict: Verdict, confirm: Confirm) -> None:
+        """Take over the real run that ``confirm`` makes of a verdict, unless the time ends or the user interrupts."""
+        deadline = self._request.deadline
+        if self.result.interrupted and self._after_ctrl_c is None:
+            self._after_ctrl_c = Deadline(GRACE_SECONDS)
+        try:
+            with interruptible(self._after_ctrl_c or with_grace(deadline)):
+                self.accept(confirm(verdict))
+        except GaveUp as problem:
+            self.result = decide(self.result, [CutShort(deadline.is_ctrl_c(problem))])
 
     def refute(self, models: Iterable[Model], confirm: Confirm) -> None:
         """Search copies with fixed rates. Each gets a short search before any gets a long one."""
@@ -146,7 +159,7 @@ class DriftSearches:
         doubted = {verdict.property for verdict in self.suspects if not has_run(verdict)}
         for verdict in found.with_traces:
             if verdict.property in (names if has_run(verdict) else doubted):
-                self.accept(confirm(verdict))
+                self.accept_if_confirmed(verdict, confirm)
 
     @property
     def lacks_failover(self) -> bool:
