@@ -6,6 +6,7 @@
 * ``test_questions.py``: different questions about one model have consistent answers.
 * ``test_links.py``: what happens to a message in transit has the same meaning in every form of a link.
 * ``test_zones.py``: zones and ticks give the same answers.
+* ``test_drift.py``: a time that nothing reads refutes no proof, and ``diff`` sees whatever changes the line "covered".
 
 Laws alone would allow two wrong answers, so the other files know the right ones:
 

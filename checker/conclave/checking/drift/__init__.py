@@ -1,7 +1,8 @@
 """Checks a model whose clocks drift, by two searches: widened durations prove, and clocks with fixed rates refute.
 
 Start with ``searches.py``. A result of widened durations leaves it only by ``proofs_of``, without any run.
-A counterexample belongs to a copy with fixed rates, all of whose runs are real, so it may be shrunk like any other.
+A counterexample belongs to a copy with fixed rates. All its runs are real, unless it has a ``Timer`` or an ``Instant``.
+Its clocks are then rounded, and each run must pass the test of ``checking/timing/real_runs.py``.
 
 ``rate.py`` orders the searches for ``drift_rate``, and ``candidates.py`` chooses the rates to try.
 ``budget.py`` does so for ``drift``, whose runs ``retiming.py`` turns into steps that gain and miss ticks.

@@ -12,6 +12,7 @@ from conclave.checking.asking.follow_up import Ask, follow_up
 from conclave.checking.drift.candidates import EXACT, RateChoice, Rates, slow_sets
 from conclave.checking.drift.searches import DriftSearches, with_clocks
 from conclave.checking.tick_features import ENGINES_WITH_DELAYS, tick_features
+from conclave.checking.timing.real_runs import is_due_to_rounding
 from conclave.engines.smt.effort import BOUNDED
 from conclave.language.data.variant import ClockSetting, copy_model
 from conclave.language.model import Model
@@ -132,4 +133,5 @@ def _with_fixed_rates(model: Model, suspect: Trace) -> Iterator[Model]:
 
 
 def _if_real(verdict: Verdict) -> Verdict | None:
-    return verdict if verdict.trace is not None and fixed_rates(verdict.trace.model) else None
+    has_fixed_rates = verdict.trace is not None and fixed_rates(verdict.trace.model)
+    return verdict if has_fixed_rates and not is_due_to_rounding(verdict) else None

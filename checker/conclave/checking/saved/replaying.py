@@ -26,6 +26,7 @@ from conclave.checking.saved.following import Followed, follow
 from conclave.checking.saved.judging import NoViolation, Undecided, judge
 from conclave.checking.saved.saved_run import SavedRun, has_counterexample, save
 from conclave.checking.saved.times import saved_ticks, with_common_tick, with_saved_offsets, with_saved_rates
+from conclave.checking.timing.real_runs import is_due_to_rounding
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.data.counters import ignoring_dead_counters, with_dead_counters_of
 from conclave.language.data.sizes import INFINITE_SIZE, INT_SIZE, Overflow, resized
@@ -153,7 +154,10 @@ def _follow(model: Model, saved: SavedRun, ticks: int = 1) -> Followed:
 
 def _judged(followed: Followed, decide: Callable[[Trace], Verdict]) -> Replayed:
     try:
-        return Replayed(followed, decide(followed.trace))
+        verdict = decide(followed.trace)
+        if is_due_to_rounding(verdict):
+            raise Undecided("only with clocks that are rounded to whole units")
+        return Replayed(followed, verdict)
     except NoViolation as answer:
         if followed.obstacle:
             return Replayed(followed, reason=followed.obstacle, is_unknown=followed.is_cut_off)

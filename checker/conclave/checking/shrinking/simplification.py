@@ -268,6 +268,7 @@ def _shrink_all(
 
     from conclave.checking.shrinking.smallest import shrink
     from conclave.checking.shrinking.variant_search import VariantSearch
+    from conclave.checking.timing.real_runs import is_due_to_rounding
 
     limit = _time_limit(result, deadline)
     seconds = math.inf if limit.remaining is None else max(limit.remaining / 2 - _GRACE_SECONDS, 0)
@@ -276,7 +277,10 @@ def _shrink_all(
     diagnoses = {verdict.property: Diagnosis() for verdict in todo}
     for name in diagnoses:
         with _attempt(result.model, None if deadline is None else limit):
-            verdicts[name], diagnoses[name] = shrink(verdicts[name], search)
+            smaller, diagnosis = shrink(verdicts[name], search)
+            if not is_due_to_rounding(smaller):
+                verdicts[name] = smaller
+                diagnoses[name] = diagnosis
 
     interrupted = result.interrupted or limit.is_interrupted or search.deadline.is_interrupted
     notes = (*result.notes, *_notes_on_replaced_ends(todo, verdicts))

@@ -6,4 +6,5 @@ with ``prompt=True``, and ``races.py`` says what timers add to a ✗. For that, 
 as a sum of waits, ``lost_races.py`` compares two such sums, and ``outage_sums.py`` explains a failover.
 ``passed_instants.py`` names the ``Instant`` in such a sum.
 ``common_start.py`` tells whether a ✓ assumes that all nodes start together.
+``real_runs.py`` tells whether a ✗ is only due to the rounding of drifting clocks.
 """

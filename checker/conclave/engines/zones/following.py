@@ -1,7 +1,7 @@
 """Makes a run of the model from a schedule.
 
 If a ``drift_rate`` stretches the phases, the times are rounded, and only a guide: before each step, the run waits until
-its timers are in the phases of the path. The interpreter takes every step and wait, so the run has real clocks.
+its timers are in the phases of the path. The interpreter takes every step and wait, with rounded clocks.
 """
 
 from collections import Counter

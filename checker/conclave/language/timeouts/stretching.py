@@ -2,7 +2,8 @@
 
 *Widened* durations allow every length that a drifting clock can give them, rounded outwards to whole ticks. Such a
 model has all real runs and more, since two timers of one clock drift independently. With *fixed* rates, the tick is so
-short that nothing is rounded, and every run is real.
+short that nothing is rounded, and every run is real. A ``Timer`` or an ``Instant`` fixes the tick, though; see
+``timer_clocks.py``.
 """
 
 from collections.abc import Mapping

@@ -98,7 +98,10 @@ class Interpreter:
 
     def next_deadline(self, state: State) -> int | None:
         """Return the ticks until the next time runs out, if any does. If one tick can pass, so can all of these."""
-        steady = self._steady_ticks(state)
+        return self.in_real_ticks(self._steady_ticks(state))
+
+    def in_real_ticks(self, steady: int | None) -> int | None:
+        """Return how many ticks can pass at once, if something changes when a clock has advanced by ``steady``."""
         return steady if steady is None or self._drifting is None else self._drifting.within(steady)
 
     def _steady_ticks(self, state: State) -> int | None:

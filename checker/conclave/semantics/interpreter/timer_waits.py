@@ -67,9 +67,12 @@ class Stretches:
         return self._lengths[state]
 
     def _length(self, state: State) -> int | None:
-        timing = self._timing
-        rules = (rule for rule in self._model.rules if timing.waits_for_halts or timing.is_urgent(rule))
-        return self._steady_ticks(state, [*self._of_rules(state, rules), *self._of_clock])
+        return self._steady_ticks(state, [*self._of_rules(state, self.urgent_rules), *self._of_clock])
+
+    @cached_property
+    def urgent_rules(self) -> list[Rule]:
+        """The rules for which time may have to wait."""
+        return [rule for rule in self._model.rules if self._timing.waits_for_halts or self._timing.is_urgent(rule)]
 
     def until_change(self, state: State, rules: Iterable[Rule], predicates: Iterable[Predicate] = ()) -> int | None:
         """Ask the guards of some rules, and some predicates."""
@@ -82,12 +85,16 @@ class Stretches:
         """Return whether the rules, the predicates and all that a tick asks stay alike as some instants advance."""
         check_deadlines()
         readings = ShiftedReadings(self._model, state, shifts)
-        values = (partial(self._value, predicate) for predicate in predicates)
-        questions: list[_Question] = [*self._of_rules(readings.state, rules), *values, *self._of_clock]
-        for question in questions:
-            question(readings.state)
+        self.ask(readings.state, rules, predicates)
         self._model.load(state)
         return readings.steady_ticks is None
+
+    def ask(self, state: State, rules: Iterable[Rule], predicates: Iterable[Predicate]) -> None:
+        """Run the rules, the predicates and the timeouts on a state whose readings note their uses."""
+        values = (partial(self._value, predicate) for predicate in predicates)
+        questions: list[_Question] = [*self._of_rules(state, rules), *values, *self._of_clock]
+        for question in questions:
+            question(state)
 
     @cached_property
     def _of_clock(self) -> list[_Question]:

@@ -6,6 +6,7 @@ A place in the run, ``at``, is the number of steps taken so far. So step 5 reads
 from collections.abc import Iterator
 from enum import Enum, auto
 from functools import cached_property
+from math import floor
 from types import FunctionType
 from typing import NamedTuple
 
@@ -17,7 +18,9 @@ from conclave.language.classes.marks import mark_value
 from conclave.language.rules import Pace
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import RuleTimer
+from conclave.language.timeouts.stretching import fixed_rates
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import has_drifting_timers
 from conclave.semantics.traces.arrows import Arrow, arrows_of
 from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace
@@ -149,7 +152,10 @@ class History:
         number, cause, effect = self._start(timer, at)
         waited = moment.waited(timer) * unit
         if moment.waited(timer) == longest:  # The state counts no further, though a pause may delay the timeout.
-            waited = max(waited, self._times[at] - self._times[number])
+            passed = self._times[at] - self._times[number]
+            if has_drifting_timers(self.model):  # only then does a duration count the time of its own clock
+                passed = floor(passed // unit * fixed_rates(self.model).get(timer.clock, 1)) * unit
+            waited = max(waited, passed)
         return TimerStart(number, cause, effect, shortest * unit, longest * unit, waited)
 
     def duration_sources(self, timer: RuleTimer, at: int) -> tuple[Value, ...]:
