@@ -1,4 +1,8 @@
-"""The answer to "which settings are safe?", with the sentences that the terminal and the page share."""
+"""The answer to "which settings are safe?", with the sentences that the terminal and the page share.
+
+Its defaults claim nothing, and ``answer.py`` fills in each field once that is confirmed. The outcome at a setting
+is read from the printed clauses and bugs, so the two always agree.
+"""
 
 from __future__ import annotations
 
