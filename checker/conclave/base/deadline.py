@@ -67,6 +67,9 @@ class NoProcessor(OutOfTime):
     """The deadline passed before a cluster had a free processor."""
 
 
+ENDINGS = (GaveUp, KeyboardInterrupt, MemoryError)
+"""What may end any work early. ``Deadline.cause_of`` tells why."""
+
 POLL_SECONDS = 0.05
 """How often a loop that waits looks at the deadlines."""
 REPORT_SECONDS = 0.2
@@ -189,6 +192,12 @@ def check_deadlines() -> None:
     """Call ``check_time`` on every active deadline. Every loop that may take long must call this."""
     for deadline in _deadlines.get():
         deadline.check_time()
+
+
+def check_interrupt() -> None:
+    """Raise a recorded interrupt as ``KeyboardInterrupt``, where any ``Exception`` would pass for a model error."""
+    if any(deadline.is_interrupted for deadline in _deadlines.get()):
+        raise KeyboardInterrupt
 
 
 @contextmanager
@@ -346,14 +355,30 @@ def uninterrupted() -> Iterator[None]:
 
 
 @contextmanager
-def _deferring_handler() -> Iterator[None]:
+def deferring_first_ctrl_c() -> Iterator[None]:
+    """Let a block that saves a result finish, unless the user presses Ctrl-C twice."""
+    if threading.current_thread() is not threading.main_thread():
+        yield
+        return
+    with _deferring_handler(only_first=True):
+        yield
+
+
+@contextmanager
+def _deferring_handler(only_first: bool = False) -> Iterator[None]:
     """A mask covers one thread. If another receives the signal, Python still runs the handler in the main thread."""
     handler = signal.getsignal(signal.SIGINT)
     if not callable(handler):
         yield
         return
     received: list[int] = []
-    signal.signal(signal.SIGINT, lambda signum, frame: received.append(signum))
+
+    def defer(signum: int, frame: FrameType | None) -> None:
+        if only_first and received:
+            handler(signum, frame)
+        received.append(signum)
+
+    signal.signal(signal.SIGINT, defer)
     try:
         yield
     finally:

@@ -10,10 +10,13 @@ no end at all, and most drafts have a bug that the user's question shows at once
 
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
+from functools import partial
 from typing import NamedTuple
 
+from conclave.base.deadline import ENDINGS
 from conclave.base.stopwatch import activity
 from conclave.checking.asking.background import Background
+from conclave.checking.asking.findings import cut_short, report_finding, unless_ended
 from conclave.checking.asking.follow_up import Ask
 from conclave.checking.asking.log import asking
 from conclave.checking.asking.search import Check, FoldedSearch, answer
@@ -21,7 +24,7 @@ from conclave.checking.asking.unknown import with_skipped_properties
 from conclave.checking.beyond.revision import beyond_horizon, start_first_walks
 from conclave.checking.cutoffs import with_cutoffs
 from conclave.checking.decision import covered, decide
-from conclave.checking.evidence import Evidence
+from conclave.checking.evidence import Answer, Evidence
 from conclave.checking.further.remarks import remarks
 from conclave.checking.further.shared_counterexamples import shared_counterexamples
 from conclave.checking.knowledge.assumptions import watching_compiler
@@ -115,18 +118,39 @@ def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask, folded:
         as_given = check.result = _as_given(check)
         for question in plan_of(check):
             with asking(question.name):
-                check.result = _with_valid_certificates(as_given, decide(check.result, question.evidence(check)))
-        check.result = decide(check.result, shared_counterexamples(check))
+                check.result = _with_valid_certificates(as_given, _decided(check, question.evidence(check)))
+        check.result = _decided(check, shared_counterexamples(check))
         check.result = with_cutoffs(decide(check.result, remarks(check, compiled)))
 
-        if check.result.bounded or request.wider > 1 or any(map(may_lack_run, check.result.verdicts)):
+        if request.wider > 1:
             _widen(check, run_check)
-        if "recovery" in request.selection.names and not request.is_follow_up:
-            from conclave.checking.further.changing_leaders import changing_leaders
-
-            with asking("changing leaders"):
-                check.result = decide(check.result, changing_leaders(check))
+        try:
+            _ask_optional_questions(check, run_check)
+        except ENDINGS as ending:
+            check.result = cut_short(request, check.result, ending)
     return _with_valid_certificates(as_given, check.result)
+
+
+def _ask_optional_questions(check: Check, run_check: Ask) -> None:
+    """The verdicts are true of their stated scopes without these answers."""
+    request = check.request
+    if request.wider == 1 and (check.result.bounded or any(map(may_lack_run, check.result.verdicts))):
+        _widen(check, run_check)
+    if "recovery" in request.selection.names and not request.is_follow_up:
+        from conclave.checking.further.changing_leaders import changing_leaders
+
+        with asking("changing leaders"):
+            check.result = _decided(check, changing_leaders(check))
+
+
+def _decided(check: Check, evidence: Iterable[Evidence]) -> Run:
+    """Like ``decide``, but report each finding before its question goes on."""
+    result = check.result
+    for piece in evidence:
+        result = decide(result, [piece])
+        if isinstance(piece, Answer) and any(verdict is piece.verdict for verdict in result.verdicts):
+            report_finding(check.request, piece.verdict)
+    return result
 
 
 def _with_valid_certificates(as_given: Run, result: Run) -> Run:
@@ -150,7 +174,10 @@ def _as_given(check: Check) -> Run:
     with asking("as given"):
         result = answer(check.ask, watched, check.engine)
         result = covered(with_skipped_properties(request, check.engine, result))
-        return Checker.of(result.model).explain_growth(result)
+        for verdict in result.verdicts:
+            report_finding(request, verdict)
+        explain = partial(Checker.of(result.model).explain_growth, deadline=request.deadline)
+        return unless_ended(explain, request, result)
 
 
 def _widen(check: Check, run_check: Ask) -> None:
@@ -161,12 +188,12 @@ def _widen(check: Check, run_check: Ask) -> None:
 
     if check.request.on_partial_result is not None and check.request.wider == 1:
         check.request.on_partial_result(check.result)
-    check.result = decide(check.result, any_stall(check.request, check.result, check.folded))
+    check.result = _decided(check, any_stall(check.request, check.result, check.folded))
     with asking("a silent link"):
         start_silent_link(check)
-    check.result = decide(check.result, wider_limits(check, run_check))
+    check.result = _decided(check, wider_limits(check, run_check))
     with asking("a silent link"):
-        check.result = decide(check.result, silent_link(check))
+        check.result = _decided(check, silent_link(check))
 
 
 def _start_at_once(check: Check) -> None:

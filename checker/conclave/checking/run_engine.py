@@ -5,6 +5,7 @@ from functools import partial
 
 from conclave.base.errors import UsageError
 from conclave.base.stack import call_on_large_stack
+from conclave.checking.asking.findings import keeping_findings
 from conclave.checking.asking.follow_up import Ask
 from conclave.checking.asking.search import FoldedSearch
 from conclave.checking.asking.supervisor import Supervisor
@@ -50,8 +51,13 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
         request = replace(request, zones_may_drop_messages=False)
 
     with Supervisor.of(request).supervising() as supervisor:
-        check = partial(_check_any_clocks, request, name, supervisor)
-        result = with_backstop_notes(partial(call_on_large_stack, check))
+        check = partial(_check_with_warnings, name=name, supervisor=supervisor)
+        return keeping_findings(check, request, name)
+
+
+def _check_with_warnings(request: Request, name: str, supervisor: Supervisor) -> Run:
+    check = partial(_check_any_clocks, request, name, supervisor)
+    result = with_backstop_notes(partial(call_on_large_stack, check))
     warnings = sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)])
     lints = [note for note in faults_without_super(request.model) if note not in result.notes]
     return replace(result, notes=(*lints, *result.notes), unchecked=_unchecked(request, result), warnings=warnings)

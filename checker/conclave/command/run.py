@@ -13,13 +13,15 @@ import sys
 import time
 from collections.abc import Callable, Collection
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from conclave.base.deadline import Deadline, GaveUp, time_limit
+from conclave.base.deadline import Deadline, GaveUp, deferring_first_ctrl_c, time_limit
 from conclave.base.errors import UsageError
 from conclave.base.stopwatch import activity, recording_activities
 from conclave.base.text import Context, Phrase, Text
+from conclave.checking.asking.findings import unless_ended
 from conclave.checking.asking.log import recording
 from conclave.checking.engine import engines, with_total_time
 from conclave.checking.run_engine import run_engine
@@ -148,7 +150,6 @@ def run(args: argparse.Namespace) -> int:
 
 def _check(args: argparse.Namespace) -> int:
     from conclave.checking.asking.supervisor import Supervisor
-    from conclave.checking.hints.idle_parameters import with_idle_parameters
     from conclave.checking.loading.find_model import find_model, violated_by_mistake
     from conclave.command.progress import load_kernels, progress_display
     from conclave.language.parameter_text import instantiate, parse_parameters
@@ -205,16 +206,11 @@ def _check(args: argparse.Namespace) -> int:
         )
         supervisor = Supervisor(request)
         with supervisor.supervising():
-            result = with_idle_parameters(run_engine(request, args.engine or AUTO))
+            result = run_engine(request, args.engine or AUTO)
 
-    if any(verdict.overflow for verdict in result.verdicts):
-        from conclave.checking.sizes.sizing import suggest_sizes
-
-        result = suggest_sizes(request, result)
-    if args.engine in (None, AUTO, EXPLORER):
-        result = _suggest_every_n(request, result)
+    result = unless_ended(partial(_with_hints, args, request), request, result)
     if any(verdict.trace is not None or verdict.failover for verdict in result.verdicts):
-        result = _simplified(args, result, display.printed, deadline)
+        result = unless_ended(lambda found: _simplified(args, found, display.printed, deadline), request, result)
     result = with_total_time(with_choice(result, choice), time.perf_counter() - args.started)
 
     PreviousCheck(args.last).report_changes({result.title: summarize(result)})
@@ -243,6 +239,19 @@ def _grid(args: argparse.Namespace, model: type[Model]) -> "Grid | None":
 
     ranges = parse_ranges(model, args.parameters)
     return Grid(args.model, args.parameters, ranges) if ranges else None
+
+
+def _with_hints(args: argparse.Namespace, request: Request, result: Run) -> Run:
+    from conclave.checking.hints.idle_parameters import with_idle_parameters
+
+    result = with_idle_parameters(result)
+    if any(verdict.overflow for verdict in result.verdicts) and not result.interrupted:
+        from conclave.checking.sizes.sizing import suggest_sizes
+
+        result = suggest_sizes(request, result)
+    if args.engine in (None, AUTO, EXPLORER):
+        result = _suggest_every_n(request, result)
+    return result
 
 
 @activity("counterexamples")
@@ -316,12 +325,10 @@ def _print_with_advice(args: argparse.Namespace, request: Request, result: Run, 
         _print(args, result, printed)
         sys.stdout.flush()
 
-    advice = []
+    known_notes = len(result.notes)
     if not result.holds:
-        from conclave.checking.advice.advise import advise
-
-        advice = advise(request, result)
-    result = replace(result, notes=(*result.notes, *advice))
+        result = unless_ended(partial(_with_advice, request), request, result)
+    advice = result.notes[known_notes:]
 
     if args.json:
         _print(args, result, printed)
@@ -332,6 +339,13 @@ def _print_with_advice(args: argparse.Namespace, request: Request, result: Run, 
     return result
 
 
+def _with_advice(request: Request, result: Run) -> Run:
+    from conclave.checking.advice.advise import advise
+
+    return replace(result, notes=(*result.notes, *advise(request, result)))
+
+
+@deferring_first_ctrl_c()
 def _print(args: argparse.Namespace, result: Run, printed: Collection[str]) -> None:
     if args.json:
         from conclave.command.as_json import run_as_dict

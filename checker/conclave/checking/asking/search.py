@@ -5,8 +5,15 @@ from dataclasses import dataclass, field, replace
 
 from conclave.base.deadline import Cause, GaveUp, time_limit
 from conclave.checking.asking.background import Background
+from conclave.checking.asking.findings import Findings
 from conclave.checking.asking.follow_up import Ask, as_sample, as_search, follow_up, with_limits_of
-from conclave.checking.asking.unknown import all_unknown, out_of_time, stop_with_remedy, with_true_ending
+from conclave.checking.asking.unknown import (
+    all_unknown,
+    out_of_time,
+    stop_for_ending,
+    stop_with_remedy,
+    with_true_ending,
+)
 from conclave.checking.decision import has_run
 from conclave.language.data.lifted_bounds import is_widened
 from conclave.language.model import Model
@@ -63,16 +70,22 @@ class Check:
 
 
 def answer(ask: Ask, request: Request, engine: str) -> Run:
-    """Return by the deadline. If the time ends, the last partial result saves the verdicts that are known by then."""
+    """Return by the deadline. If the time ends, the findings and the last partial result are kept."""
+    findings = Findings(request)
     partial_results: list[Run] = []
     try:
         with time_limit(request.deadline):
-            return ask(request.keeping_partial_results(partial_results), engine)
+            return findings.added_to(ask(findings.request.keeping_partial_results(partial_results), engine))
     except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
         stop = stop_with_remedy(problem.cause, problem)
+    except KeyboardInterrupt as ending:
+        if not (findings.verdicts or partial_results or request.is_follow_up):
+            raise
+        stop = stop_for_ending(ending, request.deadline)
     except MemoryError:
         stop = stop_with_remedy(Cause.MEMORY, "out of memory")
-    return replace(all_unknown(request, engine, stop, partial_results), interrupted=stop.cause is Cause.INTERRUPT)
+    known = all_unknown(request, engine, stop, partial_results)
+    return findings.added_to(replace(known, interrupted=stop.cause is Cause.INTERRUPT))
 
 
 def search(ask: Ask, request: Request, engine: str = EXPLORER) -> Run:

@@ -11,7 +11,7 @@ from typing import Any
 
 from conclave.base.channel import Channel
 from conclave.base.coroutine import Coroutine, Send
-from conclave.base.deadline import GaveUp
+from conclave.base.deadline import GaveUp, uninterrupted
 from conclave.base.errors import ConclaveError
 from conclave.base.stack import call_on_large_stack
 from conclave.base.worker import Worker, wait_for_message
@@ -34,6 +34,7 @@ class Task:
         self._work = work
         self._model = model
         self.runner: Worker | Coroutine | None = None
+        self._received: list[bytes] = []
         self.values: list[Any] = []
         self.is_paused = True
         self.started: float | None = None
@@ -70,12 +71,24 @@ class Task:
 
     def collect(self) -> list[Any]:
         """Return the values so far. Call it now and then, since a full channel stops a worker."""
-        with suppress(GaveUp, ConclaveError):  # work that the check needs is repeated, and meets the same exception
-            for entries, data in () if self.runner is None else self.runner.messages():
-                self.values.append(from_bytes(data, lambda: copy_model(self._model)))
+        self._receive()
+        # An ending may interrupt the replay of a value, which then waits for the next call.
+        with suppress(GaveUp, ConclaveError):
+            while (count := len(self.values)) < len(self._received):
+                value = from_bytes(self._received[count], lambda: copy_model(self._model))
+                if len(self.values) == count:  # else a poll during the replay has collected it
+                    self.values.append(value)
+        return self.values
+
+    def _receive(self) -> None:
+        if self.runner is None:
+            return
+        # Work that the check needs is repeated, and meets the same exception.
+        with uninterrupted(), suppress(GaveUp, ConclaveError):
+            for entries, data in self.runner.messages():
+                self._received.append(data)
                 for entry in entries:
                     record(replace(entry, is_in_background=True))
-        return self.values
 
     def stop(self) -> None:
         if self.runner is not None:
@@ -101,7 +114,7 @@ class Task:
     def _send_values(self, send: Send) -> None:
         with recording() as entries, reusing_systems(), asking(self._entry.question):
             # A second runner repeats the work of the first.
-            for value in islice(self._work(), len(self.values), None):
+            for value in islice(self._work(), len(self._received), None):
                 send((entries.copy(), to_bytes(value)))
                 entries.clear()
 

@@ -66,6 +66,14 @@ def stopped_by(problem: GaveUp, deadline: Deadline) -> Stop:
     return Stop(problem.cause, str(problem))
 
 
+def stop_for_ending(ending: BaseException, deadline: Deadline) -> Stop:
+    """Return the stop for one of the ``ENDINGS`` that no engine has handled."""
+    cause = deadline.cause_of(ending)
+    if cause in (Cause.TIME, Cause.MEMORY):
+        return stop_with_remedy(cause, f"out of {cause.value}", SMALLER)
+    return stop_with_remedy(cause, ending if isinstance(ending, GaveUp) else "interrupted")
+
+
 def with_true_ending(result: Run, deadline: Deadline) -> Run:
     """Return a result that is ``interrupted`` only if the user has ended it."""
     if result.interrupted and not deadline.is_ctrl_c():

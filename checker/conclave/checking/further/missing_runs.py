@@ -13,12 +13,13 @@ from conclave.checking.cutoffs import cutoffs_of
 from conclave.checking.evidence import BoundedBy, Evidence, if_cut_short
 from conclave.checking.questions import FIRST_BUDGET
 from conclave.engines.counterexamples.confirm import reachability_goal
-from conclave.language.formulas.formula import CtlFormula, Formula, Implies, Not
+from conclave.language.formulas.formula import Formula, Implies
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.language.timeouts.budget import has_unstated_budget, with_early_timeouts
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
+from conclave.semantics.results.missing_run import may_need_run_with_faults
 
 
 def missing_runs(check: Check) -> Iterator[Evidence]:
@@ -26,7 +27,7 @@ def missing_runs(check: Check) -> Iterator[Evidence]:
     result = check.result
     for prop, formula in check.request.selection.temporal:
         violation = result.violated.get(prop.name)
-        if violation is None or not _may_need_run_with_faults(formula):
+        if violation is None or not may_need_run_with_faults(formula):
             continue
         limits = []
         if not _outlasts_stalls(result.model, formula):
@@ -40,18 +41,6 @@ def missing_runs(check: Check) -> Iterator[Evidence]:
             if prop.name not in found.violated:
                 limits.append(Cutoff(CutoffKind.EARLY_TIMEOUTS, f"with at most {FIRST_BUDGET} early timeout"))
         yield BoundedBy(prop.name, tuple(limits))
-
-
-def _may_need_run_with_faults(formula: Formula, is_positive: bool = True) -> bool:
-    """Return whether a further run with faults can make the formula true; or false, unless ``is_positive``."""
-    match formula:
-        case Not(operand):
-            return _may_need_run_with_faults(operand, not is_positive)
-        case Implies(premise, conclusion):
-            return _may_need_run_with_faults(~premise | conclusion, is_positive)
-        case CtlFormula(path=path, avoids_faults=False) if (path == "E") == is_positive:
-            return True
-    return any(_may_need_run_with_faults(part, is_positive) for part in formula.parts)
 
 
 def _is_dead_end(formula: Formula) -> bool:

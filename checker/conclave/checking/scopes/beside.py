@@ -1,4 +1,4 @@
-"""Runs the ``SIDE_SEARCHES`` beside the user's question, and keeps all that is found, however the check ends.
+"""Runs the ``SIDE_SEARCHES`` beside the user's question, and adds what they find, however the check ends.
 
 To add one, describe it as a ``SideSearch`` and put it into the list. The supervisor gives it a core and memory.
 """
@@ -10,14 +10,19 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from conclave.base.deadline import Cause, GaveUp, interruptible
+from conclave.base.deadline import ENDINGS, Cause, GaveUp, deferring_first_ctrl_c, interruptible
 from conclave.checking import budgets
 from conclave.checking.asking.attempt import Attempt
+from conclave.checking.asking.findings import is_finding, report_finding
 from conclave.checking.asking.follow_up import Ask
 from conclave.checking.asking.log import asking
 from conclave.checking.asking.search import FoldedSearch
 from conclave.checking.asking.supervisor import Supervisor, detached
-from conclave.checking.asking.unknown import SMALLER, STOPPED_AT_VIOLATION, all_unknown, stop_with_remedy
+from conclave.checking.asking.unknown import (
+    STOPPED_AT_VIOLATION,
+    all_unknown,
+    stop_for_ending,
+)
 from conclave.checking.decision import decide
 from conclave.checking.evidence import Answer, Carries
 from conclave.checking.questions import longest_stall, uses_zones
@@ -76,11 +81,18 @@ class SideSearches:
     def check(self) -> Run:
         try:
             result = self._search()
-        except (KeyboardInterrupt, GaveUp, MemoryError) as problem:
-            if not self._found.runs and not any(task.collect() for task in self._tasks.values()):
+        except ENDINGS as ending:
+            if not any(task.collect() for task in self._tasks.values()):
                 raise
-            result = all_unknown(self._request, self._engine, self._stop_for(problem))
+            result = all_unknown(self._request, self._engine, stop_for_ending(ending, self._request.deadline))
 
+        with deferring_first_ctrl_c():
+            result = self._with_side_answers(result)
+            for verdict in result.verdicts:
+                report_finding(self._request, verdict)
+        return result
+
+    def _with_side_answers(self, result: Run) -> Run:
         self._replay_violations()
         if self._stop is ALL_DECIDED:
             self._include_reports()
@@ -107,7 +119,8 @@ class SideSearches:
     # Beside the user's question.
 
     def _keep(self, verdict: Verdict) -> None:
-        self._found.add_run(verdict)
+        if is_finding(self._request, verdict):
+            self._found.add_run(verdict)
         if self._request.on_verdict is not None:
             self._request.on_verdict(verdict)
 
@@ -119,7 +132,7 @@ class SideSearches:
             found = self._ask(replace(request, on_progress=self._on_progress) if self._searches else request, engine)
 
         for verdict in found.verdicts:
-            self._found.add_run(verdict)
+            report_finding(request, verdict)
         if not found.lacked_resources:
             for task in self._tasks.values():
                 task.set_paused(True)
@@ -229,12 +242,6 @@ class SideSearches:
             self._add_task(search, self._request.memory)
         self._supervisor.finish([self._tasks[search]], until=show_and_test)
         self._show_lines()
-
-    def _stop_for(self, problem: BaseException) -> Stop:
-        cause = self._request.deadline.cause_of(problem)
-        if cause in (Cause.TIME, Cause.MEMORY):
-            return stop_with_remedy(cause, f"out of {cause.value}", SMALLER)
-        return stop_with_remedy(cause, problem if isinstance(problem, GaveUp) else "interrupted")
 
     def _with_next_step(self, result: Run) -> Run:
         easier = {proof.bounded_by for proof in self._found.proofs.values()}

@@ -18,6 +18,7 @@ from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.base.work import is_metered
 from conclave.checking import budgets
+from conclave.checking.asking.findings import report_finding
 from conclave.checking.asking.log import call_engine
 from conclave.checking.asking.unknown import all_unknown, stop_with_remedy
 from conclave.checking.questions import has_default_stall, uses_zones
@@ -468,14 +469,17 @@ class _SizeSearch:
         request = replace(self._request, model=model, on_verdict=report, finds_sizes=False, **changes)  # type: ignore[arg-type]
         result = call_engine(request, self._engine) if self._call is None else self._call(request)
         self._violated |= result.violated | {v.property: v for v in result.verdicts if v.has_witness}
+        for verdict in result.verdicts:
+            report_finding(request, verdict)
         return result
 
     def _report(self, verdict: Verdict) -> None:
         assert self._request.on_verdict is not None
         # Each search finds the earlier violations again, and an overflow is no verdict while sizes can grow.
         if verdict.property not in self._reported and not self._may_grow(verdict.overflow):
-            self._reported.add(verdict.property)
             self._request.on_verdict(verdict)
+            if verdict.outcome is not Outcome.UNKNOWN:
+                self._reported.add(verdict.property)
 
     def _may_grow(self, overflow: Overflow | None) -> bool:
         return overflow is not None and (overflow.size.is_open or self._grows_given)
@@ -522,6 +526,8 @@ class _SizeSearch:
                 return verdict
             if self._call is not None or chosen_bounds(result.model):  # its numbers need not fit
                 return earlier
+            if verdict.lacked_resources or result.interrupted or not _has_room_of(earlier.trace.model, result.model):
+                return earlier
             return replace(earlier, trace=replay_in(result.model, earlier.trace))
 
         if result.figures is not None:
@@ -534,6 +540,12 @@ class _SizeSearch:
         if is_enough and not self._growth_reason and self._call is None:
             sizes = tuple(describe_sizes(result.model))
         return replace(result, verdicts=tuple(map(restore, result.verdicts)), sizes=sizes)
+
+
+def _has_room_of(other: Model, model: Model) -> bool:
+    """Return whether no size of ``model`` is smaller than that of ``other``."""
+    sizes = _values(model)
+    return all(value <= sizes.get(name, value) for name, value in _values(other).items())
 
 
 def _seems_to_grow(request: Request, trace: Trace, overflow: Overflow) -> bool:

@@ -5,6 +5,7 @@ A model of rules needs nothing: the engines audit its compiled steps and replay 
 
 from collections.abc import Callable, Iterator, Sequence
 
+from conclave.base.deadline import Deadline
 from conclave.language.data.lifted_bounds import ceilings_by_slot
 from conclave.language.model import Model
 from conclave.semantics.interpreter.subject import Facet
@@ -46,7 +47,7 @@ class Checker(Facet):
         """Measure the times that neither the states nor the declarations show."""
         return {}
 
-    def explain_growth(self, result: Run) -> Run:
+    def explain_growth(self, result: Run, deadline: Deadline) -> Run:
         """Add to the verdicts of an unfinished search what keeps growing, unless the engine has done so."""
         return result
 

@@ -1,6 +1,7 @@
 """The *unknown* of a property that needs some run, if an artificial limit may have cut off that run."""
 
 from conclave.base.deadline import Cause
+from conclave.language.formulas.formula import CtlFormula, Formula, Implies, Not
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind, describe_cutoffs
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Stop, Verdict
@@ -18,6 +19,18 @@ def stop_for_missing_run(violation: Verdict, cutoffs: tuple[Cutoff, ...]) -> Sto
     reason = f"{finding} {describe_cutoffs(cutoffs)}, but there may be one beyond that"
     remedies = [_REMEDIES[cutoff.kind] for cutoff in cutoffs if cutoff.kind in _REMEDIES]
     return Stop(Cause.HORIZON, "; ".join([reason, *remedies]), Safeguard.MISSING_RUN)
+
+
+def may_need_run_with_faults(formula: Formula, is_positive: bool = True) -> bool:
+    """Return whether a further run with faults can make the formula true; or false, unless ``is_positive``."""
+    match formula:
+        case Not(operand):
+            return may_need_run_with_faults(operand, not is_positive)
+        case Implies(premise, conclusion):
+            return may_need_run_with_faults(~premise | conclusion, is_positive)
+        case CtlFormula(path=path, avoids_faults=False) if (path == "E") == is_positive:
+            return True
+    return any(may_need_run_with_faults(part, is_positive) for part in formula.parts)
 
 
 def may_lack_run(verdict: Verdict) -> bool:

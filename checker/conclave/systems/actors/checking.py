@@ -17,7 +17,15 @@ from dataclasses import replace
 from functools import partial
 from types import FrameType
 
-from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible, note_interrupt
+from conclave.base.deadline import (
+    Cause,
+    Deadline,
+    GaveUp,
+    cancel_alarm,
+    deadline_scope,
+    interruptible,
+    note_interrupt,
+)
 from conclave.base.errors import UsageError
 from conclave.base.numerals import format_count
 from conclave.base.work import is_metered
@@ -58,6 +66,8 @@ _MIN_PARALLEL_STATES = 5_000
 _MAX_PAGE_STATES = 3_000_000
 _INTERRUPT_GRACE_SECONDS = 1.0
 """How long Ctrl-C waits for the search to finish its round."""
+_LATE_PROBE_SECONDS = 0.5
+"""Each of the two probes for a growing number may take runs for this long after the time limit."""
 
 
 class ActorCheck:
@@ -214,9 +224,10 @@ def reject_unsupported(request: Request, engine: str) -> None:
 def _deferring_interrupts(request: Request) -> Iterator[Request]:
     """Defer Ctrl-C during callbacks from machine code, which an exception cannot unwind.
 
-    Yield a request that raises it at the next progress report.
+    Yield a request that raises it at the next progress report. A step with many outcomes raises it itself.
     """
     deferred: list[float] = []
+    pending = Deadline()
     old_handler = signal.getsignal(signal.SIGINT)
 
     def interrupt(number: int, frame: FrameType | None) -> None:
@@ -231,6 +242,7 @@ def _deferring_interrupts(request: Request) -> Iterator[Request]:
         ):
             note_interrupt(number)
             deferred.append(time.monotonic())
+            pending.is_interrupted |= number != signal.SIGALRM  # the alarm repeats by itself
         elif callable(old_handler):
             old_handler(number, frame)
         else:
@@ -239,6 +251,7 @@ def _deferring_interrupts(request: Request) -> Iterator[Request]:
     def on_progress(progress: Progress) -> None:
         if deferred:
             deferred.clear()
+            pending.is_interrupted = False
             raise KeyboardInterrupt
         if request.on_progress is not None:
             request.on_progress(progress)
@@ -249,7 +262,8 @@ def _deferring_interrupts(request: Request) -> Iterator[Request]:
         return
     signal.signal(signal.SIGINT, interrupt)
     try:
-        yield wrapped
+        with deadline_scope(pending):
+            yield wrapped
     finally:
         signal.signal(signal.SIGINT, old_handler)
 
@@ -263,14 +277,21 @@ def _should_rerun(request: Request, result: Run) -> bool:
     return has_threads and has_time and not request.has_company and is_found
 
 
-def explain_growth(result: Run) -> Run:
+def _with_late_probe(deadline: Deadline) -> Deadline:
+    """Count in processor time, so that a busy machine names as much."""
+    end = time.process_time() + _LATE_PROBE_SECONDS
+    return Deadline(is_needless=lambda: deadline.is_over and time.process_time() > end)
+
+
+def explain_growth(result: Run, deadline: Deadline) -> Run:
     """If a search ran out of time or memory and some number keeps growing, name it: more time would not help."""
     assert isinstance(result.model, ActorSystem)
     numbering = result.model._tables.numbering
     causes = {v.cause for v in result.verdicts} & {Cause.TIME, Cause.MEMORY}
     if not causes or result.is_complete or numbering.behavior.config.is_widened:  # widening has a time of its own
         return result
-    growth = probe_growth(numbering.behavior) or probe_rare_growth(numbering.behavior)
+    growth = probe_growth(numbering.behavior, until=_with_late_probe(deadline))
+    growth = growth or probe_rare_growth(numbering.behavior, until=_with_late_probe(deadline))
     if not growth:
         return result
 

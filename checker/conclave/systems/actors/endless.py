@@ -67,7 +67,7 @@ def _search_until_endless(request: Request, search: _Search) -> tuple[Run, str]:
     def on_progress(progress: Progress) -> None:
         nonlocal growth, patience
         if is_testable and not growth and progress.states and deadline.elapsed >= patience:
-            growth = probe_growth(model._tables.behavior, is_endless=True)
+            growth = probe_growth(model._tables.behavior, is_endless=True, until=request.deadline)
             patience = 3 * deadline.elapsed
         deadline.is_cancelled = bool(growth) or request.deadline.is_cancelled
         if request.on_progress is not None:

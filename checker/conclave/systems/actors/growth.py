@@ -9,6 +9,7 @@ from itertools import accumulate
 from random import Random
 from typing import Any
 
+from conclave.base.deadline import Deadline, check_interrupt
 from conclave.language.tables import ROW_LOCK
 from conclave.systems.actors.actor import overrides
 from conclave.systems.actors.formatting import format_value, has_type, user_attributes
@@ -28,11 +29,11 @@ _PASSING_ENTRY = re.compile(r"(?:-|\w+\()?(?P<mapping>self\.locals|sys\.modules)
 """A local variable exists only during its call, and a module only after its import."""
 
 
-def probe_growth(searched: Behavior, is_endless: bool = False) -> str:
+def probe_growth(searched: Behavior, is_endless: bool = False, until: Deadline | None = None) -> str:
     """Say what keeps growing in a few long random runs, or return "". For ``is_endless``, see ``describe_growth``."""
     if is_endless and not growth_in(searched):
         return ""  # this is far cheaper than the runs
-    return _growth_in_walks(searched, map(Random, range(12)), 3000, is_endless)
+    return _growth_in_walks(searched, map(Random, range(12)), 3000, until, is_endless)
 
 
 class _FirstOptions(Random):
@@ -45,20 +46,24 @@ class _FirstOptions(Random):
         return [population[0]]
 
 
-def probe_rare_growth(searched: Behavior) -> str:
+def probe_rare_growth(searched: Behavior, until: Deadline | None = None) -> str:
     """Say what keeps growing in the longest histories of a search, or in a run full of ties; or return "".
 
     Random runs miss a number that grows only as long as chance is against them, as a term does with split votes.
     """
-    return growth_in(searched.renewed()) or _growth_in_walks(searched, [_FirstOptions(0)], _TIED_STEPS)
+    return growth_in(searched.renewed()) or _growth_in_walks(searched, [_FirstOptions(0)], _TIED_STEPS, until)
 
 
-def _growth_in_walks(searched: Behavior, randoms: Iterable[Random], length: int, is_endless: bool = False) -> str:
+def _growth_in_walks(
+    searched: Behavior, randoms: Iterable[Random], length: int, until: Deadline | None, is_endless: bool = False
+) -> str:
+    """When ``until`` is over, the steps so far give the answer."""
     behavior = searched.anew()  # long histories would count against the search's limits
     steps = (step for random in randoms for step in random_walk(behavior, behavior.unstarted, random).steps(length))
     try:
         for _ in steps:
-            if behavior.work > _PROBE_WORK:
+            check_interrupt()
+            if behavior.work > _PROBE_WORK or (until is not None and until.is_over):
                 break
     except Retuned:
         return ""

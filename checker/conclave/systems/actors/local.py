@@ -18,6 +18,7 @@ from dataclasses import dataclass, field
 from itertools import dropwhile
 from typing import Any, ClassVar, NamedTuple
 
+from conclave.base.deadline import check_interrupt
 from conclave.base.errors import ModelFault, ModelMistake, Position
 from conclave.base.work import ACTOR_MOVE, SNAPSHOT_VALUE, spend
 from conclave.language.diagnostics.source_positions import class_position, is_checker_file, position_of
@@ -46,6 +47,8 @@ from conclave.systems.actors.wire import Portability
 
 MAX_OUTCOMES = 256
 _MAX_OUTPUT_LINES = 40
+_FEW_OUTCOMES = 32
+"""A step with more may take minutes, so an interrupt ends it. Others let the search end with its figures."""
 _EAGER_CHECK_STEPS = 100
 """Shared data is checked after each of the first steps, and later within a fixed share of the work."""
 _EAGER_CHECK_SIZE = 2000
@@ -295,6 +298,8 @@ class Behavior:
         reads_clock = False
 
         for move in moves:  # the list grows during the loop
+            if len(outcomes) > _FEW_OUTCOMES:
+                check_interrupt()
             process = self._restore(local)
             after = None
             try:

@@ -11,6 +11,7 @@ from contextlib import AbstractContextManager, ExitStack, closing, contextmanage
 from types import GeneratorType
 from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, TypeVar
 
+from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.sizes import with_large_sizes
@@ -89,8 +90,8 @@ class ActorChecker(Checker):
     def _describe_last_tick(self) -> str:
         return f"tick {self._last_tick()}"
 
-    def explain_growth(self, result: Run) -> Run:
-        return checking.explain_growth(result)
+    def explain_growth(self, result: Run, deadline: Deadline) -> Run:
+        return checking.explain_growth(result, deadline)
 
     def for_page(self, properties: Sequence[str], call: EngineCall) -> Model:
         return checking.tabulate_all_steps(self, properties, call)

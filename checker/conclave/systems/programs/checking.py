@@ -17,7 +17,17 @@ from dataclasses import replace
 from functools import cache
 
 from conclave.base.cores import usable_cores
-from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, GaveUp, cancel_alarm, check_deadlines, interruptible
+from conclave.base.deadline import (
+    ENDINGS,
+    POLL_SECONDS,
+    Cause,
+    Deadline,
+    GaveUp,
+    cancel_alarm,
+    check_deadlines,
+    deferring_first_ctrl_c,
+    interruptible,
+)
 from conclave.base.errors import InternalError, ModelMistake
 from conclave.base.numerals import format_count, plural
 from conclave.base.scheduler import FIRST_TURN_SECONDS, Scheduler, Task
@@ -67,7 +77,7 @@ _MAX_SEARCHABLE_LENGTH = 250
 _SWEEP_SECONDS = 3.0
 _REPLAY_SECONDS = 10.0
 """A run that is found in time may be replayed for this long after the deadline."""
-_HINT_SECONDS = 2.0
+_HINT_SECONDS = 1.0
 """The same for a run that decides nothing, unless the user asks for it."""
 _OF_OUTAGES = ("termination", "recovery")
 
@@ -89,6 +99,7 @@ def simulate(request: Request, model: LiveSystem) -> Run:
     simulation.brief_until = request.option(BRIEF_RUNS)
     findings = simulation.findings()
     found: list[Finding] = []
+    simulation.on_violation = found.append
     interrupted = False
     try:
         with interruptible(deadline):
@@ -101,8 +112,9 @@ def simulate(request: Request, model: LiveSystem) -> Run:
         interrupted = deadline.is_ctrl_c()
 
     cancel_alarm()  # a replay for the report must not cost all results
-    if found and not interrupted:  # the alarm may have ended its replay
-        verdicts.confirm(found[-1])
+    if found:  # the ending may have come while it was shrunk or replayed
+        with deferring_first_ctrl_c():
+            verdicts.confirm(found[-1])
     tally = simulation.tally
     note = time_note(request.deadline.elapsed, plural(tally.runs, "random run"), plural(tally.steps, "step"))
     states = (NO_MODEL_ERROR, *request.selection.states)
@@ -155,21 +167,19 @@ class RunThenProve:
         self._refuted_by_search: set[str] = set()
 
     def check(self, search: Search) -> Run:
-        with self._runs.process:
-            self._give_turns()
-            self._verdicts.is_beside_search = True
-            result = self._search(search)
-            self._verdicts.is_beside_search = any(verdict.trace is not None for verdict in result.verdicts)
-            self._tasks.remove(self._explorer)
-            self._give_turns()
-            result = replace(
-                result, interrupted=result.interrupted or self._await_runs(result) or self._await_sweep(result)
-            )
-
-        problem = self._runs.problem
-        if isinstance(problem, InternalError):
-            raise problem
-        self._confirm_findings(unless=(verdict.property for verdict in result.verdicts if _is_short(verdict)))
+        try:
+            result = self._run_both(search)
+            problem = self._runs.problem
+            if isinstance(problem, InternalError):
+                raise problem
+            self._confirm_findings(unless=(verdict.property for verdict in result.verdicts if _is_short(verdict)))
+            if result.interrupted or self._request.deadline.is_over or problem is not None:
+                self._confirm_unshrunk(unless=result.violated)
+        except ENDINGS:  # the caller keeps what is confirmed
+            cancel_alarm()
+            self._confirm_findings(unless=())
+            self._confirm_unshrunk(unless=())
+            raise
         if isinstance(problem, ModelMistake) and _is_stuck(result) and not self._verdicts.found:
             raise problem
 
@@ -180,6 +190,20 @@ class RunThenProve:
             return result
         result = _with_remarks(result, self._runs.tally)
         return self._verdicts.with_outage(result, self._runs.leaderless, self._runs.tally)
+
+    def _run_both(self, search: Search) -> Run:
+        """Return the result of the search, once the runs can add nothing to it."""
+        with self._runs.process:
+            self._give_turns()
+            self._verdicts.is_beside_search = True
+            result = self._search(search)
+            self._verdicts.is_beside_search = bool(self._refuted_by_search) or any(
+                v.trace is not None for v in result.verdicts
+            )
+            self._tasks.remove(self._explorer)
+            self._give_turns()
+            interrupted = result.interrupted or self._await_runs(result) or self._await_sweep(result)
+            return replace(result, interrupted=interrupted)
 
     def _give_turns(self) -> None:
         self._next_poll = self._request.deadline.elapsed + POLL_SECONDS
@@ -195,15 +219,16 @@ class RunThenProve:
         deadline = replace(request.deadline, is_needless=self._is_search_needless, run_scheduler=self._run_scheduler)
         watched = replace(request, deadline=deadline, on_progress=self._on_progress, on_partial_result=None)
         try:
-            return search_alone(watched, search)
+            try:
+                return search_alone(watched, search)
+            finally:
+                cancel_alarm()  # it repeats, and would interrupt the handlers; the waits for the runs poll the deadline
         except GaveUp as problem:  # while the model was being bound
             return all_unknown(request, EXPLORER, Stop(problem.cause, f"{problem}; give more with --seconds"))
         except KeyboardInterrupt:
             if request.deadline.is_ctrl_c():
                 return all_unknown(request, EXPLORER, Stop(Cause.INTERRUPT, "interrupted"))
             return all_unknown(request, EXPLORER, Stop(Cause.TIME, "out of time; give more with --seconds"))
-        finally:
-            cancel_alarm()  # from here on, it would cost all results; the waits for the runs poll the deadline
 
     def _has_search_had(self, turns: float) -> bool:
         """Count in processor time, so that a busy machine finds as much."""
@@ -328,6 +353,11 @@ class RunThenProve:
             if finding.name not in known:
                 self._verdicts.confirm(finding)
 
+    def _confirm_unshrunk(self, unless: Container[str]) -> None:
+        finding = self._runs.unshrunk
+        if finding is not None and finding.name not in unless:
+            self._verdicts.confirm(finding)
+
     def _merged(self, searched: Run) -> Run:
         """A live run passes the bounds of the search, so it replaces any verdict but one with a run as short."""
         own = {verdict.property: verdict for verdict in searched.verdicts}
@@ -398,11 +428,11 @@ class _Verdicts:
             return
 
         verdict = self._replayer(_REPLAY_SECONDS).confirm(finding, self.properties[finding.name], self._seed)
-        self._tried.add(finding.name)  # an interrupted replay does not count
         if verdict is not None:
             self.found[verdict.property] = verdict
             if self._request.on_verdict is not None:
                 self._request.on_verdict(verdict)
+        self._tried.add(finding.name)  # an interrupted replay does not count
 
     def _replayer(self, extra_seconds: float) -> Replayer:
         remaining = self._request.deadline.remaining

@@ -15,7 +15,7 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any, ClassVar, TypeVar
 
-from conclave.base.deadline import interruptible
+from conclave.base.deadline import Deadline, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.stack import call_on_large_stack
 from conclave.base.worker_pool import WorkerPool
@@ -183,7 +183,7 @@ class LiveChecker(ProgramChecker):
         with without_collector():
             return RunThenProve(request, self.model).check(search)
 
-    def explain_growth(self, result: Run) -> Run:
+    def explain_growth(self, result: Run, deadline: Deadline) -> Run:
         return result  # there has been no search
 
     def for_page(self, properties: Sequence[str], call: EngineCall) -> Model:

@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, GaveUp, NoProcessor, cancel_alarm, uninterrupted
 from conclave.base.errors import UsageError
+from conclave.checking.asking.findings import report_finding
 from conclave.checking.asking.unknown import SMALLER, all_unknown, compilation_stopped, stop_with_remedy
 from conclave.checking.engine import Engine
 from conclave.checking.questions import uses_zones
@@ -227,6 +228,8 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
     chosen = request.selection
     is_compiled = Traits.of(request.model).has_compiled_steps
     result = _state_results(exploration)
+    for verdict in result.verdicts:  # the search has not reported those of its last slice
+        report_finding(request, verdict)
     if exploration.is_complete and tabled is not None:
         from conclave.engines.audit.unreached import unreached_lines
 

@@ -9,9 +9,10 @@ import threading
 import time
 from contextlib import suppress
 from functools import partial
+from typing import NamedTuple
 
 from conclave.base.channel import Channel
-from conclave.base.deadline import POLL_SECONDS, GaveUp, without_deadlines
+from conclave.base.deadline import POLL_SECONDS, GaveUp, uninterrupted, without_deadlines
 from conclave.base.errors import ConclaveError, InternalError
 from conclave.base.scheduler import Task
 from conclave.base.worker import Worker
@@ -24,6 +25,10 @@ from conclave.systems.programs.live.simulation import MAX_LENGTH, LiveSimulation
 SEED = 0
 
 
+class _Unshrunk(NamedTuple):
+    finding: Finding
+
+
 class RunsBeside(Task):
     """What the runs had found at the last call of ``listen``.
 
@@ -33,6 +38,8 @@ class RunsBeside(Task):
     def __init__(self, model: LiveSystem, request: Request, is_alone: bool) -> None:
         super().__init__("live runs")
         self.findings: list[Finding] = []
+        self.unshrunk: Finding | None = None
+        """The run that is being shrunk."""
         self.leaderless: Leaderless | None = None
         self.tally = Tally()
         self.problem: Exception | None = None
@@ -51,11 +58,15 @@ class RunsBeside(Task):
         if not self.process.is_finished:
             self.process.send(None)
 
+    @uninterrupted()  # an interrupt would lose the message that is being read
     def listen(self) -> None:
         try:
             for message in self.process.messages():
                 if isinstance(message, Finding):
                     self.findings.append(message)
+                    self.unshrunk = None
+                elif isinstance(message, _Unshrunk):
+                    self.unshrunk = message.finding
                 else:
                     self.tally, leaderless = message
                     self.leaderless = leaderless or self.leaderless
@@ -95,6 +106,7 @@ def _take_runs(model: LiveSystem, request: Request, is_alone: bool, channel: Cha
         simulation = LiveSimulation(model, request.selection.states, SEED, MAX_LENGTH)
         simulation.needs_plain_run = not request.has_passed_plain_run
         simulation.is_awaited = lambda: is_alone or channel.has_message()
+        simulation.on_violation = lambda finding: channel.send(_Unshrunk(finding))
         threading.Thread(target=keep_reporting, daemon=True).start()
         for finding in simulation.findings():
             if finding is not None:

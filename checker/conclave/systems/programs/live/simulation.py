@@ -112,6 +112,8 @@ class LiveSimulation:
         self.tally = Tally()
         self.is_awaited: Callable[[], bool] = bool
         """Whether a verdict waits for the long runs, which then come first."""
+        self.on_violation: Callable[[Finding], object] = bool
+        """Receives each run before it is shrunk, since the check may end meanwhile."""
         self.needs_plain_run = True
         self.brief_until = 0
         """After the sweep, runs are brief until there have been so many."""
@@ -263,6 +265,7 @@ class LiveSimulation:
     def _shrunk(self, name: str, choices: list[Choice]) -> Finding:
         world = self._rules.model._constants.world
         finding = Finding(name, choices, deepcopy(world))
+        self.on_violation(finding)
         if len(choices) > _SHRINKING_STEPS // 2 or self.tally.runs == 1:  # the first run is short and plain
             return finding
 
