@@ -1,5 +1,6 @@
 """Whatever evidence comes, and in whichever order: a ✓ needs a proof that carries over, and no run against it."""
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -17,6 +18,7 @@ OTHER = st.sampled_from([Doubt(["q"], STOP), CutShort(), Vacuous("p", "empty"), 
 EVIDENCE = st.lists(st.builds(Answer, VERDICTS, st.integers(0, 7).map(Carries)) | OTHER, max_size=5)
 
 
+@pytest.mark.soundness
 @settings(derandomize=True, max_examples=300)
 @given(VERDICTS, EVIDENCE)
 def test_a_run_beats_a_proof_and_a_proof_beats_nothing(first, evidence):

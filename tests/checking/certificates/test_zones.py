@@ -266,6 +266,7 @@ def test_a_changed_model_is_refused(fischer, old, new, reason) -> None:
     assert reason in fischer.refusal(old, new, of_model=True)
 
 
+@pytest.mark.soundness
 def test_the_limit_on_an_outage_is_sharp(tmp_path) -> None:
     """The last heartbeat takes 20, and then node 1 waits for 551."""
     question = "n=2 crashes=1 slow_links=0 latency=20 leader_within={} --property leader_within"
@@ -276,6 +277,7 @@ def test_the_limit_on_an_outage_is_sharp(tmp_path) -> None:
     assert "refutes safety" in proved.refusal("leader_within=571", "leader_within=570")
 
 
+@pytest.mark.soundness
 def test_a_full_link_is_not_assumed_away(tmp_path) -> None:
     proved = Certified(tmp_path, HEARTBEAT, "n=2 slow_links=0 latency=120 --property uniqueness")
     assert proved.verify().accepted
@@ -283,6 +285,7 @@ def test_a_full_link_is_not_assumed_away(tmp_path) -> None:
     assert "refutes safety" in proved.refusal("self.net.send", burst, of_model=True)
 
 
+@pytest.mark.soundness
 def test_a_bound_is_named_and_cannot_be_hidden(tmp_path, capsys) -> None:
     proved = Certified(tmp_path, BELLS, "--property modest --bounded")
     assert "◐ modest" in capsys.readouterr().out
