@@ -1,0 +1,49 @@
+"""The code whose conditions are drawn, and the tests that should notice a broken one."""
+
+from typing import NamedTuple
+
+
+class Area(NamedTuple):
+    """One abstraction.
+
+    sources: patterns of files in the package. A pattern of functions may follow after ``::``.
+    own_tests: a regular expression for the ids of the tests that run first. A mutant of a kernel meets only these,
+        since machine code cannot call a probe.
+    """
+
+    sources: tuple[str, ...]
+    own_tests: str
+
+
+AREAS = {
+    "hulls": Area(("checking/adapters/explorer/zones/hulls.py", "engines/zones/kernels_*.py::*_hull"), "hull"),
+    "phases": Area(("engines/zones/phases.py", "engines/zones/comparisons.py"), "phases|instant|skew|leases"),
+    "drift": Area(
+        (
+            "checking/drift/budget.py",
+            "checking/drift/rate.py",
+            "checking/drift/searches.py",
+            "engines/zones/instant_clocks.py",
+            "language/timeouts/stretching.py",
+        ),
+        "drift",
+    ),
+    "tiles": Area(
+        ("engines/settings/kernels_tile.py", "engines/settings/kernels_automaton.py", "engines/settings/parametric.py"),
+        "tiles|/settings/|/test_settings",
+    ),
+    "timed_smt": Area(("engines/timed_smt/*.py",), "timed_smt|certificate"),
+    "decision": Area(("checking/decision.py",), "decision"),
+}
+
+TESTS = (
+    "tests/witnesses",
+    "tests/engines/zones",
+    "tests/engines/settings",
+    "tests/engines/timed_smt",
+    "tests/laws/test_zones.py",
+    "tests/checking/beyond",
+    "tests/checking/certificates/test_zones.py",
+    "tests/checking/test_decision.py",
+    "tests/command/test_settings.py",
+)
