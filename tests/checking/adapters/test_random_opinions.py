@@ -45,7 +45,7 @@ def is_compared(engine: str, made: RandomModel) -> bool:
             assert not verdict.is_shortest or len(verdict.trace) == len(other.trace), title
 
     assert compared or any(verdict.cause is Cause.TIME for verdict in found.verdicts)
-    return True
+    return compared > 0
 
 
 @pytest.mark.soundness

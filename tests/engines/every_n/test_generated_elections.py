@@ -115,7 +115,7 @@ def outcome(model: Poll, engine: str = "explorer") -> Outcome:
     return check(model, engine=engine, properties="uniqueness", threads=1).verdict("uniqueness").outcome
 
 
-@pytest.mark.middle
+@pytest.mark.soundness
 @pytest.mark.parametrize("seed", [0, middle(1), middle(5), *map(large, (2, 3, 4))])
 def test_a_right_election_is_proved(seed: int) -> None:
     model = Poll(electorate=ELECTORATES[seed % 3], in_number=bool(seed % 2), crashes=Random(seed).randrange(2))

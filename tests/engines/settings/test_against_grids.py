@@ -10,7 +10,7 @@ from conclave.engines.settings.samples import borders
 from tests.engines.settings.covers import Opened
 from tests.generation.examples import batches
 
-pytestmark = [pytest.mark.soundness, pytest.mark.middle]
+pytestmark = pytest.mark.soundness
 
 PHASES = range(4)
 DURATIONS = ["a", "b", "a", "b", "2 * a", "a + b", "b + 1", "3", "(a, 2 * a)", "(0, b)", "(b, a + b)"]

@@ -66,7 +66,6 @@ def test_elections(seeds: range, tmp_path) -> None:
     assert sum(compare(generated_election(seed, tmp_path)[0], seed) for seed in seeds)
 
 
-@pytest.mark.middle
 @batches(1, full=40)
 def test_timers(seeds: range, tmp_path) -> None:
     assert sum(compare(test_phases.generated(seed, tmp_path), seed) for seed in seeds)

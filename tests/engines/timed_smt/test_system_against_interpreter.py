@@ -123,7 +123,6 @@ def followed_steps(model, seed) -> int:
 
 
 @pytest.mark.parametrize("family", GENERATORS)
-@pytest.mark.middle
 @batches(4, full=300)
 def test_every_run_of_the_interpreter_is_a_path(seeds: range, family, tmp_path) -> None:
     assert sum(followed_steps(GENERATORS[family](seed, tmp_path), seed) for seed in seeds)

@@ -11,7 +11,7 @@ from tests.engines.zones import test_generated_instants, test_phases
 from tests.engines.zones.test_against_ticks import generated_election
 from tests.generation.examples import batches
 
-pytestmark = [pytest.mark.soundness, pytest.mark.middle]
+pytestmark = pytest.mark.soundness
 
 MAX_ZONES = 300
 
@@ -32,16 +32,18 @@ def count_confirmed(model) -> int:
     return sum("by Z3 and an invariant" in verdict.scope for verdict in found.verdicts)
 
 
-@batches(4, full=200)
+@batches(1, middle=4, full=200)
 def test_protocols(seeds: range) -> None:
     assert sum(count_confirmed(case_of(seed).made.model()) for seed in seeds)
 
 
+@pytest.mark.middle
 @batches(4, full=200)
 def test_elections(seeds: range, tmp_path) -> None:
     assert sum(count_confirmed(generated_election(seed, tmp_path)[0]) for seed in seeds)
 
 
+@pytest.mark.middle
 @batches(6, full=60)
 @pytest.mark.parametrize("family", [test_phases, test_generated_instants], ids=["timers", "instants"])
 def test_timers_and_instants(family, seeds: range, tmp_path) -> None:

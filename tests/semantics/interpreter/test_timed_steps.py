@@ -58,7 +58,9 @@ def test_no_engine_contradicts_the_explorer(engine, ring, budget):
     cls = load_class(ring.source)
     parameters = {"n": 2, "crashes": ring.crashes, "early_timeouts": budget}
     expected = check(cls, engine="explorer", options={"no_symmetry": True}, **parameters)
-    for verdict in check(cls, engine=engine, seconds=3, **parameters).verdicts:
+    found = check(cls, engine=engine, **parameters)
+    assert found.verdict("uniqueness").outcome is expected.verdict("uniqueness").outcome
+    for verdict in found.verdicts:
         known = expected.verdict(verdict.property).outcome
         if verdict.outcome is Outcome.HOLDS:
             assert known is Outcome.HOLDS, verdict.property
