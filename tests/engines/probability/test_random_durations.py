@@ -67,6 +67,12 @@ def test_bad_luck_is_no_violation(arguments):
     assert termination(**arguments).outcome is Outcome.UNKNOWN
 
 
+def test_zones_show_the_unlucky_loop():
+    verdict = termination(shortest=15_000_000, longest=30_000_001)
+    assert verdict.outcome is Outcome.UNKNOWN
+    assert verdict.trace.loop_start is not None
+
+
 @pytest.mark.parametrize(
     "arguments",
     [

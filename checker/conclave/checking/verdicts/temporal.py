@@ -229,13 +229,16 @@ def _for_any_durations(
     if lasso is not None:
         trace = _replay_result(runs, formula, TemporalResult(False, lasso=lasso))
         return confirm_violation(verdict, trace, prop, formula, is_trapped=True)
+    return as_unlucky(confirm_violation(verdict, suspect, prop, formula, is_trapped=True))
 
+
+def as_unlucky(violation: Verdict) -> Verdict:
+    """Return the violation of a claim with probability 1 as unknown, since other durations may end its loop."""
     reason = (
-        "only loops that need unlucky random durations were found, and these may have probability 0; "
+        "only loops that repeat random durations were found, and these may have probability 0; "
         "Conclave proves no claim with probability 1 that depends on such durations"
     )
-    unlucky = confirm_violation(verdict, suspect, prop, formula, is_trapped=True)
-    return unlucky.as_unknown(Stop(Cause.INCONCLUSIVE, reason, Safeguard.UNLUCKY_DURATIONS))
+    return violation.as_unknown(Stop(Cause.INCONCLUSIVE, reason, Safeguard.UNLUCKY_DURATIONS))
 
 
 def with_vacuity(runs: LabeledGraph, prop: TemporalProperty, formula: Formula, verdict: Verdict) -> Verdict:

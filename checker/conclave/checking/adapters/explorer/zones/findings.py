@@ -15,7 +15,7 @@ from conclave.base.deadline import Cause
 from conclave.base.stopwatch import AUDIT, activity
 from conclave.base.thresholds import threshold
 from conclave.checking.adapters.explorer.zones.ahead import Ahead
-from conclave.checking.adapters.explorer.zones.temporal import Conditions, ZoneRuns
+from conclave.checking.adapters.explorer.zones.temporal import Conditions, UnluckyLoop, ZoneRuns
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.spurious import unless_spurious
 from conclave.checking.further.changing_leaders import lasting_recovery
@@ -188,6 +188,9 @@ class ZoneFindings:
             return
         try:
             self.verdicts[prop.name] = self._unless_unreal(prop, decide)
+        except UnluckyLoop as loop:
+            self.undecided.append(prop.name)
+            self.verdicts[prop.name] = loop.verdict
         except Undecided as problem:
             self.undecided.append(prop.name)
             remedy = "count the timers in a larger unit, or give more --seconds and --memory"

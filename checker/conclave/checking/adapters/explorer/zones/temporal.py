@@ -19,6 +19,7 @@ from conclave.checking.adapters.explorer.zones.horizon import Horizon
 from conclave.checking.adapters.explorer.zones.outages import Outages
 from conclave.checking.verdicts.excused_recovery import can_elect_after_loss
 from conclave.checking.verdicts.temporal import (
+    as_unlucky,
     confirm_violation,
     formula_errors,
     valuation_of,
@@ -57,7 +58,7 @@ from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.outage import Failover
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder
-from conclave.semantics.traces.random_loops import needs_trap
+from conclave.semantics.traces.random_loops import needs_trap, random_rules_in_loop
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT, none_starves
 from conclave.semantics.traces.trace import Trace
@@ -135,6 +136,14 @@ class _AtHorizon(Exception):
         """Return the verdict as unknown, with the run to the horizon."""
         reason = "no violation up to the horizon, but one may follow beyond it; try --wider 4"
         return replace(verdict.as_unknown(Stop(Cause.HORIZON, reason, Safeguard.NO_PROGRESS)), trace=self.trace)
+
+
+class UnluckyLoop(Undecided):
+    """Other random durations may end a violating loop. ``verdict`` stands unless ticks decide."""
+
+    def __init__(self, verdict: Verdict) -> None:
+        super().__init__(verdict.reason)
+        self.verdict = verdict
 
 
 class ZoneRuns:
@@ -226,11 +235,8 @@ class ZoneRuns:
             regular = {rule.name for rule in self.model.rules if rule.kind is not RuleKind.FAULT}
             further = [] if schedule.loop or is_ctl(formula) else run.interpreter.outcomes(run.state, regular)[:1]
             trace = run.trace(*(outcome.step for outcome in further))
-            is_trapped = needs_trap(prop, trace)
-            if is_trapped:
-                trace = self._trace(self._doomed_run(formula))
             try:
-                return confirm_violation(verdict, trace, prop, formula, is_trapped)
+                return self._violation(verdict, trace, prop, formula)
             except ReplayError:
                 raise Undecided("zones find a loop that strong fairness or chance may end") from None
 
@@ -238,6 +244,15 @@ class ZoneRuns:
         verdict = self._with_vacuity(prop, formula, verdict)
         has_figure = prop.function is recovery and self._space.automaton.timing.has_durations
         return replace(verdict, failover=self._failover) if has_figure else verdict
+
+    def _violation(self, verdict: Verdict, trace: Trace, prop: TemporalProperty, formula: Formula) -> Verdict:
+        """Confirm a run. If chance may end its loop, a claim with probability 1 needs another."""
+        if needs_trap(prop, trace):
+            if doomed := self._doomed_run(formula):
+                return confirm_violation(verdict, self._trace(doomed), prop, formula, is_trapped=True)
+            if not random_rules_in_loop(trace):
+                raise UnluckyLoop(as_unlucky(confirm_violation(verdict, trace, prop, formula, is_trapped=True)))
+        return confirm_violation(verdict, trace, prop, formula)
 
     def occasions(self, prop: TemporalProperty, formula: Formula) -> tuple[bool, bool]:
         """Return whether a proof is not vacuous in this graph; for recovery, also whether a lost leader has an heir."""
@@ -301,8 +316,8 @@ class ZoneRuns:
         zones = self._from_trigger(shape)
         return self._loop_among(zones, self._where(shape.lasting, zones), query, ties)
 
-    def _doomed_run(self, formula: Formula) -> Schedule:
-        """Return a violating lasso from whose loop only a fault leads to the goal, or raise ``Undecided``."""
+    def _doomed_run(self, formula: Formula) -> Schedule | None:
+        """Return a violating lasso from whose loop only a fault leads to the goal, or None."""
         for shape in filter(None, map(shape_of, conjuncts(formula))):
             is_bad = np.all([self._where(part) for part in (shape.hold, shape.lasting, *shape.recur)], axis=0)
             hopeful = self.zones.locations[exists_until(self.graph, ~is_bad | self.at_horizon, labels=~self._faults)]
@@ -310,7 +325,7 @@ class ZoneRuns:
             query = LoopQuery(~self._ceasing(shape) & ~self._faults)
             if schedule := query.find(zones, ~np.isin(zones.locations, hopeful)):
                 return schedule
-        raise Undecided("zones find a loop that chance may end")
+        return None
 
     def _loop_among(self, zones: ZoneGraph, vertices: BoolArray, query: LoopQuery, ties: BoolArray) -> Schedule | None:
         """Return a lasso whose loop stays among the vertices, or None. Raise if ties or the horizon may hide one."""
