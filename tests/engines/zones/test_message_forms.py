@@ -262,6 +262,15 @@ class Swapped(Plain):
         return self.row.at if self.row else START
 
 
+class ThroughRow(Matched):
+    row = Var(Put | None)
+
+    def handle(self, message):
+        if isinstance(message, Put):
+            self.row = message
+        self.seen = self.row.at
+
+
 class Kept(Matched):
     last = Var(Get | Put)
 

@@ -26,7 +26,7 @@ from conclave.language.timeouts.clock import SLOW_LINKS_LEFT
 from conclave.semantics.compiler import parts
 from conclave.semantics.compiler.access_log import Mention
 from conclave.semantics.compiler.evaluator import Evaluator
-from conclave.semantics.compiler.kinds import describe, has_type, is_instance_type
+from conclave.semantics.compiler.kinds import describe, has_type, is_instance_type, is_none
 from conclave.semantics.compiler.methods import method_of, methods_of
 from conclave.semantics.compiler.records import missing_field
 from conclave.semantics.compiler.special_methods import as_builtin
@@ -71,6 +71,9 @@ def attribute(evaluator: Evaluator, base: Any, name: str, node: Node) -> Any:
 
     if kind in (Place, Alias, Value) and is_instance_type(base.type):
         base = evaluator.rvalue(base, node)
+        if is_none(base):  # perhaps only until the step that sets the variable is compiled
+            evaluator.check(evaluator.terms.false, f"None has no {name}", node)
+            return NOTHING
     if type(evaluator.peek(base)) is Cases:
         return evaluator.map_objects(base, lambda case: attribute(evaluator, case, name, node), node)
     base = evaluator.not_none(base, f"None has no {name}", node)
