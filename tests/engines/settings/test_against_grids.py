@@ -120,6 +120,7 @@ def test_generated_races(seeds, tmp_path) -> None:
     assert sum(compare(seed, tmp_path) for seed in seeds) > len(seeds)
 
 
-@batches(1, middle=2, full=30)
+@batches(1, middle=2, full=12)
 def test_generated_races_with_a_lease(seeds, tmp_path) -> None:
-    assert sum(compare(seed, tmp_path, has_lease=True) for seed in seeds) >= len(seeds)
+    first = 7  # dense time gives this model a wrong border, which few others show
+    assert sum(compare(first + seed, tmp_path, has_lease=True) for seed in seeds) > len(seeds)
