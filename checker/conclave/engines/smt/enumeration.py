@@ -10,6 +10,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import GaveUp
+from conclave.base.work import BATCH_CELL, BATCH_STEP, spend
 from conclave.engines.smt.goal import FAILURE_KINDS, FailingRun, SafetyGoal
 from conclave.engines.smt.limits import Limits
 from conclave.language.data.types import FifoLeaf
@@ -106,6 +107,8 @@ class StateEnumerator:
         for k, instance in enumerate(self._goal.encoding.system.instances):
             sources = np.nonzero(enabled[k])[0]
             if len(sources):
+                spend(BATCH_STEP)
+                spend(BATCH_CELL, len(sources) * rows.shape[1])
                 words.append(self._packer.pack(self.batches.successors(instance, rows[sources])))
                 parents.append(first + sources)
                 taken.append(np.full(len(sources), k))

@@ -17,6 +17,7 @@ from numpy.typing import NDArray
 from conclave.base.deadline import check_deadlines
 from conclave.base.numerals import agreeing, plural
 from conclave.base.text import Context, Phrase
+from conclave.base.work import ENCODED_EDGE, spend
 from conclave.engines.smt.certificate import verify_inductive
 from conclave.engines.smt.encoding import Encoding
 from conclave.engines.smt.enumeration import StateEnumerator
@@ -134,6 +135,7 @@ def _mdd_term(mdd: Mdd, constants: Sequence[Term]) -> Term:
     for constant, level in zip(reversed(constants), mdd, strict=True):
         terms = []
         for node in level:
+            spend(ENCODED_EDGE, len(node))
             check_deadlines()
             by_target: dict[int, list[Term]] = {}
             for value, target in node:
