@@ -63,8 +63,11 @@ def check_suite(engine: str) -> int:
 
 @pytest.mark.parametrize("command", [run, check_suite])
 @pytest.mark.parametrize("engine", PROVERS_OF_ONE_SIZE)
-def test_widening_ends_without_the_backstop(engine, command, capsys):
+def test_widening_ends_near_its_budget(engine, command, capsys, monkeypatch):
+    allowance = Allowance(0.2, "the search with wider limits")
+    monkeypatch.setattr(wider_limits, "Allowance", lambda *_: allowance)
     assert command(engine) == EXIT_OK
+    assert allowance.spent < 1  # a search notices the end only at its next poll
     assert BACKSTOP not in capsys.readouterr().out
 
 
@@ -100,6 +103,14 @@ def test_a_hard_obligation_gets_only_the_steps_that_are_left():
     with spending(allowance) as deadline, deadline_scope(deadline):
         assert isinstance(discharge(preamble, [remainder], Limits(), threads=2).stopped, OutOfTime)
     assert 100_000 <= allowance.counts[SOLVER_STEP] < 200_000
+
+
+def test_the_limits_of_a_solver_end_with_the_allowance():
+    with spending(Allowance(SOLVER_STEP.seconds(10))):
+        limits = Limits()
+        assert not limits.is_over
+        spend(SOLVER_STEP, 11)
+        assert limits.is_over
 
 
 @pytest.fixture

@@ -16,7 +16,7 @@ T = TypeVar("T")
 def iterate_in_worker(name: str, items: Iterator[T], *expected: type[Exception]) -> Generator[T, None, None]:
     """Compute each item when it is asked for. Raises the ``expected`` exceptions, or like ``Worker.receive``."""
     meter = WorkerMeter()
-    kinds = (*expected, OutOfTime)
+    kinds: tuple[type[Exception], ...] = (*expected, OutOfTime)
 
     def fetch() -> list[T] | Exception:
         try:

@@ -1,10 +1,12 @@
 """Time and memory limits for Z3 queries, and the exceptions raised when Z3 returns ``unknown``."""
 
+from collections.abc import Callable
 from dataclasses import dataclass
 
 import z3
 
 from conclave.base.deadline import Deadline, GaveUp, Interrupted, OutOfMemory, OutOfTime, deadline_scope
+from conclave.base.work import is_work_spent
 from conclave.engines.smt.numbers import Term
 from conclave.engines.smt.solvers import check
 
@@ -36,6 +38,8 @@ class ConflictLimitReached(GaveUp):
 class Limits(Deadline):
     """A deadline, plus a memory limit in megabytes (None for no limit)."""
 
+    is_needless: Callable[[], bool] = is_work_spent
+    """Engines take only the seconds from the deadline of a request, but an allowance has to end them, too."""
     memory: int | None = None
     needs_cvc5: bool | None = None
     """Whether cvc5 has to confirm a certificate after Z3. With None, it is asked if it is installed."""
