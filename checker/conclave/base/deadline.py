@@ -100,6 +100,8 @@ class Deadline:
     """Whether a short test that a verdict needs may still begin when the time is up."""
     run_scheduler: Callable[[], None] = _no_scheduler
     """Attends to the workers beside this work: takes their answers, and resumes, pauses or stops them."""
+    is_alarmed: bool = False
+    """Whether the interrupt is only that of a ``time_limit``, which takes it back at its end."""
 
     def __post_init__(self) -> None:
         if self.seconds is None:
@@ -287,6 +289,8 @@ def note_interrupt(signum: int) -> None:
     """Every handler that interrupts the work calls this. A time limit uses the same handlers, with SIGALRM."""
     for watch in _watches:
         watch.is_pressed |= signum == signal.SIGINT
+    for active in _deadlines.get():
+        active.is_alarmed &= signum == signal.SIGALRM
 
 
 @contextmanager
@@ -329,6 +333,7 @@ def _on_interrupt(signum: int, frame: FrameType | None) -> None:
     if all(active.is_interrupted for active in deadlines) and not _is_fragile(frame):
         raise KeyboardInterrupt
     for active in deadlines:
+        active.is_alarmed |= signum == signal.SIGALRM and not active.is_interrupted
         active.is_interrupted = True
 
 
@@ -422,6 +427,8 @@ def time_limit(deadline: Deadline) -> Iterator[None]:
         raise OutOfTime.after(deadline) from None
     finally:
         _deadlines.set(_deadlines.get()[: len(outer)])  # an interrupt may have skipped the block's own cleanup
+        for alarmed in (one for one in (*outer, deadline) if one.is_alarmed and deadline.is_over):
+            alarmed.is_interrupted = alarmed.is_reported = alarmed.is_alarmed = False
 
 
 @contextmanager

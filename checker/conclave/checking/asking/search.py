@@ -77,7 +77,8 @@ def answer(ask: Ask, request: Request, engine: str) -> Run:
         with time_limit(request.deadline):
             return findings.added_to(ask(findings.request.keeping_partial_results(partial_results), engine))
     except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
-        stop = stop_with_remedy(problem.cause, problem)
+        is_alarm = problem.cause is Cause.INTERRUPT and request.deadline.is_over
+        stop = out_of_time(request.deadline) if is_alarm else stop_with_remedy(problem.cause, problem)
     except KeyboardInterrupt as ending:
         if not (findings.verdicts or partial_results or request.is_follow_up):
             raise
