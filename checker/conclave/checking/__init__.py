@@ -21,7 +21,7 @@ If clocks drift, ``drift/`` takes several copies of the model through steps 2 to
 
 What nobody has asked for has a limit in ``budgets.py``. Give a new search ``max_states``, or run it within
 ``spending`` (``base/work.py``). Either ends it at the same state on every machine, and with any number of threads.
-An allowance also has a backstop by the clock, and ``backstops.py`` adds a note to the result if that is reached.
+An allowance also has a backstop by the clock, and ``asking/backstops.py`` adds a note if that is reached.
 
 With a time limit, a slow machine may say *unknown* where a fast one has a verdict. Its speed has further effects:
 

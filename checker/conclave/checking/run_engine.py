@@ -5,12 +5,12 @@ from functools import partial
 
 from conclave.base.errors import UsageError
 from conclave.base.stack import call_on_large_stack
+from conclave.checking.asking.backstops import with_backstop_notes
 from conclave.checking.asking.findings import keeping_findings
 from conclave.checking.asking.follow_up import Ask
 from conclave.checking.asking.search import FoldedSearch
 from conclave.checking.asking.supervisor import Supervisor
 from conclave.checking.asking.unknown import with_true_ending
-from conclave.checking.backstops import with_backstop_notes
 from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import engines
 from conclave.checking.hints.replaced_faults import faults_without_super

@@ -13,9 +13,9 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.work import Allowance, spending
 from conclave.checking import budgets
 from conclave.checking.advice.suggestion import Suggestion
+from conclave.checking.asking.backstops import backstop_note
 from conclave.checking.asking.log import recording
 from conclave.checking.asking.supervisor import Supervisor
-from conclave.checking.backstops import backstop_note
 from conclave.checking.questions import FIRST_BUDGET
 from conclave.checking.run_engine import run_engine
 from conclave.checking.shrinking.changes import Change

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, deadline_scope, interruptible
 from conclave.base.errors import ConclaveError
 from conclave.base.text import Context, Phrase, Text, join_explanations, render
-from conclave.checking.backstops import with_backstop_notes
+from conclave.checking.asking.backstops import with_backstop_notes
 from conclave.checking.shrinking.diagnosis import Diagnosis, keeps_its_length
 from conclave.engines.counterexamples.reordering import reorder_trace
 from conclave.engines.liveness.resolve import resolve_atoms
