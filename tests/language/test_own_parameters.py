@@ -8,6 +8,7 @@ from operator import attrgetter
 import pytest
 
 from conclave import Election, Instant, Map, Network, Param, Party, Var, check, invariant, receive, rule, timeout, when
+from conclave.language.data.variant import copy_model
 from conclave.language.faults.skew import has_skew_parameter
 from conclave.language.parameter_text import parse_parameters
 from conclave.language.timeouts.parameters import has_start_parameter
@@ -104,8 +105,7 @@ READS = {
 def has_fault(name, members, **parameters):
     default, is_fault = FAULTS[name]
     cls = type("Own", (Lease,), {name: Param(default), **members})
-    cls(**parameters)
-    return is_fault(cls)
+    return is_fault(type(cls(**parameters)))
 
 
 @pytest.mark.parametrize("name", FAULTS)
@@ -122,6 +122,34 @@ def test_an_indirect_read_is_seen(way):
 def test_a_read_that_needs_a_given_value_is_seen():
     read = attrgetter("drift_rate")
     assert not has_fault("drift_rate", in_initial_value(lambda m: m.level == 7 and read(m)), level=7)
+
+
+@pytest.mark.parametrize("name", FAULTS)
+def test_a_read_in_one_configuration_leaves_the_fault_to_the_others(name):
+    default, is_fault = FAULTS[name]
+    read = attrgetter(name)
+    cls = type("Own", (Lease,), {name: Param(default), **in_initial_value(lambda m: m.level == 7 and read(m))})
+    models = [cls(level=level) for level in (0, 7, 0, 7)]
+    assert [is_fault(type(copy_model(model))) for model in models] == [True, False, True, False]
+
+
+@pytest.mark.parametrize("name", FAULTS)
+def test_a_read_in_a_base_leaves_the_fault_to_a_subclass_without_it(name):
+    default, is_fault = FAULTS[name]
+    base = type("Own", (Lease,), {name: Param(default), **in_cached_property(name)})
+    assert not is_fault(type(base()))
+    subclass = type("Plain", (base,), {"margin": 0})
+    assert is_fault(type(subclass()))
+
+
+def test_a_probe_is_hidden_from_a_hook_for_subclasses():
+    class Registered(Lease):
+        drift_rate = Param(0.01)
+
+        def __init_subclass__(cls, *, key):
+            super().__init_subclass__()
+
+    assert has_rate_parameter(type(Registered()))
 
 
 def test_an_own_parameter_takes_its_own_values():

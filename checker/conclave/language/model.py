@@ -21,7 +21,7 @@ from conclave.language.classes.declarations import read_declarations
 from conclave.language.classes.marks import MEASURE, MarkedNames
 from conclave.language.classes.model_state import Namespace, State
 from conclave.language.classes.overriding import overriding_warnings
-from conclave.language.classes.probing import is_probed, observe_reads
+from conclave.language.classes.probing import class_for, is_probed
 from conclave.language.compatibility import flags
 from conclave.language.compatibility.additions import addition_warnings
 from conclave.language.data.initial_values import InitialKind, InitialValues
@@ -77,7 +77,8 @@ class Model(Namespace):
         variant = parameters.pop(VARIANT, AS_WRITTEN)
         read_declarations(cls, Model)  # A notebook may have added rules since the class was created.
         if not (is_copy and is_probed(cls)):  # a parameter keeps its meaning throughout a check
-            observe_reads(cls, Model, parameters)
+            cls = class_for(cls, Model, parameters)
+            object.__setattr__(self, "__class__", cls)
         bind(self, parameters, sizes, variant)
 
         _check_environment(self)

@@ -59,7 +59,7 @@ def parameters_from_keywords(model: type[Model], given: Mapping[str, Any]) -> di
 
 
 def _parameter(model: type[Model], name: str) -> Parameter:
-    observe_reads(model, Model, {})  # a fault takes other values than a model's own parameter of its name
+    observe_reads(model, Model)  # a fault takes other values than a model's own parameter of its name
     declared = model.declared_parameters
     if name in declared:
         return declared[name]
