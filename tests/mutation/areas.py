@@ -29,7 +29,12 @@ AREAS = {
         "drift",
     ),
     "tiles": Area(
-        ("engines/settings/kernels_tile.py", "engines/settings/kernels_automaton.py", "engines/settings/parametric.py"),
+        (
+            "engines/settings/kernels_tile.py",
+            "engines/settings/kernels_automaton.py",
+            "engines/settings/lattice.py",
+            "engines/settings/parametric.py",
+        ),
         "tiles|/settings/|/test_settings",
     ),
     "timed_smt": Area(("engines/timed_smt/*.py",), "timed_smt|certificate"),

@@ -101,7 +101,9 @@ def test_a_model_error_of_a_variant_is_reported_unasked():
             when(self.tries == 3)
             assert self.is_answered
 
-    assert check(Failing, properties="uniqueness", threads=1).verdict("no model error").sign == "!"
+    for engine in ("explorer", "induction"):
+        run = check(Failing, properties="uniqueness", engine=engine, threads=1)
+        assert "!" in [verdict.sign for verdict in run.verdicts], engine
 
 
 def test_a_bound_limits_a_proof_and_refutes_no_goal():
@@ -111,3 +113,24 @@ def test_a_bound_limits_a_proof_and_refutes_no_goal():
             return self.term == 1_000_000
 
     assert marks(Climbing, "stays low", "gets high") == "◐?"
+
+
+def test_the_explorer_tells_that_the_proof_of_another_engine_is_vacuous():
+    class Excused(Election):
+        """No leader is ever owed, since stage 2 is unreachable."""
+
+        n = Param(1)
+        stage = Var(Range(3))
+
+        @rule
+        def go_on(self):
+            when(self.stage == 0)
+            self.stage = 1
+
+        def can_elect(self):
+            return self.stage == 2
+
+        def is_leader(self, i):
+            return self.stage == 2
+
+    assert marks(Excused, "recovery", engine="bdd") == "○"

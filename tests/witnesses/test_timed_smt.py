@@ -3,6 +3,7 @@
 import pytest
 
 from conclave import (
+    ANY,
     Anything,
     Election,
     Map,
@@ -11,7 +12,9 @@ from conclave import (
     Range,
     Timer,
     Var,
+    fault,
     invariant,
+    reachable,
     receive,
     timeout,
     when,
@@ -125,3 +128,27 @@ class ShortReign(Election):
 
 def test_a_tie_excuses_only_its_own_outage():
     assert marks(ShortReign, "leader within", engine="bmc", latency=30, slow_links=0, leader_within=400) == "✗"
+
+
+def test_a_message_that_is_overtaken_keeps_its_age():
+    class Unordered(TwoMessages):
+        net = Network(Election.Node, carries=bool, capacity=3, order=ANY)
+
+        @reachable
+        def may_be_overtaken(self):
+            return self.has_second and not self.has_first and self.stage == 3
+
+    assert marks(Unordered, "may be overtaken", "may both be late", "never later", engine="bmc") == "✓✓✓"
+
+
+def test_a_state_is_quiescent_once_no_timer_runs_and_only_a_fault_is_enabled():
+    class Unfollowed(TwoRounds):
+        def leader_of(self, i):
+            return None
+
+        @fault
+        def forget(self):
+            when(self.rounds == 2)
+            self.rounds = 1
+
+    assert marks(Unfollowed, "agreement", engine="bmc") == "✗"
