@@ -1,11 +1,14 @@
 """A number that a timer raises gets its bound after a few searches, unless it ends soon."""
 
+from contextlib import suppress
+
 import pytest
 
-from conclave.base.deadline import Deadline
+from conclave.base.deadline import Deadline, GaveUp
 from conclave.checking.asking.log import recording
 from conclave.checking.cutoffs import with_cutoffs
 from conclave.checking.dispatch import dispatch
+from conclave.checking.sizes.timed_growth import find_timed_growth
 from conclave.semantics.requests.request import Request
 from tests.language.snippets import load_class
 
@@ -56,3 +59,47 @@ def test_a_number_without_a_near_end_gets_a_bound(written, read, period):
 )
 def test_a_number_with_a_near_end_is_searched(written):
     assert answer(written, "x % 2", 71, max_searches=10).sign == "✓"
+
+
+STOPPED = """
+from conclave import *
+
+class Stopped(Model):
+    count = Var(int)
+    polls = Var(int)
+
+    @timeout(after=1000)
+    def write(self):
+        when({guard})
+        self.count += 1 + self.count % 1
+
+    @timeout(after={period})
+    def poll(self):
+        when({guard})
+        self.polls += 1
+"""
+
+
+@pytest.mark.parametrize(
+    ("guard", "period", "ends"),
+    [
+        ("self.count // 10_000 == 0", 2510, True),
+        ("self.count + 10_000 > 0", 2510, False),
+        ("self.polls < 500", 2510, True),
+        ("self.polls == 0", 1_100_010, True),
+    ],
+)
+def test_a_number_that_a_constant_or_a_timer_stops_gets_no_bound(monkeypatch, guard, period, ends):
+    climbs = []
+
+    def watch(trace, size):
+        climb = find_timed_growth(trace, size)
+        if len(trace.steps) > 16:  # a shorter run is not continued
+            climbs.append(climb)
+        return climb
+
+    monkeypatch.setattr("conclave.checking.sizes.sizing.find_timed_growth", watch)
+    model = load_class(STOPPED.format(guard=guard, period=period))()
+    with suppress(GaveUp):
+        dispatch(Request(model, deadline=Deadline(is_needless=lambda: bool(climbs))), "explorer")
+    assert (climbs[0] is None) == ends

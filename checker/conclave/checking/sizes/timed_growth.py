@@ -8,10 +8,11 @@ bound depends that the verdict names.
 from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import suppress
-from itertools import chain
+from itertools import chain, islice
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault, ModelMistake
+from conclave.checking import budgets
 from conclave.language.data.sizes import (
     INITIAL_SIZE,
     INT_SIZE,
@@ -23,8 +24,10 @@ from conclave.language.data.sizes import (
 from conclave.language.model import Model, State
 from conclave.language.rules import Pace
 from conclave.language.steps import Step
+from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import tick_of, ticks_of
 from conclave.semantics.interpreter.interpreter import Interpreter, instance_arguments
-from conclave.semantics.interpreter.number_slots import slot_values
+from conclave.semantics.interpreter.number_slots import map_slots, slot_values
 from conclave.semantics.interpreter.waiting import due_steps, prolonged
 from conclave.semantics.traces.pumping import INT_BITS, MAX_VALUE, SHORT_CLIMB, Climb, constants_of
 from conclave.semantics.traces.trace import Trace
@@ -32,7 +35,7 @@ from conclave.semantics.traces.trace import Trace
 _MIN_RISES = INITIAL_SIZE
 """A number that has risen less often in the run more likely counts nodes or votes."""
 _MAX_RISES = 4 * SHORT_CLIMB
-"""The run goes on past the constants that so many rises reach. A search up to a later end would take minutes."""
+"""The run goes on past the constants that so many rises reach. It jumps to each later one, which is faster."""
 
 
 def find_timed_growth(trace: Trace, size: Size) -> Climb | None:
@@ -48,17 +51,7 @@ def find_timed_growth(trace: Trace, size: Size) -> Climb | None:
 
     with suppress(ModelFault, ModelMistake):  # the search reports these
         model = peaks.model = with_large_sizes(trace.model, INTERPRETER_CAPACITY, INT_BITS)
-        constants = constants_of(model, model.rules)
-        idle_steps = 0
-        for state in _continued(model, trace):
-            risen = peaks.add(state)
-            for name in risen:
-                if _has_no_near_end(peaks.of[name], constants):
-                    first = next(value for value in peaks.of[name] if value >= INITIAL_SIZE)
-                    return Climb(name, first + 1, None)
-            idle_steps = 0 if risen else idle_steps + 1
-            if idle_steps > len(trace.steps):
-                break
+        return _Forecast(model, trace, peaks).climb()
     return None
 
 
@@ -67,32 +60,90 @@ class _Peaks:
 
     def __init__(self, model: Model, size: Size) -> None:
         self.model = model
-        self._sign = 1 if size.name == INT_SIZE else -1
+        self.sign = 1 if size.name == INT_SIZE else -1
         self.of = defaultdict[str, list[int]](lambda: [0])
 
     def add(self, state: State) -> list[str]:
         """Return the names that have a new record."""
         risen = []
         for slot, value in slot_values(self.model, state):
-            if self._sign * value > self.of[slot.name][-1]:
-                self.of[slot.name].append(self._sign * value)
+            if self.sign * value > self.of[slot.name][-1]:
+                self.of[slot.name].append(self.sign * value)
                 risen.append(slot.name)
         return risen
 
 
-def _has_no_near_end(peaks: list[int], constants: set[int]) -> bool:
-    if peaks[-1] > MAX_VALUE:
-        return True
-    rises = len(peaks) - 1
-    if rises <= SHORT_CLIMB:
+class _Forecast:
+    """Continues a run past the constants and the timers that may stop a number while a search is still affordable."""
+
+    def __init__(self, model: Model, trace: Trace, peaks: _Peaks) -> None:
+        self._model = model
+        self._trace = trace
+        self._peaks = peaks
+        self._constants = constants_of(model, model.rules)
+        self._steps = len(trace.steps)
+        self._earlier_ticks = sum(ticks_of(entry.step) for entry in trace if entry.rule.timing is Pace.TICK)
+        self._ticks = 0
+        """The time since the end of the trace, at which a timer may just have started."""
+
+    def climb(self) -> Climb | None:
+        tick = tick_of(self._model).name
+        idle_steps = 0
+        for step, state in _continued(self._model, self._trace, self._trace.states[-1]):
+            self._steps += 1
+            self._ticks += ticks_of(step) if step.rule == tick else 0
+            risen = self._peaks.add(state)
+            for name in filter(self._has_no_near_end, risen):
+                first = next(value for value in self._peaks.of[name] if value >= INITIAL_SIZE)
+                return None if self._has_far_end(name, state) else Climb(name, first + 1, None)
+            idle_steps = 0 if risen else idle_steps + 1
+            if idle_steps > len(self._trace.steps):
+                break
+        return None
+
+    def _has_no_near_end(self, name: str) -> bool:
+        """Any number that reaches a constant may stop this one, and so may a timer."""
+        peaks = self._peaks.of[name]
+        if peaks[-1] > MAX_VALUE:
+            return True
+        rises = len(peaks) - 1
+        if rises <= SHORT_CLIMB:
+            return False
+        latest = (self._earlier_ticks + self._ticks) * budgets.AFFORDABLE_DEPTH / self._steps
+        if any(self._ticks <= ticks <= latest for ticks in timing_of(self._model).waits.values()):
+            return False
+        climbing = (values for values in self._peaks.of.values() if len(values) > _MIN_RISES)
+        return rises > _MAX_RISES or not any(self._constants_ahead(one, _MAX_RISES / rises) for one in climbing)
+
+    def _has_far_end(self, name: str, state: State) -> bool:
+        peaks = self._peaks.of[name]
+        if peaks[-1] > MAX_VALUE:
+            return False
+        ahead = self._constants_ahead(peaks, budgets.AFFORDABLE_DEPTH / self._steps)
+        return not all(self._passes(name, state, constant) for constant in ahead)
+
+    def _constants_ahead(self, peaks: list[int], factor: float) -> list[int]:
+        """Return the constants that a number reaches if the run gets ``factor`` times as long."""
+        reach = peaks[1] + factor * (peaks[-1] - peaks[1])
+        return [constant for constant in self._constants if peaks[-2] <= constant <= reach]
+
+    def _passes(self, name: str, state: State, constant: int) -> bool:
+        """Return whether a number goes on rising after it has been moved to just below a constant."""
+        peaks = self._peaks.of[name]
+        sign = self._peaks.sign
+        stride = peaks[-1] - peaks[-2]
+        margin = _MIN_RISES * stride
+        shift = sign * max(constant - margin - peaks[-1], 0) // stride * stride
+        moved = map_slots(self._model, state, lambda slot, value: value + shift if slot.name == name else value)
+        for _, later in islice(_continued(self._model, self._trace, moved), self._steps):
+            values = (sign * value for slot, value in slot_values(self._model, later) if slot.name == name)
+            if any(value > constant + margin for value in values):
+                return True
         return False
-    rate = (peaks[-1] - peaks[1]) / (rises - 1)
-    reach = peaks[-1] + rate * (_MAX_RISES - rises)
-    return not any(peaks[-2] <= constant <= reach for constant in constants)
 
 
-def _continued(model: Model, trace: Trace) -> Iterator[State]:
-    """Yield further states. Of the steps in the run's second half, the enabled one that has waited longest is next."""
+def _continued(model: Model, trace: Trace, state: State) -> Iterator[tuple[Step, State]]:
+    """Go on from a state. Of the steps in the run's second half, the enabled one that has waited longest is next."""
     interpreter = Interpreter(model)
     rules = {rule.name: rule for rule in model.rules}
 
@@ -118,7 +169,6 @@ def _continued(model: Model, trace: Trace) -> Iterator[State]:
     for entry in trace.steps[completed // 2 : completed]:
         move_to_back(entry.step)
 
-    state = trace.states[-1]
     while True:
         check_deadlines()
         steps = chain(*(steps_of(action, state) for action in queue), due_steps(interpreter, state))
@@ -127,4 +177,4 @@ def _continued(model: Model, trace: Trace) -> Iterator[State]:
             return
         move_to_back(outcome.step)
         state = outcome.state
-        yield state
+        yield outcome.step, state
