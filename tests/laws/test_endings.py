@@ -15,6 +15,7 @@ import pytest
 from conclave import Election, Param, Program, Var, rule, timeout, when
 from conclave.base.deadline import Deadline
 from conclave.checking.loading.find_model import find_model
+from conclave.checking.plan import plan_of
 from conclave.checking.run_engine import run_engine
 from conclave.command.as_json import run_as_dict
 from conclave.language.parameter_text import instantiate, parse_parameters
@@ -105,7 +106,7 @@ class Observed:
         self.points = {}
         self.replayed = set()
         self.reported = []
-        self._before_poll = set()
+        self._handed_over = set()
         self.owed = set()
         self._deadline = Deadline(10_000)
         cls = find_model(f"{__file__}:{SUBJECTS[subject]}")
@@ -138,8 +139,8 @@ class Observed:
 
     def _on_event(self, frame, event, argument):
         code = frame.f_code
-        if code is Deadline.check_time.__code__:
-            self._before_poll = set(self.replayed)
+        if code in (Deadline.attend.__code__, plan_of.__code__):
+            self._handed_over = set(self.replayed)
         module = frame.f_globals.get("__name__", "")
         if event != "call" or not module.startswith(STEERING) or code.co_flags & inspect.CO_GENERATOR:
             return
@@ -149,9 +150,9 @@ class Observed:
             return
 
         sys.setprofile(None)
-        # A signal may strike in the few calls that hand a violation over, but these do not poll.
+        # A signal may strike in the few calls that hand a violation over, which end by the next poll or question.
         reported = {verdict.property for verdict in self.reported if verdict.outcome is Outcome.VIOLATED}
-        self.owed = set(self.replayed) if self._end is end_time else self._before_poll | reported
+        self.owed = set(self.replayed) if self._end is end_time else self._handed_over | reported
         self._end(self._deadline)
 
 

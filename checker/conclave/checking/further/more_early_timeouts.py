@@ -7,11 +7,13 @@ beyond its limit.
 
 from collections.abc import Collection, Iterator
 from dataclasses import replace
+from functools import partial
 
 from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
 from conclave.base.text import Text
 from conclave.checking import budgets
+from conclave.checking.asking.findings import report_finding
 from conclave.checking.asking.follow_up import as_search, follow_up, with_limits_of
 from conclave.checking.asking.search import Check, obstacle_of, sample, search
 from conclave.checking.asking.unknown import memory_note, ran_out_of_memory
@@ -208,7 +210,8 @@ class _Search:
 
     def _request_for(self, question: TimingQuestion, limits: Request, names: Collection[str]) -> Request:
         request = follow_up(limits, with_limits_of(self._sized, question.model), names, budgets.EARLY_TIMEOUTS_STATES)
-        return replace(request, on_progress=limits.on_progress, budget=limits.budget)
+        report = partial(report_finding, self._request)
+        return replace(request, on_verdict=report, on_progress=limits.on_progress, budget=limits.budget)
 
     def _explore(self, request: Request, _: str) -> Run:
         found = self._check.background.search(replace(request, on_partial_result=None), self._check.ask)

@@ -11,6 +11,7 @@ from functools import partial
 from conclave.base.deadline import Cause, GaveUp, Interrupted
 from conclave.base.errors import UsageError
 from conclave.checking import budgets
+from conclave.checking.asking.findings import report_finding
 from conclave.checking.asking.follow_up import follow_up, with_limits_of
 from conclave.checking.asking.search import Check, obstacle_of, sample_unless_decided, search_or_sample
 from conclave.checking.asking.unknown import remedy_for
@@ -81,7 +82,8 @@ def _search(check: Check, model: Model, names: list[str]) -> Run:
     if check.result.interrupted:
         raise Interrupted("interrupted")
     question = follow_up(request, with_limits_of(check.result.model, model), names, budgets.RIVALS_STATES)
-    question = replace(question, on_progress=request.on_progress, budget=request.budget)
+    report = partial(report_finding, request)
+    question = replace(question, on_verdict=report, on_progress=request.on_progress, budget=request.budget)
     found = check.background.search(question, partial(search_or_sample, check.ask))
     # In the background, a violation of another invariant may have ended the work.
     return found if found.figures is None else sample_unless_decided(check.ask, question, found)

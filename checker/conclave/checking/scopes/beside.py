@@ -119,10 +119,10 @@ class SideSearches:
     # Beside the user's question.
 
     def _keep(self, verdict: Verdict) -> None:
-        if is_finding(self._request, verdict):
-            self._found.add_run(verdict)
         if self._request.on_verdict is not None:
             self._request.on_verdict(verdict)
+        if is_finding(self._request, verdict):
+            self._found.add_run(verdict)
 
     def _watched(self, request: Request, engine: str) -> Run:
         if request.is_follow_up:
