@@ -85,6 +85,7 @@ class Stopped(Model):
     [
         ("self.count // 10_000 == 0", 2510, True),
         ("self.count + 10_000 > 0", 2510, False),
+        ("self.count // 50 < 30", 2510, True),
         ("self.polls < 500", 2510, True),
         ("self.polls == 0", 1_100_010, True),
     ],

@@ -36,6 +36,8 @@ _MIN_RISES = INITIAL_SIZE
 """A number that has risen less often in the run more likely counts nodes or votes."""
 _MAX_RISES = 4 * SHORT_CLIMB
 """The run goes on past the constants that so many rises reach. It jumps to each later one, which is faster."""
+_SHORT_JUMP = 1 + 64 / SHORT_CLIMB
+"""Times the length of the run. 64 rises exceed the usual gaps between related numbers, such as a window."""
 
 
 def find_timed_growth(trace: Trace, size: Size) -> Climb | None:
@@ -119,12 +121,19 @@ class _Forecast:
         peaks = self._peaks.of[name]
         if peaks[-1] > MAX_VALUE:
             return False
-        ahead = self._constants_ahead(peaks, budgets.AFFORDABLE_DEPTH / self._steps)
-        return not all(self._passes(name, state, constant) for constant in ahead)
+        factor = budgets.AFFORDABLE_DEPTH / self._steps
+        if not all(self._passes(name, state, constant) for constant in self._constants_ahead(peaks, factor)):
+            return True
+
+        # A computed end is no constant. A short jump shows whether jumping itself stops the number.
+        farthest = _reach(peaks, factor)
+        if not peaks[-1] < farthest <= MAX_VALUE or self._passes(name, state, farthest):
+            return False
+        return self._passes(name, state, _reach(peaks, _SHORT_JUMP))
 
     def _constants_ahead(self, peaks: list[int], factor: float) -> list[int]:
         """Return the constants that a number reaches if the run gets ``factor`` times as long."""
-        reach = peaks[1] + factor * (peaks[-1] - peaks[1])
+        reach = _reach(peaks, factor)
         return [constant for constant in self._constants if peaks[-2] <= constant <= reach]
 
     def _passes(self, name: str, state: State, constant: int) -> bool:
@@ -140,6 +149,10 @@ class _Forecast:
             if any(value > constant + margin for value in values):
                 return True
         return False
+
+
+def _reach(peaks: list[int], factor: float) -> int:
+    return int(peaks[1] + factor * (peaks[-1] - peaks[1]))
 
 
 def _continued(model: Model, trace: Trace, state: State) -> Iterator[tuple[Step, State]]:
