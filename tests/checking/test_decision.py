@@ -69,4 +69,5 @@ def test_each_reservation_reaches_the_proof():
     shown = replace(OPEN, trace=["a step"])
     assert after(PROOF, Answer(shown, Carries.DOUBTS))[0].sign == "?"
     assert after(PROOF, Doubt(["p"], STOP, shown))[0].sign == "?"
+    assert after(PROOF, Vacuous("p", "empty"))[0].sign == "○"
     assert after(PROOF, SkippedNearTies(["p"]))[0].skips_near_ties

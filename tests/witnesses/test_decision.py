@@ -116,21 +116,21 @@ def test_a_bound_limits_a_proof_and_refutes_no_goal():
 
 
 def test_the_explorer_tells_that_the_proof_of_another_engine_is_vacuous():
-    class Excused(Election):
-        """No leader is ever owed, since stage 2 is unreachable."""
+    class Unanimous(Election):
+        """An election needs both nodes, so no leader is owed after a crash."""
 
-        n = Param(1)
-        stage = Var(Range(3))
+        n = Param(2)
+        is_elected = Var(bool)
 
         @rule
-        def go_on(self):
-            when(self.stage == 0)
-            self.stage = 1
+        def elect(self):
+            when(not self.is_elected)
+            self.is_elected = True
 
         def can_elect(self):
-            return self.stage == 2
+            return self.alive[0] and self.alive[1]
 
         def is_leader(self, i):
-            return self.stage == 2
+            return i == 0 and self.is_elected
 
-    assert marks(Excused, "recovery", engine="bdd") == "○"
+    assert marks(Unanimous, "recovery", engine="induction", crashes=1) == "○"

@@ -88,11 +88,14 @@ def test_a_model_may_change_what_drift_costs():
     assert marks(Free, "uniqueness", drift=1) == "✗"
 
 
-def test_a_model_may_read_its_drift():
+def test_a_helper_may_read_the_drift():
+    def has_drifted(model):
+        return model.drifted() > 0
+
     class Observing(Handover):
         @invariant
         def is_exact(self):
-            return self.drifted() == 0
+            return not has_drifted(self)
 
     assert marks(Observing, "is exact", drift=1) == "✗"
 

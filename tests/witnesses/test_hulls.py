@@ -88,16 +88,35 @@ class Detour(Beats):
         return not self.is_hit
 
     @temporal
-    def hit_is_followed(self):
-        return leads_to(atom(lambda m: m.is_hit, "hit"), atom(lambda m: m.stage == 4, "closed"))
-
-    @temporal
     def miss_comes(self):
         return eventually(atom(lambda m: m.is_probed and not m.is_hit, "missed"))
 
+    @temporal
+    def hit_is_followed(self):
+        return leads_to(atom(lambda m: m.is_hit, "hit"), atom(lambda m: m.stage == 4, "closed"))
+
 
 def test_a_state_that_only_a_hull_has_is_no_witness_and_no_occasion():
-    assert marks(Detour, "hit", "is missed", "hit is followed", "miss comes") == "✗✓○✓"
+    assert marks(Detour, "hit", "is missed") == "✗✓"
+    assert marks(Detour, "miss comes", "hit is followed") == "✓○"
+
+
+def test_a_quiescent_state_that_only_a_hull_has_is_no_occasion():
+    class Stopping(Detour):
+        @timeout(after=300)
+        def early(self):
+            when(not self.is_hit)
+            self.is_ahead = True
+
+        @timeout(after=303)
+        def late(self):
+            when(not self.is_hit)
+            self.is_ahead = False
+
+        def leader_of(self, i):
+            return 0
+
+    assert marks(Stopping, "agreement") == "○"
 
 
 def test_a_hull_has_both_zones_that_it_joins():

@@ -142,13 +142,22 @@ def test_a_message_that_is_overtaken_keeps_its_age():
 
 
 def test_a_state_is_quiescent_once_no_timer_runs_and_only_a_fault_is_enabled():
-    class Unfollowed(TwoRounds):
+    class Unfollowed(Alone):
+        """Its one step takes too long for a search of ticks to stand in."""
+
+        stage = Var(Range(3))
+
+        @timeout(after=(10_001, 20_000))
+        def go_on(self):
+            when(self.stage == 0)
+            self.stage = 1
+
         def leader_of(self, i):
-            return None
+            return 0 if self.stage == 2 else None
 
         @fault
-        def forget(self):
-            when(self.rounds == 2)
-            self.rounds = 1
+        def learn(self):
+            when(self.stage == 1)
+            self.stage = 2
 
     assert marks(Unfollowed, "agreement", engine="bmc") == "✗"
