@@ -88,6 +88,10 @@ class Detour(Beats):
         return not self.is_hit
 
     @temporal
+    def probe_comes(self):
+        return eventually(atom(lambda m: m.is_probed, "probed"))
+
+    @temporal
     def miss_comes(self):
         return eventually(atom(lambda m: m.is_probed and not m.is_hit, "missed"))
 
@@ -97,8 +101,8 @@ class Detour(Beats):
 
 
 def test_a_state_that_only_a_hull_has_is_no_witness_and_no_occasion():
-    assert marks(Detour, "hit", "is missed") == "✗✓"
-    assert marks(Detour, "miss comes", "hit is followed") == "✓○"
+    assert marks(Detour, "hit", "is missed", "miss comes") == "✗✓✓"
+    assert marks(Detour, "probe comes", "hit is followed") == "✓○"
 
 
 def test_a_quiescent_state_that_only_a_hull_has_is_no_occasion():
