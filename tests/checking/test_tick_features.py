@@ -5,8 +5,8 @@ import pytest
 from conclave.base.deadline import Cause, Deadline
 from conclave.checking.adapters.explorer.zones.check import check_with_zones
 from conclave.checking.asking.unknown import all_unknown
-from conclave.checking.questions import uses_zones
 from conclave.checking.run_engine import run_engine
+from conclave.checking.time_method import time_method
 from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.undecided import Undecided
 from conclave.semantics.requests.request import Request
@@ -34,7 +34,7 @@ def reason_for(model, engine="auto", **fields):
 )
 def test_a_feature_of_the_model_is_named(source, feature):
     model = define(f"from conclave import *\n{source}")["Beats"]()
-    assert not uses_zones(Request(model))
+    assert not time_method(Request(model)).is_by_zones
     assert feature in reason_for(model)
 
 

@@ -19,9 +19,6 @@ from conclave.language.timeouts.expansion import fairness_for_starvation
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, SLOW_LINKS, has_durations
 from conclave.language.timeouts.rivals import rival_timing
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timeouts.waits import has_fine_ticks, has_waits
-from conclave.language.timers import has_instants
-from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Run
 
@@ -40,28 +37,6 @@ class TimingQuestion:
     @cached_property
     def model(self) -> Model:
         return with_early_timeouts(self.configuration, self.budget)
-
-
-def uses_zones(request: Request) -> bool:
-    """Return whether the explorer searches zones in place of ticks. ``resolution=`` asks for ticks."""
-    model = request.model
-    is_preferred = has_fine_ticks(model) if request.prefers_zones is None else request.prefers_zones
-    if not (is_preferred or has_instants(model)) or not has_waits(model) or timing_of(model).too_long:
-        return False
-    from conclave.checking.tick_features import tick_features
-
-    return not any(tick_features(request))
-
-
-def uses_delays(request: Request, engine: str) -> bool:
-    """Return whether a solver engine can take the state properties with a step that lets any time pass."""
-    model = request.model
-    wants_ticks = request.prefers_zones is False and not has_instants(model)
-    if wants_ticks or not has_waits(model) or timing_of(model).too_long or not Traits.of(model).has_editable_rules:
-        return False
-    from conclave.checking.tick_features import tick_features
-
-    return not any(tick_features(request, engine))
 
 
 def has_default_stall(model: Model) -> bool:

@@ -16,13 +16,9 @@ from conclave.checking.engine import engines
 from conclave.checking.hints.replaced_faults import faults_without_super
 from conclave.checking.plan import follow_plan
 from conclave.checking.scopes.beside import SideSearches
-from conclave.language.data.variant import variant_of
+from conclave.checking.time_method import Drift, Fallback, method_of_timed_runs, time_method
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
-from conclave.language.faults.clocks import has_drift_steps
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.language.timeouts.timing import timing_of
-from conclave.language.timeouts.waits import has_fine_ticks
-from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import listed_claims
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, POR, SIMULATE
@@ -39,75 +35,56 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     Raise ``UsageError`` for an unknown engine or option. Exceptions of ``Engine.check`` propagate.
     """
     _validate_options(request, name)
-    if has_instants(request.model) and not request.is_follow_up:
-        from conclave.checking.tick_features import require_zones
-
-        require_zones(request, name)
-    if name == AUTO and request.is_single:  # suites and comparisons record exact failover times
-        request = replace(request, may_use_hulls=True)
-    if name in (AUTO, POR):
-        request = replace(request, may_drop_messages=True)
-    elif request.is_single:  # the user has chosen this engine, perhaps for a second opinion
-        request = replace(request, zones_may_drop_messages=False)
-
+    request = _with_reductions(request, name)
     with Supervisor.of(request).supervising() as supervisor:
-        check = partial(_check_with_warnings, name=name, supervisor=supervisor)
-        return keeping_findings(check, request, name)
-
-
-def _check_with_warnings(request: Request, name: str, supervisor: Supervisor) -> Run:
-    check = partial(_check_any_clocks, request, name, supervisor)
-    result = with_backstop_notes(partial(call_on_large_stack, check))
-    warnings = sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)])
-    lints = [note for note in faults_without_super(request.model) if note not in result.notes]
-    return replace(result, notes=(*lints, *result.notes), unchecked=_unchecked(request, result), warnings=warnings)
-
-
-def _check_any_clocks(request: Request, name: str, supervisor: Supervisor) -> Run:
-    """Hand a model whose clocks drift to ``drift/``, which checks copies of it."""
-    check = partial(_check, supervisor=supervisor)
-    model = request.model
-    may_drift = model.parameters.get("drift_rate") or (timing_of(model).has_durations and has_drift_steps(model))
-    if not may_drift or variant_of(model).clocks is not None:
-        return check(request, name)
-    from conclave.language.timeouts.rates import drift_rate_of
-
-    if drift_rate_of(model):
-        from conclave.checking.drift.rate import check_with_rate
-
-        return check_with_rate(request, name, check)
-    if has_drift_steps(model) and (request.prefers_zones or has_fine_ticks(model)):
-        from conclave.checking.drift.budget import can_widen, check_with_budget
-
-        if can_widen(request, name):
-            return check_with_budget(request, name, check)
-    return check(request, name)
+        return keeping_findings(partial(_check, name=name, supervisor=supervisor), request, name)
 
 
 def _check(request: Request, name: str, supervisor: Supervisor) -> Run:
+    """Find the verdicts, and add what the user should know about the search and the model."""
+    check = partial(_check_all_clocks, request, name, supervisor)
+    result = with_backstop_notes(partial(call_on_large_stack, check))
+    return _with_warnings(result, request)
+
+
+def _check_all_clocks(request: Request, name: str, supervisor: Supervisor) -> Run:
+    """Check the model itself, or let ``drift/`` check copies of it if its clocks drift."""
+    _require_zones_for_instants(request, name)
+    check = partial(_check_one_model, supervisor=supervisor)
+    match time_method(request, name).drift:
+        case Drift.AS_MODELED:
+            return check(request, name)
+        case Drift.RATE:
+            from conclave.checking.drift.rate import check_with_rate
+
+            return check_with_rate(request, name, check)
+        case Drift.BUDGET:
+            from conclave.checking.drift.budget import can_widen, check_with_budget
+
+            return check_with_budget(request, name, check) if can_widen(request, name) else check(request, name)
+
+
+def _check_one_model(request: Request, name: str, supervisor: Supervisor) -> Run:
+    """Check a model with the clocks that it has, and say why a verdict is missing."""
+    result = _check_scopes(request, name, supervisor)
+    result = _with_reasons_for_ticks(result, request, name)
+    return with_true_ending(result, request.deadline)
+
+
+def _check_scopes(request: Request, name: str, supervisor: Supervisor) -> Run:
+    """Follow the plan for the request, and for other scopes beside it."""
+
     def plan(scope: Request, ask: Ask, folded: FoldedSearch | None = None) -> Run:
         # A side search has its own process, and so takes its own notes.
         return with_backstop_notes(partial(follow_plan, scope, name, ask, run_engine, folded))
 
-    if request.is_single:
-        request = replace(request, memory=supervisor.search_memory)
-        result = SideSearches(request, name, plan, dispatch, supervisor).check()
-    else:  # a suite or a table gets exactly its question
-        result = plan(request, dispatch)
-    if has_fine_ticks(request.model) and name not in (SIMULATE, EVERY_N):
-        from conclave.checking.tick_features import tick_features, with_tick_features
-
-        result = with_tick_features(result, tick_features(request, name))
-    return with_true_ending(result, request.deadline)
+    if not request.is_single:  # a suite or a table gets exactly its question
+        return plan(request, dispatch)
+    request = replace(request, memory=supervisor.search_memory)
+    return SideSearches(request, name, plan, dispatch, supervisor).check()
 
 
-def _unchecked(request: Request, result: Run) -> tuple[str, ...]:
-    """Return the properties that are left out although the request names them, or the model claims nothing else."""
-    if request.properties:
-        return tuple(result.left_out)
-    if any(verdict.property != NO_MODEL_ERROR.name for verdict in result.verdicts):
-        return ()
-    return tuple(name for name in listed_claims(type(result.model)) if name in result.left_out)
+# Before the search.
 
 
 def _validate_options(request: Request, name: str) -> None:
@@ -126,3 +103,49 @@ def _validate_options(request: Request, name: str) -> None:
         else:
             hint = "there is no such option"
         raise UsageError(f"--{option.replace('_', '-')} does not work with --engine {name}: {hint}")
+
+
+def _with_reductions(request: Request, name: str) -> Request:
+    """Return the request with the reductions that the choice of this engine allows."""
+    if name == AUTO and request.is_single:  # suites and comparisons record exact failover times
+        request = replace(request, may_use_hulls=True)
+    if name in (AUTO, POR):
+        request = replace(request, may_drop_messages=True)
+    elif request.is_single:  # the user has chosen this engine, perhaps for a second opinion
+        request = replace(request, zones_may_drop_messages=False)
+    return request
+
+
+def _require_zones_for_instants(request: Request, name: str) -> None:
+    """Raise ``UsageError`` if the user's model has an ``Instant``, and anything rules out zones."""
+    method = method_of_timed_runs(request) if name == SIMULATE else time_method(request, name)
+    if method.fallback is Fallback.NONE_FOR_INSTANTS and method.obstacles and not request.is_follow_up:
+        cause, way_round = method.obstacles[0]
+        raise UsageError(f"a model with an Instant needs zones, but {cause}: {way_round}")
+
+
+# After the search.
+
+
+def _with_reasons_for_ticks(result: Run, request: Request, name: str) -> Run:
+    method = time_method(request, name)
+    if not method.are_ticks_fine or name in (SIMULATE, EVERY_N):  # these two do not search every tick
+        return result
+    from conclave.checking.tick_features import with_tick_features
+
+    return with_tick_features(result, method.obstacles)
+
+
+def _with_warnings(result: Run, request: Request) -> Run:
+    warnings = sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)])
+    lints = [note for note in faults_without_super(request.model) if note not in result.notes]
+    return replace(result, notes=(*lints, *result.notes), unchecked=_unchecked(request, result), warnings=warnings)
+
+
+def _unchecked(request: Request, result: Run) -> tuple[str, ...]:
+    """Return the properties that are left out although the request names them, or the model claims nothing else."""
+    if request.properties:
+        return tuple(result.left_out)
+    if any(verdict.property != NO_MODEL_ERROR.name for verdict in result.verdicts):
+        return ()
+    return tuple(name for name in listed_claims(type(result.model)) if name in result.left_out)

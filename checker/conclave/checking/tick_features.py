@@ -1,7 +1,6 @@
 """The features that zones cannot take, so that the explorer searches tick by tick. An *unknown* names them."""
 
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
 from typing import NamedTuple
 
 from conclave.base.deadline import Cause
@@ -19,7 +18,7 @@ from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE
+from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.verdict import Run
 from conclave.semantics.transitions.system import count_initial
 
@@ -42,24 +41,29 @@ class TickFeature(NamedTuple):
     way_round: str = ROUND_DURATIONS
 
 
-def tick_features(request: Request, engine: str = EXPLORER) -> Iterator[TickFeature]:
-    """Yield all that rules out zones, or the delay step of a solver, for a model with durations."""
+def tick_features(request: Request, engine: str) -> Iterator[TickFeature]:
+    """Yield all that rules out zones, or the delay step of a solver. These are the obstacles of a ``TimeMethod``."""
     if engine not in (AUTO, EXPLORER, *ENGINES_WITH_DELAYS):
         yield TickFeature(f"--engine {engine} has no zones", "use the default engine")
         return
     if request.model.parameters.get(RESOLUTION, AUTOMATIC) != AUTOMATIC and not request.prefers_zones:
         yield TickFeature(f"{RESOLUTION}= asks for that", "leave it out")
-    if engine in ENGINES_WITH_DELAYS:
-        yield from _of_model(request.model)
-        if count_initial(request.model) > _MAX_LISTED_STARTS:
-            yield TickFeature("the model has too many initial states", "use the default engine")
-        if engine == BOUNDED and request.options.get("certificate"):
-            yield TickFeature(f"--engine {BOUNDED} has no --certificate with delays", "use --engine induction")
-        if request.options.get("no_lemmas"):
-            yield TickFeature("--no-lemmas rules out an invariant of zones", "leave it out")
-        if engine != BOUNDED:
-            yield from _of_state_properties(request)
-        return
+    yield from _for_solver(request, engine) if engine in ENGINES_WITH_DELAYS else _for_explorer(request)
+
+
+def _for_solver(request: Request, engine: str) -> Iterator[TickFeature]:
+    yield from _of_model(request.model)
+    if count_initial(request.model) > _MAX_LISTED_STARTS:
+        yield TickFeature("the model has too many initial states", "use the default engine")
+    if engine == BOUNDED and request.options.get("certificate"):
+        yield TickFeature(f"--engine {BOUNDED} has no --certificate with delays", "use --engine induction")
+    if request.options.get("no_lemmas"):
+        yield TickFeature("--no-lemmas rules out an invariant of zones", "leave it out")
+    if engine != BOUNDED:
+        yield from _of_state_properties(request)
+
+
+def _for_explorer(request: Request) -> Iterator[TickFeature]:
     without_option = "leave it out" if has_instants(request.model) else f"leave it out, or {ROUND_DURATIONS}"
     for name, value in request.options.items():
         if value and name not in _OPTIONS_OF_ZONES:
@@ -81,15 +85,6 @@ def _of_state_properties(request: Request) -> Iterator[TickFeature]:
             yield TickFeature(cause, "assert it in the steps, or omit it with --property")
     if len(states) > _MAX_PREDICATES:
         yield TickFeature(f"there are more than {_MAX_PREDICATES} invariants", "choose some with --property")
-
-
-def require_zones(request: Request, engine: str) -> None:
-    """Raise ``UsageError`` if anything rules out zones, without which instants cannot be checked."""
-    if engine == SIMULATE:  # its timed runs use the locations of zones
-        request = replace(request, options={})
-        engine = EXPLORER
-    for cause, way_round in tick_features(request, engine):
-        raise UsageError(f"a model with an Instant needs zones, but {cause}: {way_round}")
 
 
 def _names_message(model: Model, text: str) -> bool:

@@ -6,7 +6,7 @@ import pytest
 
 from conclave.checking.adapters.symbolic.delays import check_with_delays
 from conclave.checking.dispatch import dispatch
-from conclave.checking.questions import uses_delays
+from conclave.checking.time_method import time_method
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.durations.test_against_reference import case_of
@@ -24,7 +24,7 @@ def compare(model, seed) -> int:
     """Return how many violations both bmc and the search of ticks find."""
     request = Request(model, memory=512 << 20, threads=1)
     request = replace(request, properties=[prop.name for prop in request.selection.states])
-    if not request.properties or not uses_delays(request, "bmc"):
+    if not request.properties or not time_method(request, "bmc").is_by_delays:
         return 0
     exhaustive = replace(request, prefers_zones=False, max_states=100_000, options={"exhaustive": True})
     expected = dispatch(exhaustive, "explorer")

@@ -6,7 +6,7 @@ from random import Random
 import pytest
 
 from conclave.checking.adapters.explorer.zones.check import require_exact_stalls
-from conclave.checking.questions import uses_delays
+from conclave.checking.time_method import time_method
 from conclave.engines.timed_smt.system import TimedSystem
 from conclave.engines.zones.automaton import Automaton, Kind
 from conclave.engines.zones.undecided import Undecided
@@ -93,7 +93,7 @@ class Follower:
 def followed_steps(model, seed) -> int:
     model = resized(model, {size.name: 4 for size in open_sizes(model) if size.name in model.networks})
     properties = [*Request(model).selection.states]
-    if not uses_delays(Request(model), "bmc"):
+    if not time_method(Request(model), "bmc").is_by_delays:
         return 0
     try:
         follower = Follower(model, properties)

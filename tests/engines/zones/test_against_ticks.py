@@ -11,7 +11,7 @@ from conclave.checking.adapters.explorer.zones.check import check_with_zones
 from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.dispatch import dispatch
 from conclave.checking.loading.find_model import find_model
-from conclave.checking.questions import uses_zones
+from conclave.checking.time_method import time_method
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Cause, Outcome, Stop
@@ -42,7 +42,7 @@ def without_ticks(request):
 def compare(model, seed, properties=()) -> Counter:
     """Return how often each pair of outcomes occurs. Odd seeds use the reductions."""
     request = Request(model, properties=properties, memory=512 << 20, threads=1, options={"exhaustive": True})
-    if not uses_zones(replace(request, prefers_zones=True)):
+    if not time_method(replace(request, prefers_zones=True)).is_by_zones:
         return Counter()
     ticks = dispatch(replace(request, prefers_zones=False, max_states=300_000), "explorer")
     if not ticks.is_complete:

@@ -21,7 +21,7 @@ from conclave.checking.adapters.explorer.zones.hulls import HullFindings
 from conclave.checking.adapters.explorer.zones.temporal import Conditions, ZoneRuns, compile_questions
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.unknown import all_unknown
-from conclave.checking.questions import uses_zones
+from conclave.checking.time_method import time_method
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.zones.audit import random_walk
@@ -78,7 +78,7 @@ def compare(model, seed, properties=(), room=16) -> Counter:
     """Count the properties on which both agree, and those that the hulls leave open."""
     counts = Counter()
     model = resized(model, {size.name: room for size in open_sizes(model) if size.keyword})
-    if not uses_zones(Request(model, properties=properties, prefers_zones=True)):
+    if not time_method(Request(model, properties=properties, prefers_zones=True)).is_by_zones:
         return counts
     try:
         hulls, exact = searches_of(model, properties, is_symmetric=seed % 2 == 1)

@@ -3,7 +3,7 @@
 import pytest
 
 from conclave.checking.dispatch import dispatch
-from conclave.checking.questions import uses_zones
+from conclave.checking.time_method import time_method
 from conclave.language.data.sizes import open_sizes, resized
 from conclave.semantics.requests.request import Request
 from tests.durations.test_against_reference import case_of
@@ -21,7 +21,7 @@ def count_confirmed(model) -> int:
     model = resized(model, {size.name: 4 for size in open_sizes(model) if size.keyword})
     names = ["no model error", *(prop.name for prop in Request(model).selection.states)]
     request = Request(model, properties=names, prefers_zones=True, finds_sizes=False, max_states=MAX_ZONES, threads=1)
-    if not uses_zones(request):
+    if not time_method(request).is_by_zones:
         return 0
     expected = dispatch(request, "explorer")
     if not expected.is_complete or not expected.figures.has_zones:

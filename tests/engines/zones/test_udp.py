@@ -20,8 +20,8 @@ from conclave import (
     when,
 )
 from conclave.checking.dispatch import dispatch
-from conclave.checking.questions import uses_zones
 from conclave.checking.scopes.timed_runs import TimedRuns
+from conclave.checking.time_method import time_method
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
@@ -159,6 +159,6 @@ class Named(Gossip):
 
 def test_a_formula_that_names_a_message_needs_ticks():
     model = Named(interval=30, latency=1, order=ANY)
-    assert uses_zones(Request(model, properties=["few_are_misled"]))
+    assert time_method(Request(model, properties=["few_are_misled"])).is_by_zones
     result = dispatch(Request(model, properties=["unheard"], threads=1), "explorer")
     assert result.verdict("unheard").outcome is Outcome.VIOLATED

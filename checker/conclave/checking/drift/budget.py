@@ -17,7 +17,7 @@ from conclave.checking.drift.candidates import lateness
 from conclave.checking.drift.retiming import with_drift_steps
 from conclave.checking.drift.searches import DriftSearches, with_clocks
 from conclave.checking.evidence import if_cut_short
-from conclave.checking.questions import uses_zones
+from conclave.checking.time_method import time_method
 from conclave.language.classes.referenced_names import is_mentioned, names_in_user_code
 from conclave.language.data.variant import DRIFT_RULES, ClockSetting
 from conclave.language.faults.clocks import Clocks
@@ -58,7 +58,7 @@ def can_widen(request: Request, engine: str) -> bool:
     has_timer = any(timer.variable not in timing_of(model).variables for timer in bound_timers(model))
     if is_changed or is_observed or is_named or has_timer or _may_flood(model):
         return False
-    return uses_zones(replace(request, model=with_clocks(model, _WIDENED)))
+    return time_method(replace(request, model=with_clocks(model, _WIDENED))).is_by_zones
 
 
 def _may_flood(model: Clocks) -> bool:

@@ -11,7 +11,8 @@ from conclave.base.exact import as_fraction
 from conclave.checking.asking.follow_up import Ask, follow_up
 from conclave.checking.drift.candidates import EXACT, RateChoice, Rates, slow_sets
 from conclave.checking.drift.searches import DriftSearches, with_clocks
-from conclave.checking.tick_features import ENGINES_WITH_DELAYS, tick_features
+from conclave.checking.tick_features import ENGINES_WITH_DELAYS
+from conclave.checking.time_method import time_method
 from conclave.checking.timing.real_runs import is_due_to_rounding
 from conclave.engines.smt.effort import BOUNDED
 from conclave.language.data.variant import ClockSetting, copy_model
@@ -45,7 +46,7 @@ def check_with_rate(request: Request, engine: str, check: Ask) -> Run:
     model = request.model
     if has_drifting_timers(model):
         return _check_with_timers(request, engine, check)
-    needs_ticks = engine not in (SIMULATE, EVERY_N) and any(tick_features(request, engine))
+    needs_ticks = engine not in (SIMULATE, EVERY_N) and bool(time_method(request, engine).obstacles)
     if engine in ENGINES_WITH_DELAYS:  # ticks check its temporal properties, and come first in a suite
         prefers_temporal = engine == BOUNDED or not request.selection.states
         needs_ticks |= not request.is_single or (prefers_temporal and bool(request.selection.temporal))
@@ -57,7 +58,7 @@ def check_with_rate(request: Request, engine: str, check: Ask) -> Run:
 
     if suspects := searches.suspects:
         assert suspects[0].trace is not None
-        if any(tick_features(follow_up(request, model, [suspect.property for suspect in suspects]))):
+        if time_method(follow_up(request, model, [suspect.property for suspect in suspects])).obstacles:
             model = _in_coarse_ticks(model)
         searches.refute(_with_fixed_rates(model, suspects[0].trace), _if_real)
     if searches.lacks_failover:
@@ -73,7 +74,7 @@ def _check_with_timers(request: Request, engine: str, check: Ask) -> Run:
             f"{DRIFT_RATE} needs timers of many ticks: give their real durations, as in milliseconds, or give drift="
         )
     kind = "an Instant" if has_instants(model) else "a Timer"
-    for cause, way_round in tick_features(request, engine):
+    for cause, way_round in time_method(request, engine).obstacles:
         raise UsageError(f"with {kind}, {DRIFT_RATE} needs zones, but {cause}: {way_round}")
 
     searches = DriftSearches(request, engine, check, with_clocks(model, ClockSetting()), _border(model))

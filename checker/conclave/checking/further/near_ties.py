@@ -19,8 +19,8 @@ from conclave.checking.asking.search import Check
 from conclave.checking.decision import has_run
 from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Figure, SkippedNearTies, if_cut_short
 from conclave.checking.further.tied_outages import known_figure
-from conclave.checking.questions import uses_zones
 from conclave.checking.saved.replaying import replay_of_copy
+from conclave.checking.time_method import time_method
 from conclave.language.data.lifted_bounds import replaces_bounds
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.model import Model
@@ -145,7 +145,7 @@ def _search_finer(check: Check, names: list[str], prefers_zones: bool) -> Run | 
 
 
 def _allows_zones(check: Check, model: Model, names: list[str]) -> bool:
-    return uses_zones(follow_up(replace(check.request, prefers_zones=True), model, names))
+    return time_method(follow_up(replace(check.request, prefers_zones=True), model, names)).is_by_zones
 
 
 def _explore(check: Check, model: Model, names: list[str], has_zones: bool) -> Run:

@@ -9,7 +9,6 @@ from conclave.checking.hints.reachable_parties import assumed_reachable
 from conclave.checking.hints.recovery import recovery_notes
 from conclave.checking.knowledge.assumptions import assumed_knowledge
 from conclave.checking.timing.assumptions import rests_on_timing
-from conclave.checking.timing.common_start import assumed_start
 from conclave.checking.timing.urgency import assumed_delays, assumed_urgency
 from conclave.checking.verdicts.credits import credits_of
 from conclave.language.data.types import OutOfRange
@@ -69,6 +68,8 @@ def _hints_on_chosen_bounds(result: Run) -> Iterator[str]:
 
 def _common_start(check: Check) -> Iterator[Assumed]:
     if proofs := [proof for proof in check.proofs if rests_on_timing(proof)]:
+        from conclave.checking.timing.common_start import assumed_start
+
         start = assumed_start(check.result.model)
         yield from (Assumed(proof.property, start) for proof in proofs)
 

@@ -13,11 +13,11 @@ from conclave.checking.asking.search import Check, search
 from conclave.checking.asking.unknown import remedy_for, starvation_reason
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.evidence import Assumed, CutShort, Doubt, Evidence
+from conclave.checking.time_method import Fallback, time_method
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.params import UNLIMITED
 from conclave.language.timeouts.budget import budget_of, with_early_timeouts
 from conclave.language.timeouts.expansion import fairness_for_starvation
-from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.engine_names import AUTO, BDD, EXPLORER, POR, SIMULATE
@@ -119,7 +119,8 @@ def search_starvation(request: Request, ask: Ask) -> Verdict | None:
         found = search(ask, short).verdict(name)
         if not is_unfinished(found) or found.cause is Cause.INTERRUPT:
             return found
-        if has_instants(model) and found.cause is Cause.INCONCLUSIVE:  # only the same zones could be asked again
+        lacks_ticks = time_method(short).fallback is Fallback.NONE_FOR_INSTANTS
+        if lacks_ticks and found.cause is Cause.INCONCLUSIVE:  # only the same zones could be asked again
             return found
         sampled = search(ask, as_sample(question, budgets.STARVATION_RUNS), SIMULATE).verdict(name)
         if shows_starvation(sampled):

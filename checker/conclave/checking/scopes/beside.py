@@ -25,11 +25,12 @@ from conclave.checking.asking.unknown import (
 )
 from conclave.checking.decision import decide
 from conclave.checking.evidence import Answer, Carries
-from conclave.checking.questions import longest_stall, uses_zones
+from conclave.checking.questions import longest_stall
 from conclave.checking.scopes.answers import Answers
 from conclave.checking.scopes.easier import FEWER_NODES, SHORTER_STALLS, SMALLER_SCOPES
 from conclave.checking.scopes.random_runs import RANDOM_RUNS
 from conclave.checking.scopes.side_search import Need, Report, SideSearch, Situation
+from conclave.checking.time_method import time_method
 from conclave.language.data.variant import copy_model
 from conclave.language.timeouts.parameters import LONGEST_STALL
 from conclave.semantics.interpreter.subject import Traits
@@ -181,7 +182,8 @@ class SideSearches:
         if self._has_enough():
             return _ANSWERED
         refuted = self._refuted_beside()
-        if refuted and self._request.selection.names <= {*refuted, *self._found.runs} and uses_zones(self._request):
+        is_all_decided = refuted and self._request.selection.names <= {*refuted, *self._found.runs}
+        if is_all_decided and time_method(self._request).is_by_zones:
             return ALL_DECIDED
         return STOPPED_AT_VIOLATION if self._is_violation_enough() else None
 
@@ -202,7 +204,7 @@ class SideSearches:
             return False
         # A late violation may come from the finished graph, whose other verdicts are near.
         end = max(budgets.ZONE_SECONDS_WITH_VIOLATION, 2 * self._refuted_at)
-        return self._supervisor.elapsed > end and uses_zones(request)
+        return self._supervisor.elapsed > end and time_method(request).is_by_zones
 
     def _has_enough(self) -> bool:
         if not self._may_end_early:

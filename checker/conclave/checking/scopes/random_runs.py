@@ -7,11 +7,15 @@ from math import inf
 from conclave.base.deadline import interruptible
 from conclave.base.errors import ModelMistake
 from conclave.checking import budgets
-from conclave.checking.questions import uses_zones
 from conclave.checking.scopes.answers import Answers
 from conclave.checking.scopes.side_search import CheckScope, Need, Report, SideSearch, Situation
+from conclave.checking.time_method import time_method
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Verdict
+
+
+def _applies(request: Request) -> bool:
+    return time_method(request).is_by_zones
 
 
 def _need(situation: Situation) -> Need:
@@ -54,5 +58,5 @@ def _report(line: str, refuted: set[str]) -> Report:
 
 
 RANDOM_RUNS = SideSearch(
-    "in a random run", need=_need, work=_work, applies=uses_zones, seconds_afterwards=budgets.SECONDS_AFTERWARDS
+    "in a random run", need=_need, work=_work, applies=_applies, seconds_afterwards=budgets.SECONDS_AFTERWARDS
 )

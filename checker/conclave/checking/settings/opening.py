@@ -13,7 +13,7 @@ from conclave.base.open_time import CannotOpen, Ranges, TooWide
 from conclave.checking.adapters.explorer.dropping import find_obsolete
 from conclave.checking.adapters.explorer.zones.check import require_exact_stalls
 from conclave.checking.sizes.sizing import reject_open_iteration, with_guessed_sizes, with_room_after
-from conclave.checking.tick_features import tick_features
+from conclave.checking.time_method import time_method
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.undecided import Undecided
@@ -87,7 +87,7 @@ def reduced_space(request: Request, opened: ParametricAutomaton) -> ZoneSpace:
 def _prepared(request: Request) -> Request:
     """Return the request with its first sizes. Raise ``CannotOpen`` if zones cannot answer it."""
     request = replace(request, prefers_zones=True)
-    for cause, way_round in tick_features(request):
+    for cause, way_round in time_method(request).obstacles:
         raise CannotOpen((), f"open durations need zones, but {cause}: {way_round}")
     reject_open_iteration(request.model)
     with suppress(ModelMistake):  # a message has only so many bits

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from conclave.checking import budgets
-from conclave.checking.questions import uses_zones
+from conclave.checking.time_method import time_method
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
 
@@ -14,7 +14,7 @@ def affordable_states(has_zones: bool) -> int:
 
 def affordable(request: Request) -> Request:
     """Return the request with that limit on its states, unless it has one."""
-    return replace(request, max_states=request.max_states or affordable_states(uses_zones(request)))
+    return replace(request, max_states=request.max_states or affordable_states(time_method(request).is_by_zones))
 
 
 def is_too_deep(bounded: Run, doubled: Run, factor: float) -> bool:

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from conclave.base.deadline import interruptible
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.checking.questions import uses_zones
+from conclave.checking.time_method import time_method
 from conclave.engines.liveness.graph.labels import queues_with_unstable_head
 from conclave.engines.liveness.graph.step_names import parse_step_names
 from conclave.engines.liveness.resolve import resolve_atoms
@@ -91,7 +91,7 @@ def _compiled(request: Request) -> TransitionSystem:
             return system
 
     with interruptible(request.deadline):
-        compiled = control_copy(model) if uses_zones(request) else model
+        compiled = control_copy(model) if time_method(request).is_by_zones else model
         system = compile_model(compiled, list(request.selection.states), RecordingTerms())
         for prop, formula in request.selection.temporal:
             parts = []

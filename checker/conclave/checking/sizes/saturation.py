@@ -13,9 +13,9 @@ from conclave.base.errors import ModelMistake
 from conclave.checking import budgets
 from conclave.checking.asking.log import call_engine
 from conclave.checking.asking.spurious import SPURIOUS
-from conclave.checking.questions import uses_zones
 from conclave.checking.sizes.affordable import affordable, is_unaffordable
 from conclave.checking.sizes.growing_numbers import MAX_ROOM, WIDE_INT, GrowingNumbers, growing_numbers
+from conclave.checking.time_method import time_method
 from conclave.engines.search.search import NoConcreteRun
 from conclave.language.data.lifted_bounds import (
     FIRST_BOUND,
@@ -105,8 +105,8 @@ class _Saturation:
     def _ask_zones(self) -> None:
         inexact = _having(self._result, Safeguard.INEXACT_GAPS)
         question = replace(_about(self._limited, self._result.model, inexact), prefers_zones=True)
-        may_change = self._request.prefers_zones is None and not uses_zones(self._request)
-        if inexact and may_change and not self._result.interrupted and uses_zones(question):
+        may_change = self._request.prefers_zones is None and not time_method(self._request).is_by_zones
+        if inexact and may_change and not self._result.interrupted and time_method(question).is_by_zones:
             self._ask_again(question)
 
     def _answer_within_bounds(self) -> None:

@@ -21,11 +21,12 @@ from conclave.checking import budgets
 from conclave.checking.asking.findings import report_finding
 from conclave.checking.asking.log import call_engine
 from conclave.checking.asking.unknown import all_unknown, stop_with_remedy
-from conclave.checking.questions import has_default_stall, uses_zones
+from conclave.checking.questions import has_default_stall
 from conclave.checking.sizes.affordable import affordable, affordable_states, is_too_deep, is_unaffordable
 from conclave.checking.sizes.growth_text import describe_growth
 from conclave.checking.sizes.sampling import backlog_of_stalls, keeps_growing, with_room_for_nodes, with_sampled_sizes
 from conclave.checking.sizes.timed_growth import find_timed_growth
+from conclave.checking.time_method import time_method
 from conclave.language.data.domains import Domain, is_unbounded
 from conclave.language.data.lifted_bounds import (
     FIRST_BOUND,
@@ -138,7 +139,7 @@ def with_guessed_sizes(request: Request, model: Model) -> Model:
             backlog = backlog_of_stalls(model)
 
     # Spare room costs zones next to nothing, since their matrices are far larger than their states.
-    has_zones = uses_zones(request)
+    has_zones = time_method(request).is_by_zones
     capacities = _guess_capacities(model)
     for size, value in open_sizes(model).items():
         needed = backlog.get(size.name, 0)

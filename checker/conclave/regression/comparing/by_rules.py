@@ -20,7 +20,8 @@ from typing import NamedTuple
 
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import plural
-from conclave.checking.questions import further_questions, uses_zones
+from conclave.checking.questions import further_questions
+from conclave.checking.time_method import time_method
 from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.data.lifted_bounds import chosen_bounds
@@ -263,7 +264,7 @@ def rule_differences(*sides: Version, is_wide: bool = True) -> RuleDifferences:
     for request, entered in sides:
         with entered():
             real.append((replace(request, model=with_real_numbers(request.model)), entered))
-            timings.add((uses_zones(request), len(further_questions(request.model))))
+            timings.add((time_method(request).is_by_zones, len(further_questions(request.model))))
     if len(timings) > 1 or any(has_zones and questions for has_zones, questions in timings):
         return RuleDifferences("their timing")
 
@@ -299,7 +300,9 @@ def _compiled(side: Version, sizes: Mapping[str, int], terms: Terms) -> Compiled
     request, entered = side
     with entered():
         model = resized(request.model, sizes)
-        return CompiledVersion(control_copy(model) if uses_zones(request) else model, terms, request.properties)
+        return CompiledVersion(
+            control_copy(model) if time_method(request).is_by_zones else model, terms, request.properties
+        )
 
 
 def _differing_parts(sides: Sequence[Version], sizes: Mapping[str, int]) -> str:

@@ -31,9 +31,10 @@ from conclave.base.waiting import await_result
 from conclave.base.worker import WorkerKilled
 from conclave.base.worker_pool import WorkerPool
 from conclave.checking.loading.find_model import files_read, find_model
-from conclave.checking.questions import further_questions, is_settled_by_graph, uses_zones
+from conclave.checking.questions import further_questions, is_settled_by_graph
 from conclave.checking.run_engine import run_engine
 from conclave.checking.sizes.sizing import fit_sizes
+from conclave.checking.time_method import time_method
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.search.exploration import explore
 from conclave.language.model import Model
@@ -183,7 +184,7 @@ def _accepts(name: str, parameters: Mapping[str, Any], faults: Mapping[str, Any]
         plain, faulty = (Request(_bound(find_model(name), one)) for one in (parameters, {**parameters, **faults}))
     except UsageError:
         return False
-    return uses_zones(faulty) or not uses_zones(plain)
+    return time_method(faulty).is_by_zones or not time_method(plain).is_by_zones
 
 
 @contextmanager
@@ -211,7 +212,7 @@ def baseline_from_suite(configuration: Configuration) -> Baseline:
     # Other engines, and saved runs, may go beyond the graph that fits into memory.
     is_graph_enough = config.engine == EXPLORER and not config.replay
     excused = frozenset(entry.subject for entry in checked.ledger.having(Status.EXCUSED))
-    digest = fingerprint(request) if is_graph_enough and not uses_zones(request) else ""
+    digest = fingerprint(request) if is_graph_enough and not time_method(request).is_by_zones else ""
     is_widened = any(verdict.needs_wider_limits for verdict in result.verdicts)
     is_settled = is_settled_by_graph(request, result) and not is_widened and config.wider == 1
     return Baseline(config, digest, False, excused, is_settled, count_zones(result), _limits(first), is_widened)
@@ -223,7 +224,8 @@ def baseline_from_original(name: str, parameters: Mapping[str, Any], is_new: boo
     title = " ".join(f"{key}={value}" for key, value in parameters.items()) or "with its defaults"
     blank = Configuration(Path(name), 0, name, title, dict(parameters))
     request = _request(model, blank)
-    result = run_engine(replace(request, max_states=_EXTRA_ZONES) if is_new and uses_zones(request) else request)
+    is_by_zones = time_method(request).is_by_zones
+    result = run_engine(replace(request, max_states=_EXTRA_ZONES) if is_new and is_by_zones else request)
     if not is_new and any(verdict.outcome is Outcome.MODEL_ERROR for verdict in result.verdicts):
         raise UsageError(f"{result.title} has a model error: fix this first")
 
@@ -232,11 +234,11 @@ def baseline_from_original(name: str, parameters: Mapping[str, Any], is_new: boo
         expect={verdict.property: verdict.outcome for verdict in result.verdicts},
         never=tuple(dead_rules(blank, result) or ()),
         vacuous=tuple(verdict.property for verdict in result.verdicts if verdict.vacuous),
-        without_leader=str(result.failover or "") if uses_zones(request) else "",
+        without_leader=str(result.failover or "") if is_by_zones else "",
         recorded_with=RULES_VERSION,
         limits=limits_entry(replace(blank, engine=AUTO), result),
     )
-    if uses_zones(request):
+    if is_by_zones:
         return Baseline(recorded, "", is_new, zones=count_zones(result) if result.is_complete else 0)
     is_settled = is_settled_by_graph(request, result)
     return Baseline(recorded, fingerprint(request), is_new, is_settled_by_graph=is_settled, limits=_limits(result))
@@ -313,7 +315,8 @@ def _classify(
     # No property fails. What remains is whether the mutant behaves differently at all.
     for config, request, result in different:
         old = _request(original, config, deadline)
-        evidence, left_out = _by_zones(old, request, result) if uses_zones(old) else _compare_behavior(old, request)
+        is_by_zones = time_method(old).is_by_zones
+        evidence, left_out = _by_zones(old, request, result) if is_by_zones else _compare_behavior(old, request)
         deadline.check_time()
         if evidence:
             return MutantResult(mutant, status, config.name, evidence)
@@ -388,7 +391,7 @@ def _request(model: type[Model], configuration: Configuration, deadline: Deadlin
         has_company=True,
         prefers_zones=False if configuration.expects_ticks(bound) else None,
     )
-    return request if uses_zones(request) else replace(request, model=fit_sizes(request.model))
+    return request if time_method(request).is_by_zones else replace(request, model=fit_sizes(request.model))
 
 
 def fingerprint(request: Request) -> str:

@@ -28,10 +28,10 @@ from conclave.checking.questions import (
     further_questions,
     has_default_stall,
     longest_stall,
-    uses_zones,
 )
 from conclave.checking.run_engine import run_engine
 from conclave.checking.shrinking.simplification import simplify_traces
+from conclave.checking.time_method import time_method
 from conclave.language.data.sizes import describe_sizes, open_sizes, size_overrides
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.model import Model
@@ -162,9 +162,9 @@ class _Comparison:
             change = self._by_states(self._explore(self._old, self._in_old), self._explore(self._new, self._in_new))
             return with_measured_durations(change, self._old, self._new)
         with self._in_old():
-            had_zones = uses_zones(self._old)
+            had_zones = time_method(self._old).is_by_zones
         with self._in_new():
-            has_zones_now = uses_zones(self._new)
+            has_zones_now = time_method(self._new).is_by_zones
         if had_zones or has_zones_now:
             return self._by_zones()
 

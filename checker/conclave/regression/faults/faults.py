@@ -14,7 +14,8 @@ from itertools import combinations
 from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.checking.questions import default_timing, uses_zones
+from conclave.checking.questions import default_timing
+from conclave.checking.time_method import time_method
 from conclave.language.classes.bytecode import declaration_dependencies
 from conclave.language.classes.marks import mark_value
 from conclave.language.classes.referenced_names import names_in, reachable_names
@@ -180,7 +181,7 @@ def fits(model: Model, fault: Fault) -> bool:
     """Return whether a fault applies with these durations. A rate cannot divide the few ticks of a short ``Timer``."""
     if fault != _CLOCK_RATE or not own_timers(model):
         return True
-    return uses_zones(Request(model))
+    return time_method(Request(model)).is_by_zones
 
 
 def in_units_of(model: Model, fault: Fault) -> Fault:

@@ -11,7 +11,8 @@ from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.errors import ConclaveError
-from conclave.checking.questions import default_timing, uses_zones
+from conclave.checking.questions import default_timing
+from conclave.checking.time_method import time_method
 from conclave.language.parameter_text import format_title, instantiate
 from conclave.language.timeouts.timing import timing_of
 from conclave.regression.faults import faults
@@ -87,7 +88,10 @@ class FaultPlan:
             jobs = [Job(fault.name, engine=EXPLORER if self.question.records else AUTO)]
             values = {**self.question.values, **fault.values}
             with suppress(ConclaveError):  # the job reports it
-                if uses_zones(Request(self.model)) and not uses_zones(Request(instantiate(self.question.cls, values))):
+                if (
+                    time_method(Request(self.model)).is_by_zones
+                    and not time_method(Request(instantiate(self.question.cls, values))).is_by_zones
+                ):
                     jobs[0].share = TICKS_SHARE
         return Trial(fault, jobs, self.question.row(fault, Outcome.UNKNOWN), parts)
 

@@ -19,7 +19,7 @@ from conclave.checking.asking.unknown import memory_note, with_skipped_propertie
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.dispatch import check_with_open_sizes
 from conclave.checking.engine import Engine
-from conclave.checking.questions import uses_zones
+from conclave.checking.time_method import time_method
 from conclave.engines.smt.effort import BOUNDED, INDUCTION
 from conclave.language.timeouts.expansion import active_repairs
 from conclave.language.timeouts.parameters import SLOW_LINKS
@@ -51,7 +51,7 @@ class AutoEngine(Engine):
             return check_with_open_sizes(request, EXPLORER)
         if too_many_initial(request.model):
             return _check_with_solvers(request)
-        if request.threads == 1 or uses_zones(request):  # the other engines need ticks
+        if request.threads == 1 or time_method(request).is_by_zones:  # the other engines need ticks
             return _search(request)
         if stated_memory(request) < _MIN_BYTES:
             return _search_alone(request)
@@ -61,9 +61,8 @@ class AutoEngine(Engine):
 def _search(request: Request) -> Run:
     model = request.model
     # Counters rarely get to their spread unless a node is cut off for a while.
-    drifts_apart = (
-        model.counting and uses_zones(request) and (active_repairs(model) or model.parameters.get(SLOW_LINKS))
-    )
+    counts_in_zones = model.counting and time_method(request).is_by_zones
+    drifts_apart = counts_in_zones and (active_repairs(model) or model.parameters.get(SLOW_LINKS))
     has_unbounded_copy = timing_of(model).has_durations and (drifts_apart or has_within(model))
     if not request.is_single or request.is_bounded or not has_unbounded_copy:
         return check_with_open_sizes(request, EXPLORER)

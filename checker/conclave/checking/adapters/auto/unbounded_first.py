@@ -13,7 +13,7 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
 from conclave.checking.asking.attempt import Attempt
 from conclave.checking.asking.log import asking
-from conclave.checking.questions import uses_zones
+from conclave.checking.time_method import time_method
 from conclave.language.data.sizes import open_sizes, resized, size_overrides
 from conclave.language.model import Model
 from conclave.semantics.requests.forecast import Budget
@@ -37,7 +37,7 @@ class UnboundedFirst:
         self._unbounded_search = Attempt()
         self._budget = Budget(has_many_states=True)
         self._large = _LARGE
-        if uses_zones(request):  # near a ``within``, they decide little
+        if time_method(request).is_by_zones:  # near a ``within``, they decide little
             self._large = _MANY_ZONES if request.model.counting else 0
         self._is_tried = False
         self._has_all_states = False

@@ -21,7 +21,7 @@ from conclave.base.errors import UsageError
 from conclave.checking.asking.findings import report_finding
 from conclave.checking.asking.unknown import SMALLER, all_unknown, compilation_stopped, stop_with_remedy
 from conclave.checking.engine import Engine
-from conclave.checking.questions import uses_zones
+from conclave.checking.time_method import time_method
 from conclave.engines.search.persistence import CHECKPOINT_SECONDS, Persistence
 from conclave.engines.search.source_info import SourceInfo
 from conclave.language.classes.bytecode import is_user_class
@@ -103,7 +103,7 @@ class ExplorerEngine(Engine):
     options = (EXHAUSTIVE, NO_SYMMETRY, BOUNDS, CHANCES, UNTIL, UMB, DISK, CHECKPOINT, CHECKPOINT_EVERY, CLUSTER)
 
     def check(self, request: Request) -> Run:
-        if not uses_zones(request):
+        if not time_method(request).is_by_zones:
             return self._check_states(request)
 
         from conclave.checking.adapters.explorer.zones.check import check_folded, check_with_zones

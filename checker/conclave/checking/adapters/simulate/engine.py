@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import replace
 
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
 from conclave.checking.asking.unknown import all_unknown, compilation_stopped
 from conclave.checking.engine import Engine, PortfolioRole
-from conclave.checking.questions import uses_zones
+from conclave.checking.time_method import Fallback, method_of_timed_runs
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.parameter_text import shown_parameters
-from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import BRIEF_RUNS, DEFAULT_RUNS, RUNS, SEED, STEPS
@@ -37,7 +35,10 @@ class SimulateEngine(Engine):
     def answer(self, request: Request, sized_check: Callable[[Request], Run]) -> Run:
         # A further question of a check can afford only a brief sample.
         is_sample = request.is_follow_up or request.max_states is not None
-        if is_sample or not Traits.of(request.model).has_editable_rules or not uses_zones(replace(request, options={})):
+        if is_sample or not Traits.of(request.model).has_editable_rules:
+            return sized_check(request)
+        method = method_of_timed_runs(request)
+        if not method.is_by_zones:
             return sized_check(request)
         from conclave.checking.adapters.simulate.timed import simulate_with_durations
         from conclave.engines.zones.undecided import UnsupportedTime
@@ -46,7 +47,7 @@ class SimulateEngine(Engine):
         try:
             return simulate_with_durations(request, sized_check)
         except UnsupportedTime as use:
-            if has_instants(request.model):
+            if method.fallback is Fallback.NONE_FOR_INSTANTS:
                 return all_unknown(request, SIMULATE, Stop(Cause.UNSUPPORTED, use.without_ticks()))
             return sized_check(request)
 

@@ -19,7 +19,7 @@ from conclave.checking.asking.unknown import all_unknown, stopped_by
 from conclave.checking.decision import decide
 from conclave.checking.evidence import Answer, Carries
 from conclave.checking.scopes.timed_runs import TimedRuns
-from conclave.language.timers import has_instants
+from conclave.checking.time_method import Fallback, method_of_timed_runs
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import DEFAULT_RUNS, RUNS
 from conclave.semantics.results.engine_names import SIMULATE
@@ -33,16 +33,17 @@ def simulate_with_durations(request: Request, with_ticks: Callable[[Request], Ru
     """Take the timed runs, and then let ``with_ticks`` take its own."""
     runs = TimedRuns(request)
     found: dict[str, Verdict] = {}
+    lacks_ticks = method_of_timed_runs(request).fallback is Fallback.NONE_FOR_INSTANTS
     result = None
     try:
         # The runs of ticks report an invalid model, and may well get along with their own sizes and memory.
-        with suppress(MemoryError) if has_instants(request.model) else suppress(ModelMistake, MemoryError):
+        with suppress(MemoryError) if lacks_ticks else suppress(ModelMistake, MemoryError):
             _take_runs(request, runs, found)
     except GaveUp as problem:
         if request.deadline.is_ctrl_c(problem):
             result = all_unknown(request, SIMULATE, stopped_by(problem, request.deadline))
 
-    if result is None and has_instants(request.model):
+    if result is None and lacks_ticks:
         reason = "with an Instant, random runs can only refute invariants: use the default engine for more"
         result = all_unknown(request, SIMULATE, Stop(Cause.INCONCLUSIVE, reason))
     if result is None:

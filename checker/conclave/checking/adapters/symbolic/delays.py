@@ -15,6 +15,7 @@ from conclave.checking.adapters.explorer.zones.check import require_exact_stalls
 from conclave.checking.adapters.symbolic.query import state_properties
 from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.engine import timed_run
+from conclave.checking.time_method import time_method
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.engines.search.exploration import compile_for_search
@@ -30,7 +31,7 @@ from conclave.language.data.counters import with_dead_counters_of
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timeouts.waits import SHORT_LATENCY, can_count_ticks, control_copy, has_fine_ticks, longest_waits
+from conclave.language.timeouts.waits import SHORT_LATENCY, control_copy, longest_waits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method
@@ -48,19 +49,19 @@ def check_with_delays(
 ) -> Run:
     """Search all runs of up to ``depth`` steps, with delays or with ``check_with_ticks``."""
     model = request.model
-    has_ticks = can_count_ticks(model)
+    method = time_method(request, BOUNDED)
     properties = [prop for prop in state_properties(request) if not prop.is_about_steps]
     others = request.selection.names - {prop.name for prop in properties}
-    if has_ticks and others and properties in ([], [NO_MODEL_ERROR]):
+    if method.has_fallback and others and properties in ([], [NO_MODEL_ERROR]):
         return check_with_ticks(request)
 
     check = _DelayCheck(request, properties, depth)
-    if not has_ticks:
+    if not method.has_fallback:
         check.search(ANY_WORK)
         return check.result()
 
     is_recorded = not request.is_single and not request.is_follow_up  # a suite may expect what ticks find
-    if is_recorded or not has_fine_ticks(model):
+    if is_recorded or not method.are_ticks_fine:
         check.add(check_with_ticks(request))
         check.search(_FIRST_WORK)
         return check.result()

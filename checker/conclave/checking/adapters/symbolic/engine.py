@@ -13,14 +13,14 @@ from typing import Any, ClassVar
 
 from conclave.base.cores import usable_cores
 from conclave.checking.engine import Engine, PortfolioRole, timed_run
-from conclave.checking.questions import uses_delays
+from conclave.checking.time_method import time_method
 from conclave.engines.smt.effort import BOUNDED, INDUCTION, REACHABILITY, Effort, Stage
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.lemmas import has_dedicated_lemma, needs_history
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timeouts.waits import SHORT_LATENCY, can_count_ticks, has_fine_ticks
+from conclave.language.timeouts.waits import SHORT_LATENCY
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.results.verdict import Outcome, Run
 
@@ -105,7 +105,7 @@ class BoundedSearchEngine(SymbolicEngine):
         return formula is None or not is_ctl(formula)
 
     def check(self, request: Request) -> Run:
-        if request.is_beside_explorer or not uses_delays(request, self.name):
+        if not time_method(request, self.name).is_by_delays:
             return super().check(request)
         from conclave.checking.adapters.symbolic.delays import check_with_delays
 
@@ -127,12 +127,9 @@ class BoundedSearchEngine(SymbolicEngine):
 class ProvingEngine(SymbolicEngine):
     """An engine that looks for an inductive invariant. With real durations, zones supply that."""
 
-    def uses_zones(self, request: Request) -> bool:
-        is_preferred = request.prefers_zones or has_fine_ticks(request.model)
-        return is_preferred and not request.is_beside_explorer and uses_delays(request, self.name)
-
     def check(self, request: Request) -> Run:
-        if not self.uses_zones(request):
+        method = time_method(request, self.name)
+        if not method.is_by_zones:
             return super().check(request)
         from conclave.checking.adapters.symbolic.stages import check_in_stages
         from conclave.checking.adapters.symbolic.turns import prove_in_turns
@@ -140,7 +137,7 @@ class ProvingEngine(SymbolicEngine):
 
         certificate = request.option(CERTIFICATE)
         by_zones = partial(prove_with_zones, engine=self.name, certificate=certificate, check_with_ticks=super().check)
-        if not can_count_ticks(request.model):
+        if not method.has_fallback:
             return by_zones(request)
         stages = [Stage(self.name, replace(_full_effort(request), is_quick=True))]
         by_short_proofs = partial(check_in_stages, engine=self, stages=stages, certificate=certificate)
@@ -176,11 +173,12 @@ class InductionEngine(ProvingEngine):
                 return self._prove_from_lemmas(request)
             if request.option(NO_LEMMAS) or not provable_formulas(request.selection):
                 return super().check(request)
-            if self.uses_zones(request) and not can_count_ticks(request.model):
+            method = time_method(request, self.name)
+            if method.is_by_zones and not method.has_fallback:
                 return super().check(request)
             certificate = request.option(CERTIFICATE)
             has_invariants = bool(request.selection.states) and certificate is None
-            if not self.uses_zones(request) or not has_invariants or has_fitting_lemmas(request):
+            if not method.is_by_zones or not has_invariants or has_fitting_lemmas(request):
                 return check_lemmas_first(request, certificate, partial(self._check_states, request))
 
             # The proof from lemmas counts single ticks, and could use up the time that zones need.

@@ -20,7 +20,7 @@ from conclave.checking.asking.unknown import stop_with_remedy
 from conclave.checking.cutoffs import stall_cutoffs
 from conclave.checking.engine import timed_run
 from conclave.checking.offsets import describe_offsets
-from conclave.checking.questions import uses_zones
+from conclave.checking.time_method import time_method
 from conclave.checking.verdicts.certificates import save_certificate, subject_with_sizes
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.smt.limits import Limits
@@ -181,7 +181,7 @@ class _Confirmation:
 
 def check_zone_certificate(text: str, request: Request, limits: Limits) -> CertificateCheck:
     """Verify a certificate of zones for the one property of a request."""
-    if not uses_zones(replace(request, prefers_zones=True)):
+    if not time_method(replace(request, prefers_zones=True)).is_by_zones:
         return CertificateCheck(False, "it is about zones, which do not apply to this model and property")
     states = request.selection.states
     with session():

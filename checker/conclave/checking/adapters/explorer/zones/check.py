@@ -29,6 +29,7 @@ from conclave.checking.further.changing_leaders import lasting_recovery
 from conclave.checking.hints.lints import reading_notes
 from conclave.checking.sizes.growth_text import most_varied
 from conclave.checking.tick_features import TickFeature, with_tick_features
+from conclave.checking.time_method import Fallback, time_method
 from conclave.checking.verdicts.states import inapplicable_properties, never_enabled_notes
 from conclave.checking.verdicts.trivial_models import mark_empty_uniqueness
 from conclave.engines.search.exploration import compile_for_search
@@ -51,15 +52,12 @@ from conclave.language.rules import RuleKind
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.waits import (
     NO_DRIFTING_TICKS,
-    can_count_ticks,
     control_copy,
-    has_drifting_timers,
     has_phases,
     has_short_timers,
     longest_waits,
     own_timers,
 )
-from conclave.language.timers import has_instants
 from conclave.semantics.frontend.class_body import unchecked_predicates
 from conclave.semantics.native.compiled import NativeSystem, compile_native
 from conclave.semantics.requests.progress import Progress
@@ -89,35 +87,56 @@ _BYTES_PER_STATE = 20
 """A state of a graph takes at least so much: 4 for itself, 8 for its offset, and 8 for one labeled edge."""
 _TICKS_PER_STATE = 10
 """A zone has at least about one state for so many ticks of the longest duration. A hopeless search is not begun."""
+_DIVISOR_AFTER_VIOLATION = 10
+"""A user who has a violation to fix should hardly wait for other verdicts, so ticks get an order of magnitude less."""
+_ZONES_WORTH_A_SPREAD = 4 * MANY_ZONES
+"""Dropping messages limits a proof to a spread of its counters, so it begins later than reductions that are free."""
 
 
 def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run]) -> Run:
     """Answer a request by zones, and pass what they leave undecided to ``check_with_ticks``."""
+    method = time_method(request)
     try:
         with Background.of(request) as background:
             check = _ZoneCheck(request, background)
             result = check.run()
-    except UnrealPath as path:
-        return all_unknown(request, EXPLORER, Stop(Cause.INCONCLUSIVE, str(path)))
-    except UnsupportedTime as use:
-        if has_instants(request.model):
-            return all_unknown(request, EXPLORER, Stop(Cause.UNSUPPORTED, use.without_ticks()))
-        if has_drifting_timers(request.model):
-            reason = f"{use}, and {NO_DRIFTING_TICKS}; or {use.remedy}"
-            return all_unknown(request, EXPLORER, Stop(Cause.UNSUPPORTED, reason))
-        feature = TickFeature(str(use), "only set, copy and compare timers, or count them in a larger unit")
-        return with_tick_features(logged_search(EXPLORER, check_with_ticks, request), [feature])
-    except Undecided as obstacle:
-        if has_instants(request.model):
-            return all_unknown(request, EXPLORER, Stop(Cause.UNSUPPORTED, obstacle.without_ticks()))
-        return with_tick_features(logged_search(EXPLORER, check_with_ticks, request), [TickFeature(str(obstacle))])
+    except Undecided as problem:
+        if (stop := _final_stop(problem, method.fallback)) is not None:
+            return all_unknown(request, EXPLORER, stop)
+        return with_tick_features(logged_search(EXPLORER, check_with_ticks, request), [_as_tick_feature(problem)])
     except GaveUp as problem:
         return all_unknown(request, EXPLORER, stop_with_remedy(problem.cause, problem))
-    names = [*check.undecided, *_at_horizon_for_good(request, result)]
-    lacks_ticks = not can_count_ticks(request.model)
-    if not names or result.interrupted or result.lacked_resources or lacks_ticks:
-        return result
 
+    if not method.has_fallback or result.interrupted or result.lacked_resources:
+        return result
+    return _completed_by_ticks(request, result, check, check_with_ticks)
+
+
+def _final_stop(problem: Undecided, fallback: Fallback) -> Stop | None:
+    """Return why a problem of the zones ends the check, or None if ticks get the request."""
+    match problem, fallback:
+        case UnrealPath(), _:
+            return Stop(Cause.INCONCLUSIVE, str(problem))
+        case _, Fallback.NONE_FOR_INSTANTS:
+            return Stop(Cause.UNSUPPORTED, problem.without_ticks())
+        case UnsupportedTime(), Fallback.NONE_FOR_DRIFTING_TIMERS:
+            return Stop(Cause.UNSUPPORTED, f"{problem}, and {NO_DRIFTING_TICKS}; or {problem.remedy}")
+    return None
+
+
+def _as_tick_feature(problem: Undecided) -> TickFeature:
+    if isinstance(problem, UnsupportedTime):
+        return TickFeature(str(problem), "only set, copy and compare timers, or count them in a larger unit")
+    return TickFeature(str(problem))
+
+
+def _completed_by_ticks(
+    request: Request, result: Run, check: "_ZoneCheck", check_with_ticks: Callable[[Request], Run]
+) -> Run:
+    """Return the result of the zones, with the answers of ticks for the properties that it leaves undecided."""
+    names = [*check.undecided, *_at_horizon_for_good(request, result)]
+    if not names:
+        return result
     rest = _request_for_ticks(replace(request, properties=names, on_partial_result=None), result, check.exact.runs)
     if rest is None:
         return result
@@ -145,7 +164,7 @@ def _request_for_ticks(request: Request, of_zones: Run, runs: ZoneRuns | None) -
             return request
 
     assert of_zones.figures is not None
-    limit = request.max_states or budgets.TICK_STATES // (10 if of_zones.violated else 1)
+    limit = request.max_states or budgets.TICK_STATES // (_DIVISOR_AFTER_VIOLATION if of_zones.violated else 1)
     ticks_per_state = 1 if has_timers else _TICKS_PER_STATE  # a timer takes each of its values
     if of_zones.figures.states * max(longest_waits(model)) > ticks_per_state * limit:
         return None
@@ -353,7 +372,7 @@ class _ZoneCheck:
         budget = self._request.budget
         before = budget.has_many_zones, budget.drops_messages
         has_backlogs = bool(self._model.parameters.get(SLOW_LINKS) or self._automaton.timing.pauses)
-        is_large = self._stored > threshold(4 * MANY_ZONES, low=0)
+        is_large = self._stored > threshold(_ZONES_WORTH_A_SPREAD, low=0)
         budget.has_many_zones = True
         if self._request.zones_may_drop_messages:
             budget.drops_messages |= has_backlogs or is_large or not self._model.counting

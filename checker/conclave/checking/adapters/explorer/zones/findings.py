@@ -20,6 +20,7 @@ from conclave.checking.asking.background import Background
 from conclave.checking.asking.spurious import unless_spurious
 from conclave.checking.further.changing_leaders import lasting_recovery
 from conclave.checking.tick_features import ROUND_DURATIONS
+from conclave.checking.time_method import Fallback, time_method
 from conclave.engines.liveness.graph.csr import BoolArray
 from conclave.engines.zones.audit import Visit, audit_zones
 from conclave.engines.zones.automaton import Kind
@@ -32,7 +33,6 @@ from conclave.engines.zones.undecided import Undecided, UnrealPath
 from conclave.language.diagnostics.source_positions import definition_of
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty, is_checked_if_enabled
-from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.refutation import confirm_violation
@@ -197,7 +197,7 @@ class ZoneFindings:
             if self._space.automaton.timing.has_durations:
                 remedy = f"resolution= searches them all, or {ROUND_DURATIONS}"
             reason = f"{problem}, and ticks have too many states; {remedy}"
-            if has_instants(self._model):
+            if time_method(self._request).fallback is Fallback.NONE_FOR_INSTANTS:
                 problem.position = problem.position or definition_of(prop.function)
                 reason = problem.without_ticks()
             self.verdicts[prop.name] = self.builder.unknown(prop, Stop(Cause.INCONCLUSIVE, reason))

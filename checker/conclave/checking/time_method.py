@@ -1,0 +1,144 @@
+"""How an engine searches the time of a request: by which method, why by no other, and what becomes of drift.
+
+Code that chooses a search reads ``time_method(request)``. The predicates of ``language/`` only describe a model.
+"""
+
+from dataclasses import dataclass, replace
+from enum import Enum, auto
+from typing import TYPE_CHECKING
+
+from conclave.engines.smt.effort import BOUNDED, METHODS
+from conclave.language.data.variant import variant_of
+from conclave.language.faults.clocks import has_drift_steps
+from conclave.language.model import Model
+from conclave.language.timeouts.rates import drift_rate_of
+from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import has_drifting_timers, has_fine_ticks, has_phases, has_waits
+from conclave.language.timers import has_instants
+from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER
+
+if TYPE_CHECKING:
+    from conclave.checking.tick_features import TickFeature
+
+
+class Primary(Enum):
+    """The method that gets a request."""
+
+    TICKS = auto()
+    """Single states, in which a tick is a step like any other. A model without time is searched so, too."""
+    ZONES = auto()
+    """Zones. A solver engine takes its inductive invariant from them."""
+    DELAYS = auto()
+    """Bounded model checking with a step that lets any time pass."""
+
+
+class Fallback(Enum):
+    """What takes the questions that zones or delays leave open, or why nothing does."""
+
+    TICKS = auto()
+    NONE_FOR_INSTANTS = auto()
+    """A model with an ``Instant`` has infinitely many single states."""
+    NONE_FOR_DRIFTING_TIMERS = auto()
+    """Whole ticks cannot give a ``Timer`` a ``drift_rate``."""
+
+
+class Drift(Enum):
+    """How a check covers clocks that drift."""
+
+    AS_MODELED = auto()
+    """The model is searched as it is. Its clocks are exact, drift by steps, or have been set by ``drift/``."""
+    RATE = auto()
+    """Copies with widened durations and with fixed rates stand for ``drift_rate=``."""
+    BUDGET = auto()
+    """Widened durations stand for the steps of ``drift=``, if ``can_widen`` finds that sound."""
+
+
+@dataclass(frozen=True)
+class TimeMethod:
+    """How one engine searches the time of one request. The defaults are those of a model without time.
+
+    obstacles: all that rules out zones and delays, whether or not they are wanted.
+    are_ticks_fine: whether a duration has so many ticks that a search of ticks is slow.
+    """
+
+    primary: Primary = Primary.TICKS
+    fallback: Fallback = Fallback.TICKS
+    obstacles: "tuple[TickFeature, ...]" = ()
+    drift: Drift = Drift.AS_MODELED
+    are_ticks_fine: bool = False
+
+    @property
+    def is_by_zones(self) -> bool:
+        return self.primary is Primary.ZONES
+
+    @property
+    def is_by_delays(self) -> bool:
+        return self.primary is Primary.DELAYS
+
+    @property
+    def has_fallback(self) -> bool:
+        return self.fallback is Fallback.TICKS
+
+
+def time_method(request: Request, engine: str = EXPLORER) -> TimeMethod:
+    """Return how ``engine`` searches time. This is decided once for a request, and anew for a changed copy."""
+    # Stored like a cached property, which ``Request`` cannot declare, since it belongs to a lower layer.
+    decided: dict[str, TimeMethod] = vars(request).setdefault("_time_methods", {})
+    if engine not in decided:
+        decided[engine] = _decide(request, engine)
+    return decided[engine]
+
+
+def method_of_timed_runs(request: Request) -> TimeMethod:
+    """Return the method behind the timed runs of ``simulate``. They use the explorer's zones, with any options."""
+    return time_method(replace(request, options={}))
+
+
+def _decide(request: Request, engine: str) -> TimeMethod:
+    model = request.model
+    is_fine = has_fine_ticks(model)
+    if not (is_fine or timing_of(model).has_durations or has_phases(model) or drift_rate_of(model)):
+        return TimeMethod()
+    from conclave.checking.tick_features import tick_features
+
+    obstacles = tuple(tick_features(request, engine))
+    can_skip_ticks = not obstacles and _has_automaton(request, engine)
+    primary = _preferred(request, engine, is_fine) if can_skip_ticks else Primary.TICKS
+    return TimeMethod(primary, _fallback(model), obstacles, _drift(request, is_fine), is_fine)
+
+
+def _has_automaton(request: Request, engine: str) -> bool:
+    """Return whether the engine gets the timed automaton, which both zones and delays search."""
+    model = request.model
+    if engine in METHODS and (request.is_beside_explorer or not Traits.of(model).has_editable_rules):
+        return False
+    return has_waits(model) and not timing_of(model).too_long
+
+
+def _preferred(request: Request, engine: str, is_fine: bool) -> Primary:
+    """Return the method that the model needs, else the one that the request prefers, else the faster one."""
+    without_ticks = Primary.DELAYS if engine == BOUNDED else Primary.ZONES
+    if has_instants(request.model):
+        return without_ticks
+    if request.prefers_zones is not None:
+        return without_ticks if request.prefers_zones else Primary.TICKS
+    # Even coarse ticks use up the depth of a bounded search.
+    return without_ticks if is_fine or engine == BOUNDED else Primary.TICKS
+
+
+def _fallback(model: Model) -> Fallback:
+    if has_instants(model):
+        return Fallback.NONE_FOR_INSTANTS
+    return Fallback.NONE_FOR_DRIFTING_TIMERS if has_drifting_timers(model) else Fallback.TICKS
+
+
+def _drift(request: Request, is_fine: bool) -> Drift:
+    model = request.model
+    if variant_of(model).clocks is not None:
+        return Drift.AS_MODELED
+    if drift_rate_of(model):
+        return Drift.RATE
+    wants_zones = timing_of(model).has_durations and (request.prefers_zones or is_fine)
+    return Drift.BUDGET if wants_zones and has_drift_steps(model) else Drift.AS_MODELED

@@ -1,0 +1,39 @@
+"""How time is searched follows from the model, the engine and the request."""
+
+from dataclasses import replace
+
+import pytest
+
+from conclave.checking.time_method import Drift, Primary, TimeMethod, time_method
+from conclave.models.chang_roberts import ChangRoberts
+from conclave.semantics.requests.request import Request
+from tests.checking.scopes.test_easier import FOLDS
+from tests.engines.zones.test_drift import Handover
+
+
+@pytest.mark.parametrize(
+    ("engine", "primary"),
+    [("explorer", Primary.ZONES), ("induction", Primary.ZONES), ("bmc", Primary.DELAYS), ("por", Primary.TICKS)],
+)
+def test_each_engine_has_its_method_for_long_durations(engine, primary):
+    method = time_method(Request(FOLDS()), engine)
+    assert method.primary is primary
+    assert bool(method.obstacles) == (primary is Primary.TICKS)
+
+
+@pytest.mark.parametrize(
+    ("parameters", "drift"),
+    [({"drift": 0}, Drift.AS_MODELED), ({"drift": 1}, Drift.BUDGET), ({"drift": 0, "drift_rate": 0.01}, Drift.RATE)],
+)
+def test_the_parameters_choose_how_drift_is_covered(parameters, drift):
+    assert time_method(Request(Handover(**parameters))).drift is drift
+
+
+def test_a_model_without_time_has_no_obstacles():
+    assert time_method(Request(ChangRoberts()), "por") == TimeMethod()
+
+
+def test_a_request_keeps_its_method_but_a_changed_copy_gets_its_own():
+    request = Request(FOLDS())
+    assert time_method(request) is time_method(request)
+    assert time_method(replace(request, model=FOLDS(resolution=1))).primary is Primary.TICKS
