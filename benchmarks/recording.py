@@ -12,7 +12,7 @@ import json
 import math
 import time
 from collections.abc import Iterator
-from dataclasses import asdict, dataclass, field, replace
+from dataclasses import asdict, dataclass, field
 from functools import partial
 from pathlib import Path
 
@@ -81,7 +81,7 @@ def _explore(request: Request, channel: Channel) -> None:
     def report(progress: Progress) -> None:
         channel.send(of_states if progress.has_all_states else progress)
 
-    result = dispatch(replace(request, deadline=Deadline(started=0.0), on_progress=report), EXPLORER)
+    result = dispatch(request.until(Deadline(started=0.0)).with_listener(on_progress=report), EXPLORER)
     channel.send({*result.left_out, *(verdict.property for verdict in result.verdicts if verdict.is_final)})
 
 

@@ -1,7 +1,6 @@
 """What starts only in a long search changes no verdict, alone or together: random protocols with low thresholds."""
 
 from collections import Counter
-from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
@@ -25,15 +24,15 @@ def compare(made: RandomModel, folder: Path, ways: list[str]) -> Counter[str]:
     file = folder / f"protocol_{abs(hash(made))}.py"  # workers load the model from its file
     file.write_text(made.source)
     request = Request(find_model(str(file))(), memory=MEMORY, max_states=MAX_STATES, is_bounded=True)
-    truth = run_engine(replace(request, options={"exhaustive": True, "no_symmetry": True}), "explorer")
+    truth = run_engine(request.with_options({"exhaustive": True, "no_symmetry": True}), "explorer")
     if not truth.figures.complete:  # a model error ends a search wherever it is met first
         return Counter()
 
     calls = {
         "default": (request, "auto"),
-        "default alone": (replace(request, has_company=True), "auto"),
-        "default on disk": (replace(request, options={"disk": folder}), "auto"),
-        "por": (replace(request, options={"reduced_only": True}), "por"),
+        "default alone": (request.with_resources(has_company=True), "auto"),
+        "default on disk": (request.with_options({"disk": folder}), "auto"),
+        "por": (request.with_options({"reduced_only": True}), "por"),
     }
     used = Counter()
     for way in ways:

@@ -3,7 +3,6 @@
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from dataclasses import replace
 from typing import TypeVar
 
 import pytest
@@ -33,9 +32,9 @@ def clock_speed(factor: float) -> Iterator[None]:
 def on_all_machines(request: Callable[[], Request], observe: Callable[[Request], T]) -> T:
     """Return what a fast machine with two threads and a slow one with a single thread agree on."""
     with clock_speed(0.2):
-        fast = observe(replace(request(), threads=2))
+        fast = observe(request().with_resources(threads=2))
     with clock_speed(100):
-        slow = observe(replace(request(), threads=1))
+        slow = observe(request().with_resources(threads=1))
     assert fast == slow
     return fast
 
@@ -77,7 +76,7 @@ def test_a_search_spends_the_same_work(seconds, detect_after, ends, monkeypatch)
     def outcome(request: Request) -> tuple[bool, bool, Allowance]:
         allowance = Allowance(seconds)
         with spending(allowance) as deadline:
-            exploration = explore(replace(request, deadline=deadline), may_reduce=True)
+            exploration = explore(request.until(deadline), may_reduce=True)
         return exploration.is_complete, exploration.is_reduced, allowance
 
     is_complete, is_reduced, _ = on_all_machines(lambda: Request(ChangRoberts(n=6)), outcome)

@@ -180,7 +180,7 @@ def test_the_unbounded_copy_has_the_longest_run_of_the_bounded_model(first, boun
     request = Request(define(source)["Climbs"](), threads=1)
 
     def search(question):
-        question.on_progress(Progress(""))  # as a large search does before it finds the violation
+        question.listener.on_progress(Progress(""))  # as a large search does before it finds the violation
         return dispatch(question, "explorer")
 
     assert list(unbounded_first.UnboundedFirst(request, search).check().violated) == ["is early"]

@@ -1,7 +1,5 @@
 """How time is searched follows from the model, the engine and the request."""
 
-from dataclasses import replace
-
 import pytest
 
 from conclave.checking.time_method import Drift, Primary, TimeMethod, time_method
@@ -36,4 +34,4 @@ def test_a_model_without_time_has_no_obstacles():
 def test_a_request_keeps_its_method_but_a_changed_copy_gets_its_own():
     request = Request(FOLDS())
     assert time_method(request) is time_method(request)
-    assert time_method(replace(request, model=FOLDS(resolution=1))).primary is Primary.TICKS
+    assert time_method(request.about(FOLDS(resolution=1))).primary is Primary.TICKS

@@ -1,6 +1,5 @@
 """Wherever time, memory or Ctrl-C ends a search that a ✓ needs, a violated property does not hold."""
 
-from dataclasses import replace
 from itertools import count
 
 import pytest
@@ -29,7 +28,7 @@ def test_no_question_may_be_left_out(problem):
             answers.append(dispatch(question, engine))
             return answers[-1]
 
-        result = follow_plan(replace(request), "explorer", ask, run_engine)
+        result = follow_plan(request.with_parts(), "explorer", ask, run_engine)
         assert not result.holds
         if any(answer.violated for answer in answers):
             assert result.violated
@@ -69,7 +68,7 @@ def test_the_search_for_starvation_may_not_be_left_out(problem, cause):
     def ask(question, engine):
         if NO_STARVED_TIMEOUT.name in question.properties:
             raise problem("it has ended")
-        return dispatch(replace(question, asks_about_starvation=False), engine)
+        return dispatch(question.with_question(asks_about_starvation=False), engine)
 
     request = Request(Polls(n=3, early_timeouts=0), properties=["uniqueness"], threads=1)
     result = follow_plan(request, "induction", ask, run_engine)

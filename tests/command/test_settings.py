@@ -166,7 +166,7 @@ def test_an_unfinished_cover_claims_only_its_proofs(monkeypatch: pytest.MonkeyPa
 
 def test_a_border_without_a_check_is_not_exact(monkeypatch: pytest.MonkeyPatch) -> None:
     def without_time(request: Request, engine: str) -> Run:
-        return dispatch(replace(request, deadline=Deadline(0)), engine)
+        return dispatch(request.until(Deadline(0)), engine)
 
     monkeypatch.setattr("conclave.checking.settings.spot_checks.dispatch", without_time)
     safe = find_settings(Watchdog, patience=(1, 5000))

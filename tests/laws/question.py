@@ -192,5 +192,5 @@ def _run(model: str, question: Question):
         limits = {"bounded": question.is_bounded, "wider": question.wider}
         return check(model, properties=question.properties, seconds=seconds, **limits, **parameters)
     request = Request(find_model(model)(**parameters), properties=question.properties, deadline=Deadline(seconds))
-    limits = {"is_bounded": question.is_bounded, "wider": question.wider}
-    return run_engine(replace(request, prefers_zones=True, is_single=True, **limits), "auto")
+    request = request.with_question(is_single=True, wider=question.wider)
+    return run_engine(request.with_policy(prefers_zones=True, is_bounded=question.is_bounded), "auto")

@@ -2,7 +2,6 @@
 
 import json
 import shutil
-from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -173,7 +172,7 @@ def test_diff_gives_both_versions_the_same_widening(
     run_engine = versions.run_engine  # type: ignore[attr-defined]
 
     def unevenly(request: Request, engine: str) -> Run:
-        return run_engine(replace(request, widening_seconds=60 if request.name == "old.py" else 0), engine)
+        return run_engine(request.with_tactics(widening_seconds=60 if request.name == "old.py" else 0), engine)
 
     monkeypatch.setattr(versions, "run_engine", unevenly)
     source = Path(MODEL).read_text().replace("n = Param(2)", 'n = Param(2)\n    claims = ("uniqueness",)')

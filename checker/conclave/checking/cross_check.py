@@ -1,7 +1,6 @@
 """Cross-checking: runs other engines on a configuration, whose verdicts must not contradict the explorer's."""
 
 from collections.abc import Sequence
-from dataclasses import replace
 
 from conclave.base.deadline import Deadline
 from conclave.checking.engine import engines as known_engines
@@ -38,7 +37,7 @@ def run_cross_checks(result: Run, engines: Sequence[str], seconds: float, memory
         else:
             share = Deadline((deadline.remaining or 0.0) / (len(engines) - k))
         request = Request(result.model, result.name, supported, memory, share, known_depth=depth, is_bounded=True)
-        recheck = run_engine(replace(request, tries_rivals=False), engine)
+        recheck = run_engine(request.with_question(tries_rivals=False), engine)
         interrupted |= recheck.interrupted
         verdicts.extend(recheck.verdicts)
     return verdicts, interrupted

@@ -12,7 +12,7 @@ from conclave.semantics.results.verdict import Run
 def dispatch(request: Request, name: str) -> Run:
     """Let the subject have an engine answer the request."""
     _ = request.selection  # a model that is refined brings its sizes along
-    if not request.finds_sizes:
+    if not request.tactics.finds_sizes:
         return call_engine(request, name)
     return Checker.of(request.model).check(request, name, check_with_open_sizes)
 

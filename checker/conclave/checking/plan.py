@@ -9,7 +9,6 @@ no end at all, and most drafts have a bug that the user's question shows at once
 """
 
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import replace
 from functools import partial
 from typing import NamedTuple
 
@@ -122,7 +121,7 @@ def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask, folded:
         check.result = _decided(check, shared_counterexamples(check))
         check.result = with_cutoffs(decide(check.result, remarks(check, compiled)))
 
-        if request.wider > 1:
+        if request.question.wider > 1:
             _widen(check, run_check)
         try:
             _ask_optional_questions(check, run_check)
@@ -134,9 +133,9 @@ def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask, folded:
 def _ask_optional_questions(check: Check, run_check: Ask) -> None:
     """The verdicts are true of their stated scopes without these answers."""
     request = check.request
-    if request.wider == 1 and (check.result.bounded or any(map(may_lack_run, check.result.verdicts))):
+    if request.question.wider == 1 and (check.result.bounded or any(map(may_lack_run, check.result.verdicts))):
         _widen(check, run_check)
-    if "recovery" in request.selection.names and not request.is_follow_up:
+    if "recovery" in request.selection.names and not request.question.is_follow_up:
         from conclave.checking.further.changing_leaders import changing_leaders
 
         with asking("changing leaders"):
@@ -167,10 +166,11 @@ def _as_given(check: Check) -> Run:
 
     def report(of_states: Run) -> None:
         _start_ahead(check, of_states)
-        if request.on_partial_result is not None:
-            request.on_partial_result(of_states)
+        if request.listener.on_partial_result is not None:
+            request.listener.on_partial_result(of_states)
 
-    watched = replace(request, on_partial_result=report, asks_about_starvation=starves_as_given(request))
+    watched = request.with_listener(on_partial_result=report)
+    watched = watched.with_question(asks_about_starvation=starves_as_given(request))
     with asking("as given"):
         result = answer(check.ask, watched, check.engine)
         result = covered(with_skipped_properties(request, check.engine, result))
@@ -186,8 +186,8 @@ def _widen(check: Check, run_check: Ask) -> None:
     from conclave.checking.scopes.silent_link import silent_link, start_silent_link
     from conclave.checking.scopes.wider_limits import wider_limits
 
-    if check.request.on_partial_result is not None and check.request.wider == 1:
-        check.request.on_partial_result(check.result)
+    if check.request.listener.on_partial_result is not None and check.request.question.wider == 1:
+        check.request.listener.on_partial_result(check.result)
     check.result = _decided(check, any_stall(check.request, check.result, check.folded))
     with asking("a silent link"):
         start_silent_link(check)

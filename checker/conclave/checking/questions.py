@@ -76,19 +76,19 @@ def further_questions(model: Model, is_bounded: bool = False) -> list[TimingQues
 def starves_as_given(request: Request) -> bool:
     """Return whether the question about starved timeouts is about the same states and fairness as the user's."""
     model = request.model
-    is_same = not further_questions(model, request.is_bounded)
+    is_same = not further_questions(model, request.policy.is_bounded)
     return timing_of(model).has_timeouts and is_same and not fairness_for_starvation(model)
 
 
 def asks_about_rivals(request: Request) -> bool:
     """Return whether the invariants are also checked with competing candidates."""
-    return request.tries_rivals and bool(rival_timing(request.model))
+    return request.question.tries_rivals and bool(rival_timing(request.model))
 
 
 def is_settled_by_graph(request: Request, result: Run) -> bool:
     """Return whether the state graph of the first question determines these verdicts."""
     has_horizon = any(verdict.horizon or verdict.beyond for verdict in result.verdicts)
-    has_more_runs = not request.is_bounded and (has_horizon or further_questions(request.model))
+    has_more_runs = not request.policy.is_bounded and (has_horizon or further_questions(request.model))
     return not has_more_runs and not asks_about_rivals(request)
 
 

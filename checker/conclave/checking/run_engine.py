@@ -78,9 +78,9 @@ def _check_scopes(request: Request, name: str, supervisor: Supervisor) -> Run:
         # A side search has its own process, and so takes its own notes.
         return with_backstop_notes(partial(follow_plan, scope, name, ask, run_engine, folded))
 
-    if not request.is_single:  # a suite or a table gets exactly its question
+    if not request.question.is_single:  # a suite or a table gets exactly its question
         return plan(request, dispatch)
-    request = replace(request, memory=supervisor.search_memory)
+    request = request.with_resources(memory=supervisor.search_memory)
     return SideSearches(request, name, plan, dispatch, supervisor).check()
 
 
@@ -92,7 +92,7 @@ def _validate_options(request: Request, name: str) -> None:
     if name not in available:
         raise UsageError(f"there is no engine {name}: there are {', '.join(available)}")
 
-    if request.wider > 1 and (fixed := [option for option in _OF_ONE_SCOPE if request.options.get(option)]):
+    if request.question.wider > 1 and (fixed := [option for option in _OF_ONE_SCOPE if request.options.get(option)]):
         remedy = "give longest_stall=, or widen the bounds in the model"
         raise UsageError(f"--wider does not work with --{fixed[0]}: {remedy}")
 
@@ -107,19 +107,19 @@ def _validate_options(request: Request, name: str) -> None:
 
 def _with_reductions(request: Request, name: str) -> Request:
     """Return the request with the reductions that the choice of this engine allows."""
-    if name == AUTO and request.is_single:  # suites and comparisons record exact failover times
-        request = replace(request, may_use_hulls=True)
+    if name == AUTO and request.question.is_single:  # suites and comparisons record exact failover times
+        request = request.with_policy(may_use_hulls=True)
     if name in (AUTO, POR):
-        request = replace(request, may_drop_messages=True)
-    elif request.is_single:  # the user has chosen this engine, perhaps for a second opinion
-        request = replace(request, zones_may_drop_messages=False)
+        request = request.with_policy(may_drop_messages=True)
+    elif request.question.is_single:  # the user has chosen this engine, perhaps for a second opinion
+        request = request.with_policy(zones_may_drop_messages=False)
     return request
 
 
 def _require_zones_for_instants(request: Request, name: str) -> None:
     """Raise ``UsageError`` if the user's model has an ``Instant``, and anything rules out zones."""
     method = method_of_timed_runs(request) if name == SIMULATE else time_method(request, name)
-    if method.fallback is Fallback.NONE_FOR_INSTANTS and method.obstacles and not request.is_follow_up:
+    if method.fallback is Fallback.NONE_FOR_INSTANTS and method.obstacles and not request.question.is_follow_up:
         cause, way_round = method.obstacles[0]
         raise UsageError(f"a model with an Instant needs zones, but {cause}: {way_round}")
 

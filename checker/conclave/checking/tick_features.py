@@ -46,7 +46,7 @@ def tick_features(request: Request, engine: str) -> Iterator[TickFeature]:
     if engine not in (AUTO, EXPLORER, *ENGINES_WITH_DELAYS):
         yield TickFeature(f"--engine {engine} has no zones", "use the default engine")
         return
-    if request.model.parameters.get(RESOLUTION, AUTOMATIC) != AUTOMATIC and not request.prefers_zones:
+    if request.model.parameters.get(RESOLUTION, AUTOMATIC) != AUTOMATIC and not request.policy.prefers_zones:
         yield TickFeature(f"{RESOLUTION}= asks for that", "leave it out")
     yield from _for_solver(request, engine) if engine in ENGINES_WITH_DELAYS else _for_explorer(request)
 

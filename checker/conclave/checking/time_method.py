@@ -3,7 +3,7 @@
 Code that chooses a search reads ``time_method(request)``. The predicates of ``language/`` only describe a model.
 """
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from enum import Enum, auto
 from typing import TYPE_CHECKING
 
@@ -93,7 +93,7 @@ def time_method(request: Request, engine: str = EXPLORER) -> TimeMethod:
 
 def method_of_timed_runs(request: Request) -> TimeMethod:
     """Return the method behind the timed runs of ``simulate``. They use the explorer's zones, with any options."""
-    return time_method(replace(request, options={}))
+    return time_method(request.with_options({}))
 
 
 def _decide(request: Request, engine: str) -> TimeMethod:
@@ -112,7 +112,7 @@ def _decide(request: Request, engine: str) -> TimeMethod:
 def _has_automaton(request: Request, engine: str) -> bool:
     """Return whether the engine gets the timed automaton, which both zones and delays search."""
     model = request.model
-    if engine in METHODS and (request.is_beside_explorer or not Traits.of(model).has_editable_rules):
+    if engine in METHODS and (request.question.is_beside_explorer or not Traits.of(model).has_editable_rules):
         return False
     return has_waits(model) and not timing_of(model).too_long
 
@@ -122,8 +122,8 @@ def _preferred(request: Request, engine: str, is_fine: bool) -> Primary:
     without_ticks = Primary.DELAYS if engine == BOUNDED else Primary.ZONES
     if has_instants(request.model):
         return without_ticks
-    if request.prefers_zones is not None:
-        return without_ticks if request.prefers_zones else Primary.TICKS
+    if request.policy.prefers_zones is not None:
+        return without_ticks if request.policy.prefers_zones else Primary.TICKS
     # Even coarse ticks use up the depth of a bounded search.
     return without_ticks if is_fine or engine == BOUNDED else Primary.TICKS
 
@@ -140,5 +140,5 @@ def _drift(request: Request, is_fine: bool) -> Drift:
         return Drift.AS_MODELED
     if drift_rate_of(model):
         return Drift.RATE
-    wants_zones = timing_of(model).has_durations and (request.prefers_zones or is_fine)
+    wants_zones = timing_of(model).has_durations and (request.policy.prefers_zones or is_fine)
     return Drift.BUDGET if wants_zones and has_drift_steps(model) else Drift.AS_MODELED

@@ -173,11 +173,12 @@ def _require_coverage(check: CertificateCheck, model: Model, name: str, budget: 
     request = Request(model, properties=[name], deadline=Deadline(budget.remaining), is_bounded=True)
     gap = find_gap(check.limits)
     if gap is not None and not gap.is_of_engine:  # the file does not show that the open sizes suffice
-        question = replace(request, properties=[NO_MODEL_ERROR.name], finds_sizes=False, prefers_zones=False)
+        by_ticks = request.with_policy(prefers_zones=False)
+        question = by_ticks.for_properties([NO_MODEL_ERROR.name]).with_tactics(finds_sizes=False)
         errors = dispatch(question, INDUCTION)
         gap = find_gap(check.limits, errors.verdicts)
     elif gap is not None and gap.kind is LimitKind.SPREAD:
-        verdict = dispatch(replace(request, max_states=_MAX_STATES), EXPLORER).verdict(name)
+        verdict = dispatch(request.with_tactics(max_states=_MAX_STATES), EXPLORER).verdict(name)
         if verdict.outcome is Outcome.HOLDS:
             reason = f"{check.reason} for runs in which {gap.text}; the explorer has checked the others"
             check = CertificateCheck(True, reason, verdict.limits)

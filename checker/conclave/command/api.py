@@ -115,7 +115,7 @@ def check(
         bound, name, names, max_bytes, deadline, threads, options or {}, is_bounded=is_bounded, wider=wider
     )
 
-    single = replace(request, is_single=True)
+    single = request.with_question(is_single=True)
     supervisor = Supervisor(single)
     with supervisor.supervising():
         result = with_idle_parameters(run_engine(single, engine))

@@ -12,7 +12,6 @@ import argparse
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, suppress
-from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -297,7 +296,7 @@ def _asking_also(version: ModelVersion, request: Request, names: Sequence[str]) 
         claimed = request.selection.names
         about_the_past = [name.replace("_", " ") for name in model.lemma_names if needs_history(model, name)]
         added = existing_properties(model, names) - {*claimed, *about_the_past}
-    return replace(request, properties=sorted(claimed | added)) if added else request
+    return request.for_properties(sorted(claimed | added)) if added else request
 
 
 def _configurations(versions: Sequence[ModelVersion], suites: Sequence[Suite]) -> list[Configuration]:

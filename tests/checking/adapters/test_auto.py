@@ -120,8 +120,8 @@ class Swift(ExplorerEngine):
     name = "swift"
 
     def check(self, request: Request) -> Run:
-        assert request.on_progress is not None
-        request.on_progress(Progress("", 9, 9, 2, 3, 0, request.memory, 1.0, 1.0, False, ("uniqueness",)))
+        assert request.listener.on_progress is not None
+        request.listener.on_progress(Progress("", 9, 9, 2, 3, 0, request.memory, 1.0, 1.0, False, ("uniqueness",)))
         time.sleep(0.3)
         request.deadline.run_scheduler()
         reason = "stopped" if request.deadline.remaining == 0 else "goes on"

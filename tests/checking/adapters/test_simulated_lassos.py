@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections import Counter
-from dataclasses import replace
 
 import pytest
 
@@ -26,7 +25,7 @@ def compare(made: RandomModel) -> Counter[str]:
     if truth is None:
         return said
 
-    run = run_engine(replace(request, options={"runs": 200, "steps": 40}), "simulate")
+    run = run_engine(request.with_options({"runs": 200, "steps": 40}), "simulate")
     for prop, formula in request.selection.temporal:
         real, found = truth.verdict(prop.name).outcome, run.verdict(prop.name).outcome
         assert found is Outcome.UNKNOWN or found is real is Outcome.VIOLATED, prop.name

@@ -94,13 +94,13 @@ def test_the_violation_of_a_listed_search_is_shown_while_the_main_search_goes_on
     def refute(question, check):
         yield check(question, FoldedSearch()).verdict("claim")
         while True:
-            question.on_progress(Progress(""))
+            question.listener.on_progress(Progress(""))
 
     def ask(question, engine):
         if question.model is not MODEL:
             return dispatch(question, engine)
         while not shown:
-            question.on_progress(Progress(""))
+            question.listener.on_progress(Progress(""))
         raise KeyboardInterrupt
 
     monkeypatch.setattr(beside, "SIDE_SEARCHES", [SideSearch("a guess", lambda _: Need.NOW, refute)])

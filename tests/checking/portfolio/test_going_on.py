@@ -91,18 +91,18 @@ class Dithering(Election):
 
 def test_a_loop_that_refutes_termination_ends_the_search_for_one_that_refutes_recovery(monkeypatch):
     request = Request(Dithering(), properties=["termination", "recovery"], memory=MUCH)
-    loop = run_engine(replace(request, properties=["termination"]), "explorer").verdict("termination")
+    loop = run_engine(request.for_properties(["termination"]), "explorer").verdict("termination")
 
     def search(asked):
-        asked.on_verdict(loop)
-        asked.on_progress(Progress("", states=9, violated=("termination",), will_fit=False))
-        asked.on_progress(Progress("", states=10, violated=("termination",), will_fit=False))
+        asked.listener.on_verdict(loop)
+        asked.listener.on_progress(Progress("", states=9, violated=("termination",), will_fit=False))
+        asked.listener.on_progress(Progress("", states=10, violated=("termination",), will_fit=False))
         assert asked.deadline.remaining == 0
         unknown = all_unknown(asked, "explorer", Stop(Cause.TIME, "stopped"))
         return replace(unknown, verdicts=tuple(loop if v.property == "termination" else v for v in unknown.verdicts))
 
     only(monkeypatch)
-    run = portfolio.Portfolio(replace(request, on_verdict=lambda _: None)).check(search)
+    run = portfolio.Portfolio(request.with_listener(on_verdict=lambda _: None)).check(search)
     assert run.verdict("recovery").outcome is Outcome.VIOLATED
 
 
@@ -113,10 +113,10 @@ def test_the_end_of_the_time_is_kept_for_a_proof_that_has_to_be_tested(timing, i
     )
 
     def search(asked):
-        asked.on_progress(Progress("", states=9))
+        asked.listener.on_progress(Progress("", states=9))
         assert asked.deadline.remaining > 0
         request.deadline.started -= request.deadline.remaining - 60
-        asked.on_progress(Progress("", states=10))
+        asked.listener.on_progress(Progress("", states=10))
         assert (asked.deadline.remaining == 0) == is_stopped
         return all_unknown(asked, "explorer", Stop(Cause.TIME, "out of time"))
 

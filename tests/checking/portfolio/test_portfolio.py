@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import sys
-from dataclasses import replace
 
 import pytest
 
@@ -91,7 +90,7 @@ def test_it_stops_if_open_properties_need_more_states_than_will_fit(monkeypatch)
 def test_no_graph_is_built_for_properties_that_others_have_refuted(monkeypatch) -> None:
     def search(asked):
         assert asked.deadline.remaining is None
-        asked.on_progress(Progress("", 9, 9, 2, 0, 0, asked.memory, 1.0, 1.0, has_all_states=True))
+        asked.listener.on_progress(Progress("", 9, 9, 2, 0, 0, asked.memory, 1.0, 1.0, has_all_states=True))
         assert asked.deadline.remaining == 0
         return Patient().check(asked)
 
@@ -116,7 +115,7 @@ def test_the_building_of_a_graph_ends_at_the_deadline() -> None:
         deadline.is_cancelled = progress.has_all_states
 
     asked = Request(Randomized(n=2), "randomized", ["uniqueness", "termination"], 1 << 28, deadline)
-    run = run_engine(replace(asked, on_progress=end_at_the_graph), "explorer")
+    run = run_engine(asked.with_listener(on_progress=end_at_the_graph), "explorer")
     assert run.verdict("uniqueness").outcome is Outcome.HOLDS and not run.interrupted
     assert run.verdict("termination").cause is Cause.TIME
     assert run.verdict("termination").reason.startswith("out of time after all states were found")
@@ -149,7 +148,7 @@ def test_the_time_may_end_at_any_call_after_the_search(engine, monkeypatch) -> N
             return result
 
         monkeypatch.setattr(graph_analysis, "analyze_graph", interrupted)
-        run = run_engine(replace(asked, deadline=deadline), engine)
+        run = run_engine(asked.until(deadline), engine)
         assert (run.verdict("uniqueness").outcome, run.figures.states) == (Outcome.HOLDS, states)
         ended += run.verdict("termination").cause is Cause.TIME
     assert ended >= 8
@@ -185,7 +184,7 @@ def test_random_runs_do_not_spend_their_time_on_sizes_that_are_too_small() -> No
     ],
 )
 def test_json_has_the_cause_and_the_extent(engine, changes, cause, method) -> None:
-    asked = replace(Request(Randomized(n=2), properties=["uniqueness"]), **changes)
+    asked = Request(Randomized(n=2), **{"properties": ["uniqueness"], **changes})
     printed = json.loads(json.dumps(run_as_dict(run_engine(asked, engine))))["properties"][asked.properties[0]]
     assert (printed["cause"], printed["extent"]["method"]) == (cause, method)
 
@@ -203,7 +202,7 @@ def test_an_unfinished_search_keeps_its_counts_if_the_alarm_follows(engine, monk
     only(monkeypatch)
     monkeypatch.setattr(graph_analysis, "analyze_graph", alarm)
     monkeypatch.setattr(auto, "Deadline", lambda *_, **__: deadline)
-    run = run_engine(replace(request([]), deadline=deadline, on_progress=end_the_time), engine)
+    run = run_engine(request([]).until(deadline).with_listener(on_progress=end_the_time), engine)
     assert run.figures.states > 0 and "in the frontier" in run.verdict("in range").reason
     assert run.verdict("ends").cause is Cause.TIME
 
@@ -213,7 +212,7 @@ def test_a_class_without_a_module_of_its_own_reaches_a_worker(monkeypatch) -> No
         pass
 
     only(monkeypatch, "bdd")
-    assert run_engine(replace(request(["in range"]), model=Local()), "auto").verdict("in range").engine == "bdd"
+    assert run_engine(request(["in range"]).about(Local()), "auto").verdict("in range").engine == "bdd"
 
 
 @pytest.mark.parametrize("engine", ["simulate", "bmc", "bdd", "por", "induction"])

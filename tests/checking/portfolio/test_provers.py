@@ -33,7 +33,7 @@ def test_a_proof_for_every_n_ends_the_search_and_says_what_it_leaves_open(monkey
 def test_the_summary_says_every_n_only_if_all_proofs_are_for_every_n(capsys: pytest.CaptureFixture[str]) -> None:
     request = Request(Token(n=3), "token", ["one works"])
     for_every_n = run_engine(request, "every-n")
-    for_three = run_engine(replace(request, properties=["no model error"]), "explorer")
+    for_three = run_engine(request.for_properties(["no model error"]), "explorer")
 
     show_run(for_every_n)
     assert "interleavings, every n" in capsys.readouterr().out
@@ -47,7 +47,7 @@ def test_a_violation_with_another_number_of_nodes_is_not_reported() -> None:
     told: list[Verdict] = []
     reports: list[Progress] = []
     request = Request(Token(n=2), properties=["only the low work"], on_verdict=told.append, on_progress=reports.append)
-    run = run_engine(replace(request, is_beside_explorer=True), "every-n")
+    run = run_engine(request.with_question(is_beside_explorer=True), "every-n")
     assert (told, run.violated) == ([], {})
     assert reports[0].is_promising
     assert run_engine(request, "every-n").violated

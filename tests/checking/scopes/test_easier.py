@@ -88,7 +88,7 @@ def checked(
             return dispatch(request, engine)
         with interruptible(request.deadline):
             while is_endless:
-                request.on_progress(Progress(""))
+                request.listener.on_progress(Progress(""))
                 check_deadlines()
                 time.sleep(0.01)
         return all_unknown(request, engine, Stop(Cause.MEMORY, join_clauses("out of memory", Remedies(*remedies))))

@@ -50,7 +50,7 @@ def check(monkeypatch, refuted):
             while now < NEVER:
                 now += 1
                 if now == found_at:  # this starts the runs, and no later progress has their find replayed
-                    question.on_progress(Progress(""))
+                    question.listener.on_progress(Progress(""))
                 while now == found_at and not shown:
                     time.sleep(0.01)
                     supervisor.listener()

@@ -39,8 +39,8 @@ def checked(claim, fits, seconds=None, members="", engine="explorer", now=0):
     """Return the result on a machine that has memory only for the configurations that ``fits`` accepts."""
 
     def ask(request, engine):
-        if request.on_progress is not None:
-            request.on_progress(Progress("", will_fit=False))
+        if request.listener.on_progress is not None:
+            request.listener.on_progress(Progress("", will_fit=False))
         if fits(request.model.n, request.model.slips):
             return dispatch(request, engine)
         return all_unknown(request, engine, Stop(Cause.MEMORY, "out of memory"))

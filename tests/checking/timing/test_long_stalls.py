@@ -1,7 +1,5 @@
 """A standby waits k periods, however it counts them. A stall that long gives two leaders."""
 
-from dataclasses import replace
-
 import pytest
 
 from conclave import check
@@ -123,4 +121,4 @@ def test_a_silent_link_finds_what_no_stage_reaches(k, period):
     needed = float(verdict.reason.rpartition("needs a stall of ")[2].removesuffix("."))
     assert (k - 2) * period <= needed <= k * period
     assert_replays(cls, result)
-    assert run_engine(replace(request, widening_seconds=0)).verdict("uniqueness").sign == "◐"
+    assert run_engine(request.with_tactics(widening_seconds=0)).verdict("uniqueness").sign == "◐"

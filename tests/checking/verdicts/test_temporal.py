@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -212,7 +211,7 @@ def test_a_graph_that_does_not_fit_is_unknown() -> None:
     model = ChangRoberts(n=11, identities=tuple(3 * i % 11 + 1 for i in range(11)))
     exploration = explore(Request(model, memory=MEMORY, threads=1))
     memory = exploration.search.memory + 4 * exploration.search.transitions
-    exploration.request = replace(exploration.request, memory=memory)
+    exploration.request = exploration.request.with_resources(memory=memory)
     with pytest.raises(MemoryError, match="takes about"):
         RunGraph(exploration)
 

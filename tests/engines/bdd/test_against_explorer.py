@@ -40,7 +40,7 @@ def compare_protocol(made: RandomModel) -> Counter[str]:
     request, truth = explored(made, MEMORY)
     if truth is None:
         return said
-    found = run_engine(replace(request, options={}), "bdd")
+    found = run_engine(request.with_options({}), "bdd")
     to_bad_states = [one.trace.names for name, one in found.violated.items() if not name.startswith("claim")]
     for one in found.verdicts:
         real = truth.verdict(one.property)

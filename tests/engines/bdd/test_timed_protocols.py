@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections import Counter
-from dataclasses import replace
 from random import Random
 
 import pytest
@@ -117,7 +116,7 @@ def compare(made: RandomModel) -> Counter[tuple[Outcome, bool]]:
     request, truth = explored(made, 1 << 28)
     if truth is None:
         return said
-    for verdict in run_engine(replace(request, options={}, max_states=None), "bdd").verdicts:
+    for verdict in run_engine(request.with_options({}).with_tactics(max_states=None), "bdd").verdicts:
         real = truth.verdict(verdict.property).outcome
         assert "when it is checked" not in verdict.reason, verdict.reason
         assert verdict.outcome in (real, Outcome.UNKNOWN), verdict.property

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections import Counter
-from dataclasses import replace
 from random import Random
 
 import pytest
@@ -35,10 +34,10 @@ def compare_protocol(made: RandomModel) -> Counter[str]:
     """Compare the engines on a random protocol, and count what the reduced search has shown."""
     shown = Counter[str]()
     request = Request(made.model(), memory=MEMORY, threads=1, has_company=True, max_states=100_000, is_bounded=True)
-    reduced = run_engine(replace(request, options={"reduced_only": True}), "por")
-    if reduced.figures is None or reduced.figures.states > request.max_states:
+    reduced = run_engine(request.with_options({"reduced_only": True}), "por")
+    if reduced.figures is None or reduced.figures.states > request.tactics.max_states:
         return Counter(["no reduction"])
-    truth = run_engine(replace(request, options={"exhaustive": True, "no_symmetry": True}))
+    truth = run_engine(request.with_options({"exhaustive": True, "no_symmetry": True}))
     error, reduced_error = (run.verdict(NO_MODEL_ERROR.name) for run in (truth, reduced))
     if error.outcome is Outcome.MODEL_ERROR:
         is_full_link = error.overflow is not None and error.overflow.size.name == "net"

@@ -1,7 +1,5 @@
 """``por`` asks the explorer if its proof is costly, and gives the same verdicts whoever answers."""
 
-from dataclasses import replace
-
 import pytest
 
 from conclave import check
@@ -60,7 +58,7 @@ def test_random_protocols(is_brief: bool, monkeypatch: pytest.MonkeyPatch) -> No
 def compare(made: RandomModel) -> None:
     request = Request(made.model(), memory=1 << 30, threads=1, max_states=100_000)
     run = run_engine(request, "por")
-    truth = run_engine(replace(request, options={"exhaustive": True}), "explorer")
+    truth = run_engine(request.with_options({"exhaustive": True}), "explorer")
     for verdict in run.verdicts:
         expected = truth.verdict(verdict.property).outcome
         assert verdict.outcome is expected or Outcome.UNKNOWN in (verdict.outcome, expected)

@@ -1,7 +1,7 @@
 """Counters in the messages of a link without a capacity do not prevent the reduction, and it changes no verdict."""
 
 from collections import Counter as Tally
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 from typing import Annotated
@@ -47,12 +47,12 @@ def compare(made: RandomModel, folder: Path) -> Tally[str]:
     """Compare the engines on a random protocol, and count what the reduced search has shown."""
     model = model_of(made.source, folder / f"protocol_{abs(hash(made))}.py")
     request = Request(model, memory=MEMORY, threads=1, has_company=True, max_states=200_000)
-    reduced = run_engine(replace(request, options={"reduced_only": True}), "por")
+    reduced = run_engine(request.with_options({"reduced_only": True}), "por")
     if reduced.figures is None:
         assert "finds no step" in reduced.verdicts[0].reason
         return Tally(["no reduction"])
 
-    truth = run_engine(replace(request, options={"exhaustive": True, "no_symmetry": True}), "explorer")
+    truth = run_engine(request.with_options({"exhaustive": True, "no_symmetry": True}), "explorer")
     shown = Tally[str]()
     for verdict in reduced.verdicts:
         real = truth.verdict(verdict.property)

@@ -24,10 +24,10 @@ def model_of(election: Retries):
 
 def both_engines(model, *properties: str):
     request = Request(model, properties=properties, memory=1 << 30, threads=1, has_company=True, is_bounded=True)
-    truth = run_engine(replace(request, options={"exhaustive": True, "no_symmetry": True}))
+    truth = run_engine(request.with_options({"exhaustive": True, "no_symmetry": True}))
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv(LOW_THRESHOLDS, "1")  # so that symmetry takes part
-        return truth, run_engine(replace(request, options={"reduced_only": True}), "por")
+        return truth, run_engine(request.with_options({"reduced_only": True}), "por")
 
 
 def compare(election: Retries) -> None:

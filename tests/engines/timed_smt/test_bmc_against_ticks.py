@@ -1,7 +1,5 @@
 """With a delay step, bmc finds each violation of generated models within as many steps as the explorer shows."""
 
-from dataclasses import replace
-
 import pytest
 
 from conclave.checking.adapters.symbolic.delays import check_with_delays
@@ -23,16 +21,18 @@ DEPTH_OF_PROOFS = 1
 def compare(model, seed) -> int:
     """Return how many violations both bmc and the search of ticks find."""
     request = Request(model, memory=512 << 20, threads=1)
-    request = replace(request, properties=[prop.name for prop in request.selection.states])
+    request = request.for_properties([prop.name for prop in request.selection.states])
     if not request.properties or not time_method(request, "bmc").is_by_delays:
         return 0
-    exhaustive = replace(request, prefers_zones=False, max_states=100_000, options={"exhaustive": True})
+    exhaustive = (
+        request.with_policy(prefers_zones=False).with_options({"exhaustive": True}).with_tactics(max_states=100_000)
+    )
     expected = dispatch(exhaustive, "explorer")
     if not expected.is_complete:
         return 0
 
     def searched(names, depth):
-        question = replace(request, model=expected.model, properties=names)
+        question = request.about(expected.model).for_properties(names)
         return check_with_delays(question, depth, without_ticks).verdicts if names else ()
 
     lengths = {one.property: len(one.trace) for one in expected.verdicts if one.trace is not None}

@@ -42,13 +42,13 @@ def without_ticks(request):
 def compare(model, seed, properties=()) -> Counter:
     """Return how often each pair of outcomes occurs. Odd seeds use the reductions."""
     request = Request(model, properties=properties, memory=512 << 20, threads=1, options={"exhaustive": True})
-    if not time_method(replace(request, prefers_zones=True)).is_by_zones:
+    if not time_method(request.with_policy(prefers_zones=True)).is_by_zones:
         return Counter()
-    ticks = dispatch(replace(request, prefers_zones=False, max_states=300_000), "explorer")
+    ticks = dispatch(request.with_policy(prefers_zones=False).with_tactics(max_states=300_000), "explorer")
     if not ticks.is_complete:
         return Counter()
-    request = replace(
-        request, model=ticks.model, budget=Budget(has_many_zones=seed % 2 == 1, drops_messages=seed % 2 == 1)
+    request = request.about(ticks.model).with_tactics(
+        budget=Budget(has_many_zones=seed % 2 == 1, drops_messages=seed % 2 == 1)
     )
     zones = check_with_zones(request, without_ticks)
 

@@ -2,7 +2,6 @@
 
 import json
 from collections import Counter
-from dataclasses import replace
 from fractions import Fraction
 
 import pytest
@@ -432,8 +431,8 @@ def compare_budget(seed, folder):
         return Counter()
     model = copy_model(model, parameters={"drift": Fraction(timing_of(model).resolution) / 2})
     request = Request(model, properties=["uniqueness"], threads=1, max_states=300_000, widening_seconds=0)
-    by_zones = replace(request, prefers_zones=True)
-    expected = run_engine(replace(request, prefers_zones=False)).verdict("uniqueness")
+    by_zones = request.with_policy(prefers_zones=True)
+    expected = run_engine(request.with_policy(prefers_zones=False)).verdict("uniqueness")
     if not expected.is_final or not can_widen(by_zones, "explorer"):
         return Counter()
     found = run_engine(by_zones).verdict("uniqueness")

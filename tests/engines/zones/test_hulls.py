@@ -2,7 +2,6 @@
 
 from collections import Counter
 from contextlib import suppress
-from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from random import Random
@@ -52,7 +51,7 @@ HEARTBEAT = Path(__file__).parents[3] / "benchmarks/drafts/heartbeat.py"
 def searches_of(model, properties=(), is_symmetric=False):
     """Return the findings of the hulls and of the exact search, which runs after them on the same locations."""
     request = Request(model, properties=properties, threads=1)
-    control = compile_for_search(replace(request, model=control_copy(model)), request.selection.states)
+    control = compile_for_search(request.about(control_copy(model)), request.selection.states)
     model = with_dead_counters_of(control.model, model)
     compile_questions(control, request.selection.temporal)
     automaton = Automaton(control)

@@ -1,7 +1,6 @@
 """What only a large search of zones does: a second process, room for backlogs, and matrices wider than a vector."""
 
 import json
-from dataclasses import replace
 
 import pytest
 
@@ -20,8 +19,8 @@ ETCD = {"crashes": 1, "period": 100, "shortest": 1000, "longest": 2000, "latency
 
 
 def report(threads: int, **changes) -> dict:
-    request = Request(RaftTimed(n=3, **ETCD), threads=threads, may_fork=True, is_bounded=True)
-    return json.loads(json.dumps(run_as_dict(run_engine(replace(request, **changes)))))
+    request = Request(RaftTimed(n=3, **ETCD), threads=threads, may_fork=True, is_bounded=True, **changes)
+    return json.loads(json.dumps(run_as_dict(run_engine(request))))
 
 
 def test_a_second_core_changes_no_result(monkeypatch) -> None:

@@ -41,7 +41,7 @@ def test_ticks_have_no_limit_unless_they_cannot_fit(ttl, options, expected):
     limits = []
 
     def ticks(rest):
-        limits.append(rest.max_states)
+        limits.append(rest.tactics.max_states)
         return all_unknown(rest, "explorer", Stop(Cause.TIME, "late"))
 
     request = Request(Leases(ttl=ttl), properties=["begins", "uniqueness"], memory=1 << 30, options=options)

@@ -1,7 +1,6 @@
 """If the states of actors do not end, the default goes on with random runs."""
 
 import gc
-from dataclasses import replace
 
 import pytest
 
@@ -58,8 +57,8 @@ def test_a_violation_beyond_the_limits_of_the_search_is_found_and_shrunk():
 )
 def test_a_long_search_is_stopped_only_if_a_number_grows_to_the_end(monkeypatch, given, outcome, engine):
     def slow_search(check, request, name):
-        search(check, replace(request, on_progress=None, max_states=20), name)
-        request.on_progress and request.on_progress(Progress("", 1, 1, 1, 1, 0, 0, 0.0, 0.0))
+        search(check, request.with_tactics(max_states=20).with_listener(on_progress=None), name)
+        request.listener.on_progress and request.listener.on_progress(Progress("", 1, 1, 1, 1, 0, 0, 0.0, 0.0))
         return search(check, request, name)
 
     search = actors.ActorCheck._search

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import replace
 
 from conclave.base.deadline import Cause, Deadline, OutOfTime, deadline_scope
 from conclave.base.errors import ConclaveError
@@ -36,7 +35,7 @@ def advise(request: Request, result: Run) -> list[str]:
     supervisor = Supervisor.of(request)
     deadline = _with_overtime(request.deadline)
     with deadline_scope(deadline):
-        trials = list(_trials(replace(request, memory=supervisor.search_memory), result))
+        trials = list(_trials(request.with_resources(memory=supervisor.search_memory), result))
     count = sum(trial.suggestion.change is not None for trial in trials)
     for trial in trials:
         trial.work = work * budgets.FULL_TRIALS / max(count, budgets.FULL_TRIALS)
@@ -62,7 +61,7 @@ def _failures(result: Run) -> list[Verdict]:
 
 def _trials(request: Request, result: Run) -> Iterator[Trial]:
     """Yield the first suggestion of each kind, for all the verdicts that call for one."""
-    sized = replace(request, model=result.model)
+    sized = request.about(result.model)
     is_editable = Traits.of(result.model).has_editable_rules and is_user_class(type(result.model))
     failures = _failures(result)
     for suggest in (*(_FOR_OWN_RULES if is_editable else ()), *_FOR_ALL_SUBJECTS):

@@ -67,7 +67,7 @@ class Background:
     @classmethod
     def of(cls, request: Request) -> Background:
         supervisor = Supervisor.of(request)
-        return cls(supervisor if request.may_fork and supervisor.cores > 1 else None)
+        return cls(supervisor if request.tactics.may_fork and supervisor.cores > 1 else None)
 
     @property
     def is_available(self) -> bool:
@@ -139,4 +139,5 @@ class Background:
 
 
 def _search_job(request: Request, ask: Ask) -> Job[Run]:
-    return Job(key_of(EXPLORER, request.model, request.max_states), request.model, partial(ask, request, EXPLORER))
+    key = key_of(EXPLORER, request.model, request.tactics.max_states)
+    return Job(key, request.model, partial(ask, request, EXPLORER))

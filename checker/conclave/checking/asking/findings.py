@@ -1,12 +1,11 @@
 """Keeps what a check has found outside the work that finds it, so that no ending of that work can lose it.
 
 A *finding* is a verdict with a replayed run that no further question can take back. An engine passes it to
-``Request.on_verdict`` as soon as it is replayed, and a question of the plan to ``report_finding``. So a caller who
+``Listener.on_verdict`` as soon as it is replayed, and a question of the plan to ``report_finding``. So a caller who
 listens there hears of each finding once, while the check goes on.
 """
 
 from collections.abc import Callable
-from dataclasses import replace
 
 from conclave.base.deadline import ENDINGS, Cause, GaveUp
 from conclave.checking.asking.unknown import all_unknown, stop_for_ending
@@ -24,7 +23,7 @@ class Findings:
 
     def __init__(self, request: Request) -> None:
         self._asked = request
-        self.request = replace(request, on_verdict=self._receive)
+        self.request = request.with_listener(on_verdict=self._receive)
         self.verdicts: dict[str, Verdict] = {}
 
     def _receive(self, verdict: Verdict) -> None:
@@ -32,8 +31,8 @@ class Findings:
             return
         if is_finding(self._asked, verdict):
             self.verdicts[verdict.property] = verdict
-        if self._asked.on_verdict is not None:
-            self._asked.on_verdict(verdict)
+        if self._asked.listener.on_verdict is not None:
+            self._asked.listener.on_verdict(verdict)
 
     def added_to(self, result: Run) -> Run:
         """Return a result that has all findings, even if its work was cut short."""
@@ -69,8 +68,8 @@ def cut_short(request: Request, result: Run, ending: BaseException) -> Run:
 
 def report_finding(request: Request, verdict: Verdict) -> None:
     """Pass on a verdict about the request, if it is a finding."""
-    if request.on_verdict is not None and is_finding(request, verdict):
-        request.on_verdict(verdict)
+    if request.listener.on_verdict is not None and is_finding(request, verdict):
+        request.listener.on_verdict(verdict)
 
 
 def is_finding(request: Request, verdict: Verdict) -> bool:

@@ -2,7 +2,6 @@
 
 from collections.abc import Callable, Iterable
 from contextlib import suppress
-from dataclasses import replace
 
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake
@@ -10,6 +9,7 @@ from conclave.checking import budgets
 from conclave.language.data.sizes import size_overrides
 from conclave.language.data.variant import AS_WRITTEN, copy_model, variant_of
 from conclave.language.model import Model
+from conclave.semantics.requests.parts import Question, Tactics
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import RUNS
 from conclave.semantics.results.verdict import Run
@@ -28,37 +28,27 @@ _SAMPLE_MEMORY = 16 << 20
 
 
 def follow_up(request: Request, model: Model, names: Iterable[str], max_states: int | None = None) -> Request:
-    """Return a request with the user's limits, but without the options of the engine, and without reports."""
-    own = Request(model, request.name, tuple(names), request.memory, request.deadline, request.threads)
-    return replace(
-        own,
-        max_states=max_states,
-        is_bounded=request.is_bounded,
-        widening_seconds=0,
-        is_follow_up=True,
-        has_company=request.has_company,
-        prefers_zones=request.prefers_zones,
-        may_drop_messages=request.may_drop_messages,
-        may_use_hulls=request.may_use_hulls,
-        zones_may_drop_messages=request.zones_may_drop_messages,
-    )
+    """Return a silent request that inherits the resources and the policy, and widens no limits."""
+    question = Question(model, request.name, tuple(names), is_follow_up=True)
+    tactics = Tactics(max_states=max_states, widening_seconds=0)
+    return request.with_parts(question=question, tactics=tactics).silent()
 
 
 def as_search(request: Request) -> Request:
     remaining = request.deadline.remaining
     if remaining == 0 or not request.deadline.has_grace:  # a new deadline would outlast a budget of work
         return request
-    return replace(request, deadline=Deadline(None if remaining is None else SEARCH_SHARE * remaining))
+    return request.until(Deadline(None if remaining is None else SEARCH_SHARE * remaining))
 
 
 def widening_work(request: Request) -> float:
     """Return the nominal seconds for widening the limits unasked."""
-    return budgets.WIDENING_WORK if request.widening_seconds is None else request.widening_seconds
+    return budgets.WIDENING_WORK if request.tactics.widening_seconds is None else request.tactics.widening_seconds
 
 
 def as_sample(request: Request, runs: int = budgets.SAMPLED_RUNS) -> Request:
     memory = max(request.memory, _SAMPLE_MEMORY)
-    return replace(request, deadline=with_grace(request.deadline), memory=memory, options={RUNS.name: runs})
+    return request.until(with_grace(request.deadline)).with_resources(memory=memory).with_options({RUNS.name: runs})
 
 
 def with_grace(deadline: Deadline) -> Deadline:

@@ -44,10 +44,10 @@ def check_in_worker(name: str, check: Callable[[Request], Run], request: Request
                         return _with_late_interrupt(result, request.deadline)
                     case Counter() as work:
                         spend_all(work)
-                    case Verdict() as verdict if request.on_verdict is not None:
-                        request.on_verdict(verdict)
-                    case Progress() as progress if request.on_progress is not None:
-                        request.on_progress(progress)
+                    case Verdict() as verdict if request.listener.on_verdict is not None:
+                        request.listener.on_verdict(verdict)
+                    case Progress() as progress if request.listener.on_progress is not None:
+                        request.listener.on_progress(progress)
 
 
 def _with_late_interrupt(result: Run, deadline: Deadline) -> Run:
@@ -74,6 +74,8 @@ def _serve(check: Callable[[Request], Run], request: Request, meter: WorkerMeter
     deadline.is_needless = meter.is_spent
 
     Thread(target=await_stop).start()
-    result = check(replace(request, on_progress=request.on_progress and send, on_verdict=request.on_verdict and send))
+    listener = request.listener
+    sending = request.with_listener(on_progress=listener.on_progress and send, on_verdict=listener.on_verdict and send)
+    result = check(sending)
     send(meter.report())
     send(result)

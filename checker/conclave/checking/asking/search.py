@@ -60,12 +60,12 @@ class Check:
         question = follow_up(self.request, model, names, max_states)
         if self.result.interrupted and self.request.deadline.is_ctrl_c():
             return all_unknown(question, EXPLORER, stop_with_remedy(Cause.INTERRUPT, "interrupted"))
-        budget = Budget(has_many_states=self.request.budget.has_many_states or not may_interpret)
+        budget = Budget(has_many_states=self.request.tactics.budget.has_many_states or not may_interpret)
         # It needs at least the reductions of the user's question.
-        if is_widened(model) or (self.request.may_use_hulls and self.request.budget.has_many_zones):
-            budget.drops_messages = self.request.budget.drops_messages
-            budget.has_many_zones = self.request.budget.has_many_zones
-        question = replace(question, budget=budget, on_progress=self.request.on_progress)
+        if is_widened(model) or (self.request.policy.may_use_hulls and self.request.tactics.budget.has_many_zones):
+            budget.drops_messages = self.request.tactics.budget.drops_messages
+            budget.has_many_zones = self.request.tactics.budget.has_many_zones
+        question = question.with_tactics(budget=budget).with_listener(on_progress=self.request.listener.on_progress)
         return search(self.ask, question)
 
 
@@ -80,7 +80,7 @@ def answer(ask: Ask, request: Request, engine: str) -> Run:
         is_alarm = problem.cause is Cause.INTERRUPT and request.deadline.is_over
         stop = out_of_time(request.deadline) if is_alarm else stop_with_remedy(problem.cause, problem)
     except KeyboardInterrupt as ending:
-        if not (findings.verdicts or partial_results or request.is_follow_up):
+        if not (findings.verdicts or partial_results or request.question.is_follow_up):
             raise
         stop = stop_for_ending(ending, request.deadline)
     except MemoryError:
@@ -106,7 +106,7 @@ def sample_unless_decided(ask: Ask, request: Request, searched: Run) -> Run:
     has_failure = any(has_run(verdict) and verdict.overflow is None for verdict in searched.verdicts)
     if searched.holds or has_failure or searched.interrupted:
         return searched
-    return sample(ask, replace(request, model=with_limits_of(searched.model, request.model)))
+    return sample(ask, request.about(with_limits_of(searched.model, request.model)))
 
 
 def sample(ask: Ask, request: Request) -> Run:

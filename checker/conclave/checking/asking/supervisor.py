@@ -17,7 +17,6 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
-from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from conclave.base.cores import usable_cores
@@ -57,7 +56,7 @@ class Supervisor:
         self._thread = current_thread_id()
 
         spare = max(0, request.memory - budgets.MIN_SEARCH_BYTES)
-        self.reserved_memory = min(spare, budgets.RESERVED_BYTES) if request.is_single else 0
+        self.reserved_memory = min(spare, budgets.RESERVED_BYTES) if request.question.is_single else 0
         self.search_memory = request.memory - self.reserved_memory
         self._eviction_memory = self.search_memory + budgets.RESERVED_BYTES - budgets.EVICTION_MARGIN_BYTES
         self._callers_memory = max(0, resident_bytes(os.getpid()) - budgets.STARTUP_BYTES)
@@ -267,4 +266,4 @@ def stated_memory(request: Request) -> int:
 def detached(request: Request) -> Request:
     """Return the request for a task: it ends at the same time, but reports nothing and schedules no other work."""
     deadline = Deadline(request.deadline.seconds, request.deadline.started)
-    return replace(request, deadline=deadline, on_progress=None, on_verdict=None, on_partial_result=None)
+    return request.until(deadline).silent()

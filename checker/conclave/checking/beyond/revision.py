@@ -45,7 +45,7 @@ def revise_beyond_horizon(
 def _may_look_beyond(request: Request) -> bool:
     """Only a model with rules of its own can be lifted. A widened one is itself a look beyond."""
     model = request.model
-    return not request.is_bounded and Traits.of(model).has_editable_rules and not is_widened(model)
+    return not request.policy.is_bounded and Traits.of(model).has_editable_rules and not is_widened(model)
 
 
 def start_first_walks(check: Check) -> None:

@@ -70,7 +70,7 @@ def unbounded_copy(request: Request) -> Model | None:
     with suppress(ModelMistake):
         if bounded.lines and (ranges := _ranges_of(model, bounded)) is not None:
             copy = copy_model(model, sizes=ranges, variant=replace(variant, lifted_lines=bounded.lines))
-            if _goes_on(replace(request, model=copy), bounded):
+            if _goes_on(request.about(copy), bounded):
                 return copy
         if model.counting:
             return copy_model(model, variant=variant)

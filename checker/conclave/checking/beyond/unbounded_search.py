@@ -1,7 +1,7 @@
 """Decides what holds up to the horizon on the copy without bounds, unless that has far more states."""
 
 from collections.abc import Collection, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from conclave.base.deadline import Cause, GaveUp
 from conclave.base.errors import ModelMistake
@@ -79,19 +79,20 @@ def check_unbounded(request: Request, bounded: Run, names: Collection[str]) -> U
     if is_needed:
         limit *= budgets.UNBOUNDED_COPY_FACTOR_IF_UNKNOWN
     question = follow_up(request, bounded.model, names, limit)
-    known = request.budget
+    known = request.tactics.budget
     budget = Budget(has_many_states=True, drops_messages=known.drops_messages, has_many_zones=known.has_many_zones)
     try:
         if (copy := unbounded_copy(question)) is None:
             return Unbounded()
-        question = replace(question, model=copy, budget=budget, asks_about_starvation=bounded.starvation is not None)
+        question = question.about(copy).with_tactics(budget=budget)
+        question = question.with_question(asks_about_starvation=bounded.starvation is not None)
         # Ticks need an exact search to show that chance stops ties, and such ties drive the numbers apart.
         if (
             copy.parameters.get(RESOLUTION) == AUTOMATIC
-            and request.prefers_zones is None
+            and request.policy.prefers_zones is None
             and tying_timeouts(copy.rules)
         ):
-            question = replace(question, prefers_zones=True)
+            question = question.with_policy(prefers_zones=True)
         found = check_with_sizing(question, EXPLORER)
     except ModelMistake:
         return Unbounded()

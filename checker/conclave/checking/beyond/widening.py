@@ -37,7 +37,7 @@ def widened_copies(request: Request, found: Run, names: Collection[str], factor:
         if found.counted is not None and {*names} <= {v.property for v in answers if v.is_proof and not v.horizon}:
             model = found.counted.model
         elif LimitKind.WITHIN in kinds and has_within(model) and not is_widened(model):
-            model = _with_ceilings(model, bounded_numbers(replace(request, model=model)))
+            model = _with_ceilings(model, bounded_numbers(request.about(model)))
         variant = replace(variant_of(model), widening=factor * widening_of(model))
         yield copy_model(model, variant=variant)
 

@@ -1,7 +1,6 @@
 """Checks a model with ``drift`` and long durations by zones, and leaves to ticks what these do not decide."""
 
 from collections.abc import Iterator
-from dataclasses import replace
 from fractions import Fraction
 from functools import partial
 from itertools import islice
@@ -58,7 +57,7 @@ def can_widen(request: Request, engine: str) -> bool:
     has_timer = any(timer.variable not in timing_of(model).variables for timer in bound_timers(model))
     if is_changed or is_observed or is_named or has_timer or _may_flood(model):
         return False
-    return time_method(replace(request, model=with_clocks(model, _WIDENED))).is_by_zones
+    return time_method(request.about(with_clocks(model, _WIDENED))).is_by_zones
 
 
 def _may_flood(model: Clocks) -> bool:
@@ -71,8 +70,10 @@ def _may_flood(model: Clocks) -> bool:
 def check_with_budget(request: Request, engine: str, check: Ask) -> Run:
     """Return the verdicts of a model that ``can_widen``. ``check`` takes a copy to its final verdicts."""
     model = request.model
-    if max(timing_of(model).waits.values()) <= threshold(_FEW_TICKS, low=0) and not request.prefers_zones:
-        brief = replace(request, max_states=request.max_states or budgets.DRIFT_TICKS_STATES, is_single=False)
+    if max(timing_of(model).waits.values()) <= threshold(_FEW_TICKS, low=0) and not request.policy.prefers_zones:
+        brief = request.with_question(is_single=False).with_tactics(
+            max_states=request.tactics.max_states or budgets.DRIFT_TICKS_STATES
+        )
         by_ticks = check(brief, EXPLORER)
         if not _undecided(by_ticks) or by_ticks.is_complete or by_ticks.interrupted:
             return by_ticks
@@ -103,7 +104,7 @@ def _undecided(result: Run) -> list[str]:
 
 
 def _about(request: Request, names: list[str]) -> Request:
-    return replace(request, properties=names, on_partial_result=None)
+    return request.for_properties(names).with_listener(on_partial_result=None)
 
 
 def _with_answers(result: Run, found: Run) -> Run:
@@ -135,6 +136,8 @@ def _completed_by_ticks(request: Request, engine: str, check: Ask, result: Run) 
         return result
     rest = _about(request, names)
     if max(timing_of(request.model).waits.values()) > _FEW_TICKS:
-        rest = replace(rest, max_states=request.max_states or budgets.TICK_STATES, is_single=False)
+        rest = rest.with_question(is_single=False).with_tactics(
+            max_states=request.tactics.max_states or budgets.TICK_STATES
+        )
         engine = EXPLORER
     return _with_answers(result, check(rest, engine))

@@ -1,7 +1,6 @@
 """Checks a model with a ``drift_rate``."""
 
 from collections.abc import Iterator
-from dataclasses import replace
 from itertools import chain
 from math import ceil
 
@@ -40,8 +39,8 @@ def check_with_rate(request: Request, engine: str, check: Ask) -> Run:
         if request.options.get(option):
             refuse_drift_rate(request.model, flag)
 
-    if request.prefers_zones is False:  # the ticks of stretched durations are far too many
-        request = replace(request, prefers_zones=None)
+    if request.policy.prefers_zones is False:  # the ticks of stretched durations are far too many
+        request = request.with_policy(prefers_zones=None)
 
     model = request.model
     if has_drifting_timers(model):
@@ -49,7 +48,7 @@ def check_with_rate(request: Request, engine: str, check: Ask) -> Run:
     needs_ticks = engine not in (SIMULATE, EVERY_N) and bool(time_method(request, engine).obstacles)
     if engine in ENGINES_WITH_DELAYS:  # ticks check its temporal properties, and come first in a suite
         prefers_temporal = engine == BOUNDED or not request.selection.states
-        needs_ticks |= not request.is_single or (prefers_temporal and bool(request.selection.temporal))
+        needs_ticks |= not request.question.is_single or (prefers_temporal and bool(request.selection.temporal))
     widened = with_clocks(_in_coarse_ticks(model) if needs_ticks else model, ClockSetting())
     searches = DriftSearches(request, engine, check, widened, _border(widened))
     for suspect in searches.suspects:

@@ -72,7 +72,7 @@ class DriftSearches:
         self._check = check
         self._after_ctrl_c: Deadline | None = None
         """The time for confirming all runs that an interrupted search has found."""
-        quiet = replace(request, model=model, on_verdict=None, on_easier_answer=None, on_progress=self._report)
+        quiet = request.about(model).with_listener(on_verdict=None, on_easier_answer=None, on_progress=self._report)
         self._widened = check(quiet.revising_partial_results(lambda run: proofs_of(request, run, border)), engine)
         self.result = proofs_of(request, self._widened, border)
 
@@ -109,7 +109,7 @@ class DriftSearches:
     def refute(self, models: Iterable[Model], confirm: Confirm) -> None:
         """Search copies with fixed rates. Each gets a short search before any gets a long one."""
         for max_states in budgets.FIXED_RATES_STATES:
-            limit = min(filter(None, [max_states, self._request.max_states]), default=None)
+            limit = min(filter(None, [max_states, self._request.tactics.max_states]), default=None)
             models = [*self._unfinished(models, confirm, limit)]
         if (stop := self._stop(has_unfinished=bool(models))) is not None and self.suspects:
             names = [verdict.property for verdict in self.suspects]
@@ -149,8 +149,10 @@ class DriftSearches:
             model = model if timing_of(copy).too_long else copy
         question = follow_up(self._request, model, [verdict.property for verdict in suspects], max_states)
         if any(verdict.needs_wider_limits or verdict.widening > 1 for verdict in suspects):
-            question = replace(question, widening_seconds=self._request.widening_seconds, wider=self._request.wider)
-        return replace(question, is_follow_up=False, on_progress=self._report)
+            question = question.with_question(wider=self._request.question.wider).with_tactics(
+                widening_seconds=self._request.tactics.widening_seconds
+            )
+        return question.with_question(is_follow_up=False).with_listener(on_progress=self._report)
 
     def _take(self, found: Run, confirm: Confirm) -> None:
         if found.interrupted:
@@ -172,7 +174,7 @@ class DriftSearches:
                 continue
             question = follow_up(self._request, model, [proof.property], budgets.FIXED_RATES_STATES[0])
             with asking_all("fixed rates"):
-                real = self._check(replace(question, is_follow_up=False), EXPLORER).failover
+                real = self._check(question.with_question(is_follow_up=False), EXPLORER).failover
             if real is not None and not real.is_upper_bound:
                 known = self.result.verdict(proof.property)
                 failover = real if real.time is None else replace(real, is_exact=False)

@@ -20,7 +20,11 @@ from conclave.specs.election import takes_turns_by_default
 
 def lasting_recovery(request: Request) -> Sequence[tuple[TemporalProperty, Formula]]:
     """Return the stronger form of recovery, if it will be asked. Zones decide it while they have their graph."""
-    if request.is_follow_up or "recovery" not in request.selection.names or not takes_turns_by_default(request.model):
+    if (
+        request.question.is_follow_up
+        or "recovery" not in request.selection.names
+        or not takes_turns_by_default(request.model)
+    ):
         return ()
     return select_properties(_with_lasting_leader(request.model), ["recovery"]).temporal
 

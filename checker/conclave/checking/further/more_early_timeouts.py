@@ -6,7 +6,6 @@ beyond its limit.
 """
 
 from collections.abc import Collection, Iterator
-from dataclasses import replace
 from functools import partial
 
 from conclave.base.deadline import Cause
@@ -56,7 +55,7 @@ def start_any_timing(check: Check, of_states: Run) -> None:
     names = [verdict.property for verdict in of_states.verdicts if _needs_search(request, of_states, verdict)]
     if _has_few_states(of_states):
         names += [prop.name for prop, _ in request.selection.temporal]
-    questions = further_questions(request.model, request.is_bounded)
+    questions = further_questions(request.model, request.policy.is_bounded)
     if not questions or not names or not _may_fit(of_states, FIRST_BUDGET + 1):
         return
 
@@ -71,7 +70,7 @@ def start_any_timing(check: Check, of_states: Run) -> None:
 def more_early_timeouts(check: Check) -> Iterator[Evidence]:
     """Also note in ``check`` which budget is covered for each property."""
     yield from notes_on_first_budget(check.result)
-    if further_questions(check.request.model, check.request.is_bounded):
+    if further_questions(check.request.model, check.request.policy.is_bounded):
         yield from _Search(check).evidence()
     elif has_unstated_budget(check.request.model):
         yield from _Search(check).as_demanded()
@@ -173,7 +172,7 @@ class _Search:
     def as_demanded(self) -> Iterator[Evidence]:
         """With ``--wider K``, each proof has to cover K early timeouts, however many states that takes."""
         request = self._request
-        least = max(request.wider, request.least_early_timeouts)
+        least = max(request.question.wider, request.question.least_early_timeouts)
         proofs = [proof.property for proof in self._check.proofs if rests_on_timing(proof)]
         covered = {name: self._covered.get(name, FIRST_BUDGET) for name in proofs if name not in self._refuted}
         names = [name for name, budget in covered.items() if budget != UNLIMITED and budget < least]
@@ -182,7 +181,7 @@ class _Search:
 
         self._open = [*dict.fromkeys([*self._open, *names])]
         question = TimingQuestion(request.model, least)
-        found = search(self._explore, replace(self._request_for(question, request, names), max_states=None))
+        found = search(self._explore, self._request_for(question, request, names).with_tactics(max_states=None))
         yield from self._take(question, found)
         for verdict in (found.verdict(name) for name in names if self._covered.get(name) != least):
             reason = Text(f"no answer with {plural(least, 'early timeout')}: ", verdict.reason)
@@ -211,10 +210,11 @@ class _Search:
     def _request_for(self, question: TimingQuestion, limits: Request, names: Collection[str]) -> Request:
         request = follow_up(limits, with_limits_of(self._sized, question.model), names, budgets.EARLY_TIMEOUTS_STATES)
         report = partial(report_finding, self._request)
-        return replace(request, on_verdict=report, on_progress=limits.on_progress, budget=limits.budget)
+        request = request.with_tactics(budget=limits.tactics.budget)
+        return request.with_listener(on_verdict=report, on_progress=limits.listener.on_progress)
 
     def _explore(self, request: Request, _: str) -> Run:
-        found = self._check.background.search(replace(request, on_partial_result=None), self._check.ask)
+        found = self._check.background.search(request.with_listener(on_partial_result=None), self._check.ask)
         if not found.is_unbounded:
             self._sized = found.model
 

@@ -145,13 +145,13 @@ def _search_finer(check: Check, names: list[str], prefers_zones: bool) -> Run | 
 
 
 def _allows_zones(check: Check, model: Model, names: list[str]) -> bool:
-    return time_method(follow_up(replace(check.request, prefers_zones=True), model, names)).is_by_zones
+    return time_method(follow_up(check.request.with_policy(prefers_zones=True), model, names)).is_by_zones
 
 
 def _explore(check: Check, model: Model, names: list[str], has_zones: bool) -> Run:
     figures = check.result.figures
     finer = copy(check)
-    finer.request = replace(check.request, prefers_zones=has_zones)
+    finer.request = check.request.with_policy(prefers_zones=has_zones)
     max_states = max(budgets.NEAR_TIES_STATES, 4 * figures.states if figures else 0)
     variant = replace(variant_of(model), asks_only_untied=True)
     return finer.explore(copy_model(model, variant=variant), names, max_states)

@@ -5,7 +5,6 @@ A violation replaces the verdict. A *holds* keeps its scope and its states, and 
 
 from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import replace
 from functools import partial
 
 from conclave.base.deadline import Cause, GaveUp, Interrupted
@@ -83,7 +82,8 @@ def _search(check: Check, model: Model, names: list[str]) -> Run:
         raise Interrupted("interrupted")
     question = follow_up(request, with_limits_of(check.result.model, model), names, budgets.RIVALS_STATES)
     report = partial(report_finding, request)
-    question = replace(question, on_verdict=report, on_progress=request.on_progress, budget=request.budget)
+    question = question.with_tactics(budget=request.tactics.budget)
+    question = question.with_listener(on_verdict=report, on_progress=request.listener.on_progress)
     found = check.background.search(question, partial(search_or_sample, check.ask))
     # In the background, a violation of another invariant may have ended the work.
     return found if found.figures is None else sample_unless_decided(check.ask, question, found)

@@ -83,7 +83,7 @@ def _ask_about_starvation(
     request: Request, result: Run, budget: int, proofs: list[Verdict], ask: Ask
 ) -> Verdict | None:
     """Search only if nothing has answered up to the horizon. ``proofs`` are those with ``budget`` early timeouts."""
-    question = replace(request, model=with_limits_of(result.model, with_early_timeouts(request.model, budget)))
+    question = request.about(with_limits_of(result.model, with_early_timeouts(request.model, budget)))
     copy = result.counted if budget == budget_of(request.model) else None  # it has all runs of the model
     if copy is not None and copy.starvation is not None and copy.starvation.is_proof and not copy.starvation.horizon:
         return copy.starvation
@@ -93,7 +93,7 @@ def _ask_about_starvation(
     if result.starvation is not None:
         return _look_beyond(question, result.starvation, is_brief=False)
     if copy is not None:
-        question = replace(question, model=copy.model)
+        question = question.about(copy.model)
     return search_starvation(question, partial(_ask_and_look, ask))
 
 
@@ -113,8 +113,8 @@ def search_starvation(request: Request, ask: Ask) -> Verdict | None:
     model = request.model
     if fairness_for_starvation(model):
         model = copy_model(model, variant=replace(variant_of(model), has_lasting_faults=True))
-    question = follow_up(request, model, [name], request.max_states)
-    short = replace(question, max_states=budgets.STARVATION_STATES, deadline=with_grace(request.deadline))
+    question = follow_up(request, model, [name], request.tactics.max_states)
+    short = question.until(with_grace(request.deadline)).with_tactics(max_states=budgets.STARVATION_STATES)
     with suppress(ModelMistake):
         found = search(ask, short).verdict(name)
         if not is_unfinished(found) or found.cause is Cause.INTERRUPT:
@@ -125,9 +125,9 @@ def search_starvation(request: Request, ask: Ask) -> Verdict | None:
         sampled = search(ask, as_sample(question, budgets.STARVATION_RUNS), SIMULATE).verdict(name)
         if shows_starvation(sampled):
             return sampled
-        if sampled.cause is Cause.INTERRUPT or request.max_states is not None:
+        if sampled.cause is Cause.INTERRUPT or request.tactics.max_states is not None:
             return sampled
-        return search(ask, replace(question, on_progress=request.on_progress), AUTO).verdict(name)
+        return search(ask, question.with_listener(on_progress=request.listener.on_progress), AUTO).verdict(name)
     return None
 
 
@@ -167,7 +167,7 @@ def proofs_against_starvation(request: Request, result: Run) -> list[Verdict]:
 def _covers_all_runs(request: Request, result: Run, proofs: list[Verdict], budget: int) -> bool:
     """A bound may end the loop, too, unless the unbounded copy has a proof with the same early timeouts."""
     is_cut = any(limit.kind is LimitKind.WITHIN for proof in proofs for limit in proof.limits)
-    if request.is_bounded or not is_cut:
+    if request.policy.is_bounded or not is_cut:
         return True
     unbounded = [result.holding_with_counters.get(proof.property, proof) for proof in proofs]
     is_unbounded = all(proof.is_proof and not proof.horizon for proof in unbounded)

@@ -64,7 +64,7 @@ class Answers:
         from conclave.checking.saved.replaying import replay_saved
         from conclave.checking.saved.saved_run import save
 
-        found = replay_saved(request.model, save(result, violation), request.is_bounded).verdict
+        found = replay_saved(request.model, save(result, violation), request.policy.is_bounded).verdict
         if found is not None and found.outcome is Outcome.VIOLATED:
             self.add_run(found)
 

@@ -39,7 +39,7 @@ def any_stall(request: Request, result: Run, kept: FoldedSearch, max_zones: int 
             variant = replace(variant_of(result.model), extra_stall=0, folds_links=True)
             model = copy_model(result.model, variant=variant)
             question = follow_up(request, model, [proof.property for proof in proofs], limit)
-            kept.result = search(_search_folded, replace(question, may_fork=request.may_fork))
+            kept.result = search(_search_folded, question.with_tactics(may_fork=request.tactics.may_fork))
 
     folded = kept.result
     if folded is not None and folded.interrupted:
@@ -60,17 +60,22 @@ def _may_fold(request: Request, result: Run) -> bool:
     """``can_fold`` has the last word, but it needs a compilation. No question of the plan may add runs."""
     model = result.model
     timing = timing_of(model)
-    may_widen = request.is_single and request.widening_seconds != 0 and not request.is_bounded and not request.options
+    may_widen = (
+        request.question.is_single
+        and request.tactics.widening_seconds != 0
+        and not request.policy.is_bounded
+        and not request.options
+    )
     has_one_question = starves_as_given(request) and not asks_about_rivals(request)
     has_numbers = is_saturated(model) or model.counting or result.counted is not None
     is_simple = model.parameters[SLOW_LINKS] == 1 and not timing.pauses and not timing.random_timeouts(model.rules)
-    has_zones = Traits.of(model).has_editable_rules and time_method(replace(request, prefers_zones=True)).is_by_zones
+    has_zones = Traits.of(model).has_editable_rules and time_method(request.with_policy(prefers_zones=True)).is_by_zones
     return may_widen and has_one_question and is_simple and has_zones and not has_numbers and not has_phases(model)
 
 
 def _search_folded(request: Request, engine: str) -> Run:
     with logged(EXPLORER, request.model) as entry:
-        found = engines()[engine].check(replace(request, prefers_zones=True))
+        found = engines()[engine].check(request.with_policy(prefers_zones=True))
     entry.states = None if found.figures is None else found.figures.states
     entry.unit = "zone"
     entry.answer = f"{sum(verdict.is_proof for verdict in found.verdicts)} proved"

@@ -112,7 +112,7 @@ class SideSearches:
 
     def _search(self) -> Run:
         with self._attempt:
-            result = self._plan(replace(self._request, on_verdict=self._keep), self._watched, self._folded)
+            result = self._plan(self._request.with_listener(on_verdict=self._keep), self._watched, self._folded)
             return self._go_on(result)
         assert self._stop is not None
         return all_unknown(self._request, self._engine, self._stop)
@@ -120,17 +120,18 @@ class SideSearches:
     # Beside the user's question.
 
     def _keep(self, verdict: Verdict) -> None:
-        if self._request.on_verdict is not None:
-            self._request.on_verdict(verdict)
+        if self._request.listener.on_verdict is not None:
+            self._request.listener.on_verdict(verdict)
         if is_finding(self._request, verdict):
             self._found.add_run(verdict)
 
     def _watched(self, request: Request, engine: str) -> Run:
-        if request.is_follow_up:
+        if request.question.is_follow_up:
             return self._ask(request, engine)
         with self._supervisor.listening(self._abandon_if_enough):
             self._schedule(Progress(request.name))
-            found = self._ask(replace(request, on_progress=self._on_progress) if self._searches else request, engine)
+            watched = request.with_listener(on_progress=self._on_progress) if self._searches else request
+            found = self._ask(watched, engine)
 
         for verdict in found.verdicts:
             report_finding(request, verdict)
@@ -190,7 +191,7 @@ class SideSearches:
     @property
     def _may_end_early(self) -> bool:
         """With ``--wider``, or without any widening, no result may depend on the speed."""
-        return self._request.wider == 1 and self._request.widening_seconds != 0
+        return self._request.question.wider == 1 and self._request.tactics.widening_seconds != 0
 
     def _refuted_beside(self) -> set[str]:
         """Return what the side searches have refuted. The replay in this process may have to wait for a compilation."""
@@ -200,7 +201,7 @@ class SideSearches:
         """Return whether a user who has a counterexample has waited long enough for the other verdicts of zones."""
         request = self._request
         is_default = self._engine == AUTO and not request.options and request.deadline.seconds is None
-        if self._refuted_at is None or not is_default or not request.is_interactive:
+        if self._refuted_at is None or not is_default or not request.question.is_interactive:
             return False
         # A late violation may come from the finished graph, whose other verdicts are near.
         end = max(budgets.ZONE_SECONDS_WITH_VIOLATION, 2 * self._refuted_at)
@@ -271,20 +272,18 @@ class SideSearches:
             end_turn()
 
         def ask(question: Request, engine: str) -> Run:
-            return self._ask(replace(question, on_progress=question.on_progress or on_progress), engine)
+            return self._ask(question.with_listener(on_progress=question.listener.on_progress or on_progress), engine)
 
         def check_scope(scope: Request, folded: FoldedSearch) -> Run:
-            return self._plan(replace(scope, widening_seconds=0), ask, folded)
+            return self._plan(scope.with_tactics(widening_seconds=0), ask, folded)
 
-        request = replace(
-            detached(self._request),
-            model=copy_model(self._request.model),  # the main search may be at work on the original
-            memory=memory,
-            threads=1,
-            may_fork=False,
-            wider=1,
-            budget=Budget(),
-            on_progress=on_progress,
+        request = (
+            detached(self._request)
+            .about(copy_model(self._request.model))  # the main search may be at work on the original
+            .with_question(wider=1)
+            .with_resources(memory=memory, threads=1)
+            .with_tactics(may_fork=False, budget=Budget())
+            .with_listener(on_progress=on_progress)
         )
         for finding in search.work(request, check_scope):
             yield finding if isinstance(finding, Report) else to_bytes(finding)
@@ -299,7 +298,7 @@ class SideSearches:
         return {search: value for search, value in self._values() if isinstance(value, Report)}
 
     def _show_lines(self) -> None:
-        show = self._request.on_easier_answer
+        show = self._request.listener.on_easier_answer
         for _, value in self._values():
             if show is not None and isinstance(value, Report) and value.line and value.line not in self._shown_lines:
                 self._shown_lines.add(value.line)

@@ -5,7 +5,6 @@ Their answers have to be there when the time ends, and must not delay a search t
 
 from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import replace
 
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.base.thresholds import threshold
@@ -105,7 +104,7 @@ def _answer(request: Request, scopes: list[EasierScope], check: CheckScope) -> I
         if any(is_within(other.changes, scope.changes) for other in too_large):
             continue
         with suppress(UsageError, ModelMistake, ModelFault):  # a model need not accept these parameters
-            question = replace(request, model=scope.model(request.model))
+            question = request.about(scope.model(request.model))
             title = describe_scope(scope.changes, describe_delays(request.model))
             # The smaller ones are not in order, so one that is too large must leave time for the next.
             with asking_all(title):

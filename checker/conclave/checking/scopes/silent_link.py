@@ -43,7 +43,7 @@ def silent_link(check: Check) -> Iterator[Evidence]:
 def _question(check: Check) -> Request | None:
     request = check.request
     model = request.model
-    if request.is_bounded or request.widening_seconds == 0 or check.result.interrupted:
+    if request.policy.is_bounded or request.tactics.widening_seconds == 0 or check.result.interrupted:
         return None
     # No outage counts during a stall.
     invariants = [prop for prop in request.selection.states if prop.scope is Scope.ALWAYS and prop.name != TIME_LIMIT]
@@ -61,7 +61,7 @@ def _question(check: Check) -> Request | None:
 def _search_within_budget(check: Check, question: Request, engine: str) -> Run:
     allowance = Allowance(widening_work(check.request), "the search with a silent link")
     with spending(allowance, question.deadline.remaining) as deadline:
-        return search(check.ask, replace(question, deadline=deadline), engine)
+        return search(check.ask, question.until(deadline), engine)
 
 
 def _refutations(check: Check, found: Run) -> Iterator[Evidence]:

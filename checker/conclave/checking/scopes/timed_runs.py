@@ -7,7 +7,6 @@ import time
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import replace
 from math import inf
 from random import Random
 
@@ -136,7 +135,7 @@ class TimedRuns:
 
     def _compile(self, model: Model) -> None:
         request = self._request
-        control = compile_for_search(replace(request, model=control_copy(model)), self._invariants)
+        control = compile_for_search(request.about(control_copy(model)), self._invariants)
         memory = min(request.memory, budgets.TIMED_RUNS_BYTES)
         self._walker = TimedWalker(Automaton(control), memory, self.max_steps, self._random, self._on_pause)
         self._model = with_dead_counters_of(control.model, model)

@@ -44,14 +44,14 @@ from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 
 def wider_limits(check: Check, run_check: Ask) -> Iterator[Evidence]:
     """``run_check`` takes a request to its final verdicts."""
-    if check.request.wider > 1:
+    if check.request.question.wider > 1:
         return _Widening(check, run_check).as_demanded()
     return _Widening(check, run_check).within_budget()
 
 
 class _Widening:
     def __init__(self, check: Check, run_check: Ask) -> None:
-        self._request = replace(check.request, model=check.result.model)
+        self._request = check.request.about(check.result.model)
         self._engine = check.engine
         self._run_check = run_check
         self._first = check.result
@@ -60,7 +60,7 @@ class _Widening:
     def within_budget(self) -> Iterator[Evidence]:
         request = self._request
         result = self._first
-        if request.is_bounded or result.interrupted or result.lacked_resources:
+        if request.policy.is_bounded or result.interrupted or result.lacked_resources:
             return
         if _cost(result) > budgets.WIDENED_STATES_PER_SECOND * widening_work(request):
             return
@@ -89,7 +89,7 @@ class _Widening:
             names = [] if result.interrupted else [name for name in names if self._is_open(found.verdict(name))]
 
     def as_demanded(self) -> Iterator[Evidence]:
-        factor = self._request.wider
+        factor = self._request.question.wider
         names = [v.property for v in self._first.verdicts if self._is_open(v) or _is_open_at_horizon(v)]
         if not names:
             return
@@ -125,7 +125,7 @@ class _Widening:
             return Doubt([name], stop)
         known = self._first.verdict(name).bounded_by
         so_far = f"no violation {describe_cutoffs(known)}, but " if known else ""
-        reason = Text(f"{so_far}no answer with limits {self._request.wider} times as wide: ", stop.reason)
+        reason = Text(f"{so_far}no answer with limits {self._request.question.wider} times as wide: ", stop.reason)
         return Doubt([name], Stop(stop.cause, reason))
 
     # One stage.
@@ -133,7 +133,7 @@ class _Widening:
     def _stage(self, factor: int, names: list[str], deadline: Deadline) -> Run | None:
         """Return None if there is no wider model that the compiler accepts."""
         request = self._request
-        is_demanded = request.wider > 1
+        is_demanded = request.question.wider > 1
         # A search ends at the last violation unless it is asked about model errors, which it reports in any case.
         asked = [name for name in names if name != NO_MODEL_ERROR.name or name in request.selection.names]
         # Other engines would join the explorer only after the budget has ended.
@@ -149,13 +149,13 @@ class _Widening:
             if has_rules and model.parameters == self._last_parameters:  # no further offsets are affordable
                 return None
             self._last_parameters = model.parameters
-            question = replace(
-                follow_up(request, model, asked or names),
-                deadline=deadline,
-                options=request.options if is_demanded else {},
-                least_early_timeouts=request.wider,
-                on_progress=request.on_progress,
-                budget=_reductions_of(request.budget),
+            question = (
+                follow_up(request, model, asked or names)
+                .with_question(least_early_timeouts=request.question.wider)
+                .until(deadline)
+                .with_options(request.options if is_demanded else {})
+                .with_tactics(budget=_reductions_of(request.tactics.budget))
+                .with_listener(on_progress=request.listener.on_progress)
             )
             with suppress(ModelMistake, UsageError), asking_all(f"limits × {factor}"):
                 return self._run_check(question, engine)
@@ -179,7 +179,7 @@ class _Widening:
         if any(self._lacks_offsets(first.verdict(name)) for name in names):
             from conclave.checking.offsets import with_more_offsets
 
-            copies = (with_more_offsets(copy, factor, is_demanded=self._request.wider > 1) for copy in copies)
+            copies = (with_more_offsets(copy, factor, is_demanded=self._request.question.wider > 1) for copy in copies)
         extra_stall = (factor - 1) * longest_stall(model) if has_default_stall(model) else 0
         for copy in copies:
             with suppress(ModelMistake):  # the stall may have too many ticks

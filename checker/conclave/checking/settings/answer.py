@@ -180,10 +180,10 @@ class _Answer:
     def _report_progress(self) -> None:
         request = self._question.request
         elapsed = self._deadline.elapsed
-        if request.on_progress is not None and elapsed > self._last_report + _REPORT_SECONDS:
+        if request.listener.on_progress is not None and elapsed > self._last_report + _REPORT_SECONDS:
             self._last_report = elapsed
             activity = self._stage or shares_text(self._shares())
-            request.on_progress(Progress(self._result.title, seconds=elapsed, activity=activity))
+            request.listener.on_progress(Progress(self._result.title, seconds=elapsed, activity=activity))
 
     def _shares(self) -> dict[Outcome, float]:
         return {_OUTCOMES[kind]: share for kind, share in self._cover.shares().items()}

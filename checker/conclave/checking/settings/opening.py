@@ -2,7 +2,6 @@
 
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import replace
 from fractions import Fraction
 from math import ceil, floor
 
@@ -86,12 +85,12 @@ def reduced_space(request: Request, opened: ParametricAutomaton) -> ZoneSpace:
 
 def _prepared(request: Request) -> Request:
     """Return the request with its first sizes. Raise ``CannotOpen`` if zones cannot answer it."""
-    request = replace(request, prefers_zones=True)
+    request = request.with_policy(prefers_zones=True)
     for cause, way_round in time_method(request).obstacles:
         raise CannotOpen((), f"open durations need zones, but {cause}: {way_round}")
     reject_open_iteration(request.model)
     with suppress(ModelMistake):  # a message has only so many bits
-        return replace(request, model=with_guessed_sizes(request, request.model))
+        return request.about(with_guessed_sizes(request, request.model))
     return request
 
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from fractions import Fraction
 from itertools import product
 from typing import Any
@@ -89,7 +89,7 @@ def open_question(request: Request, box: Box) -> Question:
     model = request.model
     refusals: Mapping[str, CannotOpen] = {}
     try:
-        request = replace(request, properties=invariants_of(request))
+        request = request.for_properties(invariants_of(request))
         if box:
             parametric = open_model(request, box)
         else:

@@ -97,7 +97,7 @@ class ReplayingOracle:
         self._space = space
 
     def _reduced(self, parametric: ParametricAutomaton) -> ZoneSpace:
-        return reduced_space(replace(self._question.request, memory=self._memory), parametric)
+        return reduced_space(self._question.request.with_resources(memory=self._memory), parametric)
 
     def _enlarge(self, overflow: Trace) -> None:
         """Go on with larger sizes. Earlier parts stand, since none of their runs has overflowed."""

@@ -74,12 +74,11 @@ class SpotChecks:
         """Look briefly beyond the bounds and the default stall, and return the command if it has a counterexample."""
         question = self._question
         values = question.named(setting)
-        request = replace(
-            question.request,
-            model=copy_model(question.request.model, parameters=values),
-            deadline=share_of(self._deadline, _SHARE_BEYOND_LIMITS),
-            on_progress=None,
-            is_single=True,
+        request = (
+            question.request.about(copy_model(question.request.model, parameters=values))
+            .with_question(is_single=True)
+            .until(share_of(self._deadline, _SHARE_BEYOND_LIMITS))
+            .with_listener(on_progress=None)
         )
         is_violated = any(
             verdict.outcome is Outcome.VIOLATED for verdict in _checked(run_engine, request, AUTO).verdicts
@@ -103,7 +102,7 @@ class SpotChecks:
         """
         request = self._request_at(setting)
         deadline = share_of(request.deadline, _SHARE_OF_EXACT_FAILOVER if formula.is_exact else _SHARE_OF_BOUND)
-        measured = _checked(_search, replace(request, properties=("recovery",), deadline=deadline)).failover
+        measured = _checked(_search, request.for_properties(("recovery",)).until(deadline)).failover
         if measured is None or measured.time is None or measured.excludes_ties:
             return None
         excess = as_fraction(measured.time) - formula.at(setting)
@@ -163,16 +162,12 @@ class SpotChecks:
         return failure
 
     def _request_at(self, setting: Setting) -> Request:
-        return replace(
-            self._question.request,
-            model=self._parametric.model_at(setting),
-            deadline=self._deadline,
-            budget=self._budget,
-            on_progress=None,
-            is_bounded=True,
-            widening_seconds=0,
-            prefers_zones=True,
-            may_use_hulls=True,
+        return (
+            self._question.request.about(self._parametric.model_at(setting))
+            .until(self._deadline)
+            .with_policy(is_bounded=True, prefers_zones=True, may_use_hulls=True)
+            .with_tactics(budget=self._budget, widening_seconds=0)
+            .with_listener(on_progress=None)
         )
 
 

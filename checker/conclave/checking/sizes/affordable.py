@@ -1,7 +1,5 @@
 """How large a search may get if it follows a number to a distant end. A larger one gives that number a bound."""
 
-from dataclasses import replace
-
 from conclave.checking import budgets
 from conclave.checking.time_method import time_method
 from conclave.semantics.requests.request import Request
@@ -14,7 +12,9 @@ def affordable_states(has_zones: bool) -> int:
 
 def affordable(request: Request) -> Request:
     """Return the request with that limit on its states, unless it has one."""
-    return replace(request, max_states=request.max_states or affordable_states(time_method(request).is_by_zones))
+    return request.with_tactics(
+        max_states=request.tactics.max_states or affordable_states(time_method(request).is_by_zones)
+    )
 
 
 def is_too_deep(bounded: Run, doubled: Run, factor: float) -> bool:

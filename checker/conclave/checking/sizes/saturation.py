@@ -74,7 +74,9 @@ class _Saturation:
         self._sized = sized
         self._result = sized(request, self._search_with_room)
         states = 0 if self._result.figures is None else self._result.figures.states
-        self._limited = replace(request, max_states=request.max_states or max(budgets.SATURATION_STATES, 4 * states))
+        self._limited = request.with_tactics(
+            max_states=request.tactics.max_states or max(budgets.SATURATION_STATES, 4 * states)
+        )
 
     def check(self) -> Run:
         names = join_with_and(self._numbers.names)
@@ -104,8 +106,8 @@ class _Saturation:
 
     def _ask_zones(self) -> None:
         inexact = _having(self._result, Safeguard.INEXACT_GAPS)
-        question = replace(_about(self._limited, self._result.model, inexact), prefers_zones=True)
-        may_change = self._request.prefers_zones is None and not time_method(self._request).is_by_zones
+        question = _about(self._limited, self._result.model, inexact).with_policy(prefers_zones=True)
+        may_change = self._request.policy.prefers_zones is None and not time_method(self._request).is_by_zones
         if inexact and may_change and not self._result.interrupted and time_method(question).is_by_zones:
             self._ask_again(question)
 
@@ -113,7 +115,7 @@ class _Saturation:
         """Only a real run shows that a property is put to the test. In a copy, the model's own bounds do the rest."""
         result = self._result
         untested = []
-        if result.is_inexact and not self._request.is_follow_up:
+        if result.is_inexact and not self._request.question.is_follow_up:
             tested = (v.property for v in result.verdicts if v.is_proof and not v.vacuous)
             untested = [name for name in tested if name != NO_MODEL_ERROR.name]
         for bound in _WITNESS_BOUNDS:
@@ -141,7 +143,7 @@ class _Saturation:
         variant = replace(variant, has_known_progress=not may_hide_loop)
         room = max(size_overrides(model)[INT_SIZE], 2 * bound)
         bounded = copy_model(model, sizes={INT_SIZE: room}, variant=variant)
-        found = self._sized(replace(_about(request, bounded, properties), ends_growth=False), None)
+        found = self._sized(_about(request, bounded, properties).with_tactics(ends_growth=False), None)
         self._take(found, ())
         return found
 
@@ -158,10 +160,10 @@ class _Saturation:
             variant = replace(variant_of(request.model), gap_limit=limit)
             model = copy_model(request.model, sizes={INT_SIZE: room}, variant=variant)
             if room > max(WIDE_INT, sizes.get(INT_SIZE, 0)):  # the analysis must be as wide
-                return self._search_with_room(replace(request, model=model))
+                return self._search_with_room(request.about(model))
             gaps = Gaps(_with_real_numbers(model, room), numbers.classes, limit)
             with suppress(NoConcreteRun, ReplayError):  # the real numbers do not have a model error of the search
-                question = replace(request, model=model, gaps=gaps)
+                question = request.about(model).with_tactics(gaps=gaps)
                 counts_far = numbers.has_other_counter and room > WIDE_INT
                 found = _search(affordable(question) if counts_far else question, numbers)
                 if counts_far and is_unaffordable(found):
@@ -193,7 +195,7 @@ def _having(found: Run, safeguard: Safeguard) -> list[str]:
 
 
 def _about(request: Request, model: Model, names: Collection[str]) -> Request:
-    return replace(request, model=model, properties=tuple(names), on_partial_result=None, on_verdict=None)
+    return request.about(model).for_properties(tuple(names)).withholding_verdicts()
 
 
 def _with_real_numbers(model: Model, room: int) -> Model:
@@ -206,8 +208,8 @@ def _with_real_numbers(model: Model, room: int) -> Model:
 
 
 def _search(request: Request, numbers: GrowingNumbers) -> Run:
-    assert request.gaps is not None
-    gaps = request.gaps
+    assert request.tactics.gaps is not None
+    gaps = request.tactics.gaps
 
     def for_real_numbers(found: Run) -> Run:
         verdicts = tuple(_with_real_runs(_carried_over(request, numbers, verdict)) for verdict in found.verdicts)
@@ -217,22 +219,22 @@ def _search(request: Request, numbers: GrowingNumbers) -> Run:
         return replace(found, model=request.model, verdicts=verdicts, is_inexact=bool(gaps.has_choice))
 
     def report(verdict: Verdict) -> None:
-        if request.on_verdict is not None and verdict.is_final:
-            request.on_verdict(_with_real_runs(verdict))
+        if request.listener.on_verdict is not None and verdict.is_final:
+            request.listener.on_verdict(_with_real_runs(verdict))
 
     def report_partial(found: Run) -> None:
-        if request.on_partial_result is not None:
-            request.on_partial_result(for_real_numbers(found))
+        if request.listener.on_partial_result is not None:
+            request.listener.on_partial_result(for_real_numbers(found))
 
-    on_verdict = None if request.on_verdict is None else report
+    on_verdict = None if request.listener.on_verdict is None else report
     return for_real_numbers(
-        call_engine(replace(request, on_verdict=on_verdict, on_partial_result=report_partial), EXPLORER)
+        call_engine(request.with_listener(on_verdict=on_verdict, on_partial_result=report_partial), EXPLORER)
     )
 
 
 def _carried_over(request: Request, numbers: GrowingNumbers, verdict: Verdict) -> Verdict:
     """Withdraw a verdict that needs some run to exist. Zones have more paths than runs, and never rely on one."""
-    assert request.gaps is not None
+    assert request.tactics.gaps is not None
     for prop, formula in request.selection.temporal:
         if prop.name != verdict.property or not verdict.is_final:
             continue
@@ -241,10 +243,12 @@ def _carried_over(request: Request, numbers: GrowingNumbers, verdict: Verdict) -
         )
         needs_run = is_ctl(formula) or prop.is_almost_sure
         if not verdict.is_proof:
-            if request.gaps.has_choice and (needs_run or (verdict.trace is not None and repeats_ties(verdict.trace))):
+            if request.tactics.gaps.has_choice and (
+                needs_run or (verdict.trace is not None and repeats_ties(verdict.trace))
+            ):
                 return verdict.as_unknown(SPURIOUS, keeps_trace=False)
         elif (numbers.blurs_fairness and not is_ctl(formula)) or (
-            request.gaps.has_choice and (needs_run or has_ties) and verdict.extent.unit != "zone"
+            request.tactics.gaps.has_choice and (needs_run or has_ties) and verdict.extent.unit != "zone"
         ):
             return verdict.as_unknown(_INEXACT)
     return verdict

@@ -95,7 +95,7 @@ def check_with_sizing(request: Request, engine: str) -> Run:
         return _SizeSearch(request, engine).check()
 
     # A lasso search ignores failing steps, so overflows must be checked separately.
-    result = _SizeSearch(replace(request, properties=(NO_MODEL_ERROR.name, *request.properties)), engine).check()
+    result = _SizeSearch(request.for_properties((NO_MODEL_ERROR.name, *request.properties)), engine).check()
     kept = [v for v in result.verdicts if v.property != NO_MODEL_ERROR.name or v.outcome is Outcome.MODEL_ERROR]
     return replace(result, verdicts=tuple(kept))
 
@@ -109,7 +109,10 @@ def fit_sizes_with_caveat(model: Model) -> tuple[Model, str]:
     """Like ``fit_sizes``, but also return why the sizes may not suffice (empty if they do)."""
     if not open_sizes(model):
         return model, ""
-    request = replace(_sizing_request(Request(model)), **Rebinder.of(model).sizing_limits)
+    rebinder = Rebinder.of(model)
+    request = _sizing_request(Request(model, threads=rebinder.sizing_threads))
+    if rebinder.sizing_states is not None:
+        request = request.with_tactics(max_states=rebinder.sizing_states)
     result = _SizeSearch(request, EXPLORER).check()
     verdict = result.verdict(NO_MODEL_ERROR.name)
     caveat = verdict.reason if verdict.outcome is Outcome.UNKNOWN else ""
@@ -178,7 +181,7 @@ def suggest_sizes(request: Request, result: Run) -> Run:
     if failed is None or failed.overflow is None:
         return result
 
-    sizing = _SizeSearch(_sizing_request(replace(request, model=result.model)), EXPLORER, grows_given=True)
+    sizing = _SizeSearch(_sizing_request(request.about(result.model)), EXPLORER, grows_given=True)
     try:
         remedy = sizing.describe_needed(failed)
     except (GaveUp, KeyboardInterrupt):
@@ -189,13 +192,11 @@ def suggest_sizes(request: Request, result: Run) -> Run:
 
 
 def _sizing_request(request: Request) -> Request:
-    return replace(
-        request,
-        properties=(NO_MODEL_ERROR.name,),
-        options={},
-        on_verdict=None,
-        max_states=budgets.SIZING_STATES,
-        ends_growth=False,
+    return (
+        request.for_properties((NO_MODEL_ERROR.name,))
+        .with_options({})
+        .with_tactics(max_states=budgets.SIZING_STATES, ends_growth=False)
+        .with_listener(on_verdict=None)
     )
 
 
@@ -222,7 +223,8 @@ class _SizeSearch:
 
     def check(self) -> Run:
         model = self._request.model
-        is_untried = self._ends_growth and not self._request.is_follow_up and variant_of(model).gap_limit is None
+        is_follow_up = self._request.question.is_follow_up
+        is_untried = self._ends_growth and not is_follow_up and variant_of(model).gap_limit is None
         if is_untried and _values(model).get(INT_SIZE, 0) > _LARGE_INT:
             model = with_gap_limit(model, first_gap(model))
         if self._ends_growth and is_saturated(model):
@@ -230,7 +232,7 @@ class _SizeSearch:
                 return saturated
             if replaces_bounds(model):
                 return all_unknown(self._request, EXPLORER, Stop(Cause.UNBOUNDED, "its numbers cannot be saturated"))
-            self._request = replace(self._request, model=with_gap_limit(model, 0))
+            self._request = self._request.about(with_gap_limit(model, 0))
 
         result = self._first_search()
         try:
@@ -387,9 +389,9 @@ class _SizeSearch:
             return None
 
         # The proofs of these searches are no answers yet, so nobody is told of them.
-        trial = replace(self._request, on_verdict=None, on_partial_result=None)
+        trial = self._request.withholding_verdicts()
         narrow = _with_bound(with_gap_limit(model, 0), climb.slot, size, climb.first)
-        bounded = _SizeSearch(replace(trial, model=narrow), self._engine).check()
+        bounded = _SizeSearch(trial.about(narrow), self._engine).check()
         if not may_be_exact or bounded.figures is None or not bounded.is_complete:
             return bounded
 
@@ -402,8 +404,8 @@ class _SizeSearch:
         limit = int(factor * bounded.figures.states)
         try:
             copy = copy_model(bounded.model, sizes={size.name: room}, variant=doubled)
-            counting = replace(_sizing_request(trial), model=copy, max_states=limit)
-            wider = _SizeSearch(replace(counting, prefers_zones=bounded.figures.has_zones), self._engine).check()
+            counting = _sizing_request(trial).about(copy).with_tactics(max_states=limit)
+            wider = _SizeSearch(counting.with_policy(prefers_zones=bounded.figures.has_zones), self._engine).check()
         except ModelMistake:  # a message has only so many bits
             return bounded
         if wider.figures is None or not wider.is_complete or wider.figures.states > limit:
@@ -427,9 +429,9 @@ class _SizeSearch:
         def sized(request: Request, call: Callable[[Request], Run] | None) -> Run:
             return _SizeSearch(request, EXPLORER, call=call).check()
 
-        report = None if self._request.on_verdict is None else self._report
+        report = None if self._request.listener.on_verdict is None else self._report
         with suppress(CannotSaturate):
-            found = check_saturated(replace(self._request, model=model, on_verdict=report), sized)
+            found = check_saturated(self._request.about(model).with_listener(on_verdict=report), sized)
             return replace(found, verdicts=tuple(self._violated.get(v.property, v) for v in found.verdicts))
         return None
 
@@ -465,9 +467,9 @@ class _SizeSearch:
                         return self._search(resized(model, dict.fromkeys(sizes, capacity)))
             raise mistake from None
 
-    def _search(self, model: Model, **changes: object) -> Run:
-        report = None if self._request.on_verdict is None else self._report
-        request = replace(self._request, model=model, on_verdict=report, finds_sizes=False, **changes)  # type: ignore[arg-type]
+    def _search(self, model: Model, probe: Request | None = None) -> Run:
+        report = None if self._request.listener.on_verdict is None else self._report
+        request = (probe or self._request).about(model).with_tactics(finds_sizes=False).with_listener(on_verdict=report)
         result = call_engine(request, self._engine) if self._call is None else self._call(request)
         self._violated |= result.violated | {v.property: v for v in result.verdicts if v.has_witness}
         for verdict in result.verdicts:
@@ -475,10 +477,10 @@ class _SizeSearch:
         return result
 
     def _report(self, verdict: Verdict) -> None:
-        assert self._request.on_verdict is not None
+        assert self._request.listener.on_verdict is not None
         # Each search finds the earlier violations again, and an overflow is no verdict while sizes can grow.
         if verdict.property not in self._reported and not self._may_grow(verdict.overflow):
-            self._request.on_verdict(verdict)
+            self._request.listener.on_verdict(verdict)
             if verdict.outcome is not Outcome.UNKNOWN:
                 self._reported.add(verdict.property)
 
@@ -494,7 +496,8 @@ class _SizeSearch:
         requested = {prop.name for prop in self._request.selection.states}
         options = {} if self._engine == EXPLORER else self._request.options
 
-        is_sample = self._engine == SIMULATE and self._request.max_states is not None  # a further question of the plan
+        # Only a further question of the plan limits the states of random runs.
+        is_sample = self._engine == SIMULATE and self._request.tactics.max_states is not None
         for _ in range(1 if is_sample else _PROBE_ROUNDS):
             if self._grows_given or requested <= self._violated.keys() or self._overflowed(result) is None:
                 break
@@ -502,7 +505,8 @@ class _SizeSearch:
             sizes = {size.name: _round_up(result.model, size, max(n, 7) + 1) for size, n in growing.items()}
             try:
                 larger = resized(result.model, sizes)
-                result = self._search(larger, options=options, max_states=budgets.PROBE_STATES, is_endless=is_sample)
+                probe = self._request.with_tactics(max_states=budgets.PROBE_STATES, is_endless=is_sample)
+                result = self._search(larger, probe.with_options(options))
             except (ModelMistake, GaveUp):
                 break
 
@@ -552,12 +556,12 @@ def _has_room_of(other: Model, model: Model) -> bool:
 def _seems_to_grow(request: Request, trace: Trace, overflow: Overflow) -> bool:
     """A term may grow only by ties, which random runs lack. A wrong guess changes only the number of states."""
     is_round = trace.steps[-1].rule.expiry is not None and overflow.needed == _values(trace.model)[INT_SIZE] + 1
-    if not ((is_round and request.is_single) or overflow.needed > _LARGE_INT or keeps_growing(trace)):
+    if not ((is_round and request.question.is_single) or overflow.needed > _LARGE_INT or keeps_growing(trace)):
         return False
     from conclave.checking.sizes.growing_numbers import growing_numbers
 
     # A number that has not passed its constants yet may end at one.
-    numbers = growing_numbers(replace(request, model=with_gap_limit(trace.model, 1)))
+    numbers = growing_numbers(request.about(with_gap_limit(trace.model, 1)))
     return numbers is not None and any(one.anchor + one.increase < overflow.needed - 1 for one in numbers.classes)
 
 
@@ -571,7 +575,9 @@ def _may_end_growth(request: Request) -> bool:
     """The other options are about the states and runs of the model as it is."""
     options = {name for name, value in request.options.items() if value}
     return (
-        request.ends_growth and Traits.of(request.model).has_editable_rules and options <= {"exhaustive", "no_symmetry"}
+        request.tactics.ends_growth
+        and Traits.of(request.model).has_editable_rules
+        and options <= {"exhaustive", "no_symmetry"}
     )
 
 

@@ -214,7 +214,7 @@ def stop_reason(exploration: Exploration) -> Stop | None:
 
     if exploration.request.deadline.is_cancelled:
         # The default engine has cancelled the search. It keeps only the reason that the states will not fit.
-        report = exploration.request.budget.explorer
+        report = exploration.request.tactics.budget.explorer
         if report is None or report.will_fit:
             return Stop(Cause.NOT_NEEDED, f"the search ended {extent}")
         advice = advice_on(exploration, f"{SEARCH_ON}, with --disk DIR if need be")
@@ -222,7 +222,7 @@ def stop_reason(exploration: Exploration) -> Stop | None:
 
     if cause is Cause.TIME:
         return Stop(cause, join_clauses(f"out of time {extent}", advice_on(exploration, again)))
-    if exploration.request.max_states is not None and not exploration.interrupted:
+    if exploration.request.tactics.max_states is not None and not exploration.interrupted:
         return Stop(Cause.NOT_NEEDED, f"the search reached its limit {extent}")
     return Stop(cause, join_clauses(f"interrupted {extent}", Remedies(again, SMALLER)))
 

@@ -459,8 +459,8 @@ def _reporter(exploration: Exploration) -> Callable[[int, int], None]:
         title = f"{request.title}, all runs"
 
         progress = Progress(title, states, transitions, search.depth, remaining, used, request.memory, rate, seconds)
-        if request.on_progress is not None:
-            request.on_progress(replace(progress, has_all_states=True))
+        if request.listener.on_progress is not None:
+            request.listener.on_progress(replace(progress, has_all_states=True))
         request.deadline.attend()
         if exploration.is_out_of_time:
             raise OutOfTime.after(request.deadline)

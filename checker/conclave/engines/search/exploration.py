@@ -214,14 +214,14 @@ def _compile_reporter(request: Request) -> Callable[[Rule, int], None]:
 
     def report(rule: Rule, instances: int) -> None:
         nonlocal next_report
-        if request.on_progress is None:
+        if request.listener.on_progress is None:
             return
         seconds = request.deadline.elapsed
         if seconds >= next_report:
             next_report = seconds + _SLICE
             noun = "instances" if instances > 1 else "instance"
             activity = f"compiling the rule {rule.name} ({format_count(instances)} {noun})"
-            request.on_progress(Progress(request.title, limit=request.memory, seconds=seconds, activity=activity))
+            request.report_progress(Progress(request.title, limit=request.memory, seconds=seconds, activity=activity))
 
     return report
 
@@ -304,7 +304,8 @@ def explore(
     concurrency = cache(lambda: concurrency_of(footprints() if footprints else ()))
     monitor = _Monitor(exploration, on_violation, for_graph, concurrency)
     started = time.perf_counter()
-    optimizer = BackgroundCompile(compiled, driver, request.budget, request.has_company) if compiled else None
+    has_company = request.resources.has_company
+    optimizer = BackgroundCompile(compiled, driver, request.tactics.budget, has_company) if compiled else None
     try:
         _run_in_slices(exploration, driver, monitor, optimizer, started, on_milestone)
     except KeyboardInterrupt:
@@ -329,14 +330,14 @@ def compile_for_search(
     model = request.model
     require_enumerable_initial(model)
     if may_prune and (kept := kept_system(model, properties)):
-        return replace(kept, gaps=request.gaps)
+        return replace(kept, gaps=request.tactics.gaps)
 
     with interruptible(request.deadline):
         compile_system = partial(compile_model, properties=list(properties), for_search=may_prune)
         with compile_limits(model, compile_system, request.deadline):
             system = compile_system(model, on_rule=_compile_reporter(request), meter=meter)
     keep_system(system)
-    return system if request.gaps is None else replace(system, gaps=request.gaps)
+    return system if request.tactics.gaps is None else replace(system, gaps=request.tactics.gaps)
 
 
 def transition_words(native: ExecutableSystem, overhead: int = 0) -> int:
@@ -350,7 +351,7 @@ def _start_machine_code(request: Request, system: TransitionSystem) -> NativeSys
     # On the first call in a process, optimization is free: it overlaps with the imports of the search. A reduced
     # system has too many functions for that, and often few states.
     is_first = "conclave.engines.search.memory.memory_search" not in sys.modules
-    has_time = is_first and not request.has_company and system.reduction is None
+    has_time = is_first and not request.resources.has_company and system.reduction is None
     is_probed = Traits.of(request.model).has_compiled_steps
     with interruptible(request.deadline):
         return compile_native(system, None if has_time else False, is_probed)
@@ -407,8 +408,8 @@ def _run_in_slices(
         progress = monitor.progress(rate.update(now, search.transitions))
         if optimizer is not None:
             optimizer.poll(now - started)
-        if request.on_progress is not None:
-            request.on_progress(progress)
+        if request.listener.on_progress is not None:
+            request.listener.on_progress(progress)
         if on_milestone is not None and not search.is_between_milestones:
             on_milestone(exploration)
         request.deadline.attend()
@@ -427,7 +428,7 @@ def _has_reached_limit(request: Request, search: Search) -> bool:
     is_over = request.deadline.is_over
     if search.is_between_milestones:
         return is_over and not is_work_spent()
-    return is_over or (request.max_states is not None and search.states > request.max_states)
+    return is_over or (request.tactics.max_states is not None and search.states > request.tactics.max_states)
 
 
 class _Monitor:
@@ -484,7 +485,7 @@ class _Monitor:
         progress = self._forecast.added_to(progress, self._search_seconds)
         if search.transitions >= _MIN_TRANSITIONS:
             progress = replace(progress, concurrency=self._concurrency())
-        request.budget.explorer = progress
+        request.tactics.budget.explorer = progress
 
         if exploration.system.reduction and self._reduction_pays_off is None and not search.is_resizing:
             from conclave.engines.search.eager_runs import reduction_pays_off

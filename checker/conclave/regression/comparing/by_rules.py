@@ -263,7 +263,7 @@ def rule_differences(*sides: Version, is_wide: bool = True) -> RuleDifferences:
     timings = set()
     for request, entered in sides:
         with entered():
-            real.append((replace(request, model=with_real_numbers(request.model)), entered))
+            real.append((request.about(with_real_numbers(request.model)), entered))
             timings.add((time_method(request).is_by_zones, len(further_questions(request.model))))
     if len(timings) > 1 or any(has_zones and questions for has_zones, questions in timings):
         return RuleDifferences("their timing")

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, nullcontext
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from itertools import groupby, pairwise
 from typing import NamedTuple
 
@@ -96,7 +96,7 @@ class _ExploredVersion:
     """A version with its complete state graph and the observations of each state."""
 
     def __init__(self, request: Request, shared: set[str], observed: Sequence[str], table: ValueTable) -> None:
-        exploration = explore(replace(request, model=Rebinder.of(request.model).for_search()))
+        exploration = explore(request.about(Rebinder.of(request.model).for_search()))
         if not exploration.is_complete:
             if exploration.search.error_state >= 0:
                 raise ModelFault(f"{request.name} has a model error: fix it first")

@@ -40,9 +40,9 @@ def with_proofs(
 def _prove(request: Request, only: Sequence[str], options: Mapping[str, Any], entered: EnterTree) -> Run:
     with entered():
         if names := sorted(existing_properties(request.model, only)):
-            request = replace(request, properties=names)
+            request = request.for_properties(names)
         try:
-            result = run_engine(replace(request, options=options), EVERY_N)
+            result = run_engine(request.with_options(options), EVERY_N)
         except ModelMistake as mistake:  # it cannot be translated
             return all_unknown(request, EVERY_N, Stop(Cause.INCONCLUSIVE, mistake.problem))
         return simplify_traces(with_empty_proofs_marked(request, result, EVERY_N))

@@ -79,7 +79,7 @@ def search_with_equal_bounds(*versions: Version) -> list[Run]:
         with entered():
             real = with_real_numbers(request.model)
             model = copy_model(real, sizes={INT_SIZE: room}, variant=variant_of(real).with_bounds(equal_bounds))
-            sizing = replace(request, model=model, properties=(NO_MODEL_ERROR.name,), ends_growth=False)
+            sizing = request.about(model).for_properties((NO_MODEL_ERROR.name,)).with_tactics(ends_growth=False)
             results.append(dispatch(sizing, EXPLORER))
     return results
 

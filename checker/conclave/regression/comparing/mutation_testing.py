@@ -225,7 +225,7 @@ def baseline_from_original(name: str, parameters: Mapping[str, Any], is_new: boo
     blank = Configuration(Path(name), 0, name, title, dict(parameters))
     request = _request(model, blank)
     is_by_zones = time_method(request).is_by_zones
-    result = run_engine(replace(request, max_states=_EXTRA_ZONES) if is_new and is_by_zones else request)
+    result = run_engine(request.with_tactics(max_states=_EXTRA_ZONES) if is_new and is_by_zones else request)
     if not is_new and any(verdict.outcome is Outcome.MODEL_ERROR for verdict in result.verdicts):
         raise UsageError(f"{result.title} has a model error: fix this first")
 
@@ -284,10 +284,10 @@ def _classify(
             caveats += base.limits
             continue
         limit = 3 * base.zones + _EXTRA_ZONES if base.zones else None
-        result = _check(replace(request, max_states=limit), base.configuration)
+        result = _check(request.with_tactics(max_states=limit), base.configuration)
         if base.is_widened:
             result = with_expected_violations(request, base.configuration, result)
-        if not has_same_graph or further_questions(request.model, request.is_bounded):
+        if not has_same_graph or further_questions(request.model, request.policy.is_bounded):
             different.append((base.configuration, request, result))
         deadline.check_time()
         differences = [d for d in compare(base.configuration, result).differences if d.subject not in base.excused]
@@ -331,10 +331,10 @@ def _classify(
 def _by_zones(original: Request, mutant: Request, result: Run) -> tuple[str, str]:
     if changed := "; ".join(map(str, changed_durations(original.model, mutant.model))):
         return changed, ""
-    sides = (original, nullcontext), (replace(mutant, model=result.model), nullcontext)
+    sides = (original, nullcontext), (mutant.about(result.model), nullcontext)
     parts = call_on_large_stack(lambda: control_differences(*sides)) if result.is_complete else "unexplored zones"
     if parts and result.is_complete and has_short_timers(original.model):
-        return _compare_behavior(*(replace(side, model=fit_sizes(side.model)) for side in (original, mutant)))
+        return _compare_behavior(*(side.about(fit_sizes(side.model)) for side in (original, mutant)))
     return parts and f"{NOT_PROVED}; it may differ in {parts}", ""
 
 
@@ -364,11 +364,11 @@ def _describe(diff: BehaviorDifference) -> str:
 
 def _check(request: Request, configuration: Configuration) -> Run:
     """Check a version of the model as ``conclave check`` does."""
-    request = replace(request, properties=configuration.only)
+    request = request.for_properties(configuration.only)
     if configuration.engine != EXPLORER:
-        request = replace(request, memory=default_memory() // usable_cores())
+        request = request.with_resources(memory=default_memory() // usable_cores())
     elif configuration.only:
-        request = replace(request, options={"exhaustive": True})
+        request = request.with_options({"exhaustive": True})
     result, _ = decide(request, configuration)
     return result
 
@@ -391,7 +391,7 @@ def _request(model: type[Model], configuration: Configuration, deadline: Deadlin
         has_company=True,
         prefers_zones=False if configuration.expects_ticks(bound) else None,
     )
-    return request if time_method(request).is_by_zones else replace(request, model=fit_sizes(request.model))
+    return request if time_method(request).is_by_zones else request.about(fit_sizes(request.model))
 
 
 def fingerprint(request: Request) -> str:

@@ -1,7 +1,6 @@
 """Compares the probabilities of two versions. Their state graphs may be equal although these are not."""
 
 from collections.abc import Iterator
-from dataclasses import replace
 from fractions import Fraction
 
 from conclave.base.errors import ModelMistake, UsageError
@@ -49,7 +48,7 @@ def chances_of(request: Request, until: str, entered: EnterTree) -> dict[str, st
     try:
         with entered():
             options = {"exhaustive": True, "chances": True, "until": until}
-            result = run_engine(replace(request, options=options, widening_seconds=0))
+            result = run_engine(request.with_options(options).with_tactics(widening_seconds=0))
     except (UsageError, ModelMistake):
         return None
     return None if result.chances is None else result.chances.summary

@@ -46,7 +46,8 @@ def further_difference(
     in_new: EnterTree = nullcontext,
 ) -> tuple[BehaviorDifference, str]:
     """Compare the runs of the widest further question that fits. Also return what that leaves out, if anything."""
-    questions = further_questions(old.model, old.is_bounded) or further_questions(new.model, new.is_bounded)
+    questions = further_questions(old.model, old.policy.is_bounded)
+    questions = questions or further_questions(new.model, new.policy.is_bounded)
     if not questions:
         return BehaviorDifference(), ""
 
@@ -72,10 +73,10 @@ def _if_it_fits(request: Request, budget: int, entered: EnterTree) -> Request | 
     """Return the request with sizes that suffice for this budget. A version that states its own keeps that."""
     with entered():
         model = next((one.model for one in further_questions(request.model) if one.budget == budget), request.model)
-        sizing = replace(request, model=model, properties=(NO_MODEL_ERROR.name,), max_states=_MAX_STATES)
+        sizing = request.about(model).for_properties((NO_MODEL_ERROR.name,)).with_tactics(max_states=_MAX_STATES)
         result = call_on_large_stack(lambda: dispatch(sizing, EXPLORER))
     fits = result.is_complete and not has_growing_numbers(result.model)
-    return replace(request, model=result.model) if fits else None
+    return request.about(result.model) if fits else None
 
 
 def changed_assumptions(old: Run, new: Run) -> Iterator[Figure]:

@@ -188,9 +188,9 @@ class _Comparison:
 
     def _by_zones(self) -> VersionChange:
         """The default engine may search only a copy with counters, whose sizes would not do for the proof."""
-        whole = partial(replace, options={"exhaustive": True})
-        before = self._check(whole(self._old, deadline=self._limit(_PROOF_SECONDS, 1 / 2)), self._in_old, EXPLORER)
-        after = self._check(whole(self._new, deadline=self._limit(_PROOF_SECONDS, 1)), self._in_new, EXPLORER)
+        old, new = (request.with_options({"exhaustive": True}) for request in (self._old, self._new))
+        before = self._check(old.until(self._limit(_PROOF_SECONDS, 1 / 2)), self._in_old, EXPLORER)
+        after = self._check(new.until(self._limit(_PROOF_SECONDS, 1)), self._in_new, EXPLORER)
         if not before.is_complete or not after.is_complete:
             reason = next((v.reason for v in (*after.verdicts, *before.verdicts) if not v.is_final), self._obstacle())
             return self._change(before, after, BehaviorDifference(unknown=reason), is_exhaustive=False)
@@ -201,16 +201,16 @@ class _Comparison:
         if has_growing_numbers(before.model, after.model):
             return self._with_growing_numbers(change, _GLANCE_SECONDS)
 
-        old = replace(self._old, model=before.model)
-        new = replace(self._new, model=after.model)
+        old = self._old.about(before.model)
+        new = self._new.about(after.model)
         parts = "their rules"
         with suppress(GaveUp), interruptible(self._deadline), interruptible(self._limit(_PROOF_SECONDS, 1)):
             parts = call_on_large_stack(lambda: control_differences((old, self._in_old), (new, self._in_new)))
             if not parts:
                 limits = [limit for verdict in before.within_first_limits().verdicts for limit in verdict.limits]
                 return replace(change, evidence=_limited("rules, properties and durations agree", limits))
-            self._old = replace(self._old, deadline=self._limit(_GLANCE_SECONDS, 1))
-            self._new = replace(self._new, deadline=self._old.deadline)
+            self._old = self._old.until(self._limit(_GLANCE_SECONDS, 1))
+            self._new = self._new.until(self._old.deadline)
             if not (by_ticks := self._by_states(before, after)).is_unknown:
                 return by_ticks
         remedy = _MORE_FAULTS if has_instants(old.model) or has_instants(new.model) else _MORE_SECONDS
@@ -254,20 +254,24 @@ class _Comparison:
 
     def _by_bounded_states(self, change: VersionChange, seconds: float) -> VersionChange:
         """Compare the graphs up to a bound. A run that only one of them has is not yet a difference of the versions."""
-        budget = {"deadline": self._limit(seconds, 2 / 3), "max_states": FEW_STATES}
-        versions = self._searched_versions(change.old, change.new, **budget)
+        deadline = self._limit(seconds, 2 / 3)
+        versions = self._searched_versions(change.old, change.new, brief_until=deadline)
         with suppress(GaveUp, ModelMistake), interruptible(self._deadline):
             before, after = call_on_large_stack(lambda: search_with_equal_bounds(*versions))
             if before.is_complete and after.is_complete and not change.undecided():
-                (old, _), (new, _) = self._searched_versions(before, after, **budget)
+                (old, _), (new, _) = self._searched_versions(before, after, brief_until=deadline)
                 difference = behavior_difference(old, new, self._visible, self._in_old, self._in_new)
                 change = self._with_evidence(change, _evidence_of_states(before, after), before)
                 return self._with_probabilities(replace(change, difference=difference), old, new)
         return replace(change, difference=BehaviorDifference(unknown="the states could not be compared"))
 
-    def _searched_versions(self, before: Run, after: Run, **fields: Any) -> tuple[Version, Version]:
-        old = replace(self._old, model=before.model, **fields)
-        new = replace(self._new, model=after.model, **fields)
+    def _searched_versions(
+        self, before: Run, after: Run, brief_until: Deadline | None = None
+    ) -> tuple[Version, Version]:
+        old = self._old.about(before.model)
+        new = self._new.about(after.model)
+        if brief_until is not None:
+            old, new = (side.until(brief_until).with_tactics(max_states=FEW_STATES) for side in (old, new))
         return (old, self._in_old), (new, self._in_new)
 
     def _with_evidence(self, change: VersionChange, evidence: str, searched: Run) -> VersionChange:
@@ -284,7 +288,7 @@ class _Comparison:
         for request, entered in ((self._old, self._in_old), (self._new, self._in_new)):
             if too_many_initial(request.model) or self._deadline.is_interrupted or self._deadline.is_over:
                 return None
-            result = self._explore(replace(request, max_states=max_states), entered)
+            result = self._explore(request.with_tactics(max_states=max_states), entered)
             if not results:
                 with entered():
                     self._searched = with_real_numbers(result.model)
@@ -307,19 +311,19 @@ class _Comparison:
     def _explore(self, request: Request, entered: EnterTree) -> Run:
         """Search all states. A search that counts costs would not end the growth of an ``int``."""
         if uses_int(request.model):
-            return self._check(replace(request, options={"exhaustive": True}), entered, EXPLORER)
+            return self._check(request.with_options({"exhaustive": True}), entered, EXPLORER)
         return self._explore_with_costs(request, entered)
 
     def _with_costs(self, result: Run, request: Request, entered: EnterTree) -> Run:
         """Add the costs that ``_explore`` has left out."""
         if not uses_int(request.model) or not result.is_complete or self._deadline.is_interrupted:
             return result
-        counting = replace(request, model=result.model, is_bounded=True)
+        counting = request.about(result.model).with_policy(is_bounded=True)
         return replace(result, costs=self._explore_with_costs(counting, entered).costs)
 
     def _explore_with_costs(self, request: Request, entered: EnterTree) -> Run:
         has_goal = not inapplicable_properties(type(request.model))  # costs are counted until the nodes agree
-        return self._check(replace(request, options={"exhaustive": True, "bounds": has_goal}), entered)
+        return self._check(request.with_options({"exhaustive": True, "bounds": has_goal}), entered)
 
     def _check(self, request: Request, entered: EnterTree, engine: str = AUTO) -> Run:
         with entered():
@@ -335,8 +339,8 @@ class _Comparison:
             return replace(change, figures=tuple(changed_failover(before, after)))
 
         # The comparison needs the sizes that the checks have found.
-        old = replace(self._old, model=before.model)
-        new = replace(self._new, model=after.model)
+        old = self._old.about(before.model)
+        new = self._new.about(after.model)
         difference = behavior_difference(old, new, self._visible, in_old=self._in_old, in_new=self._in_new)
         if self._rules is not None and difference.unknown:
             reasons = [difference.unknown, "" if self._found else self._rules.obstacle]
@@ -405,8 +409,8 @@ class _Comparison:
         if (found := self._found) is not None:
             return self._with_quick_verdicts(found)
 
-        after = self._check(replace(self._new, deadline=self._limit(_VERDICT_SECONDS, 1 / 3)), self._in_new)
-        before = self._check(replace(self._old, deadline=self._limit(_VERDICT_SECONDS, 1 / 2)), self._in_old)
+        after = self._check(self._new.until(self._limit(_VERDICT_SECONDS, 1 / 3)), self._in_new)
+        before = self._check(self._old.until(self._limit(_VERDICT_SECONDS, 1 / 2)), self._in_old)
         if before.sizes and not has_growing_numbers(before.model, after.model):
             self._resize(before.model)
             self._sizes_suffice = True
@@ -421,9 +425,9 @@ class _Comparison:
 
     def _with_quick_verdicts(self, difference: BehaviorDifference) -> VersionChange:
         """The answer is known, so the time is short. The old version is asked only what the new one has decided."""
-        new = replace(self._new, deadline=self._limit(_GLANCE_SECONDS, 1 / 2))
+        new = self._new.until(self._limit(_GLANCE_SECONDS, 1 / 2))
         # In so short a time, the default engine would not get to its random runs.
-        refuted = self._check(replace(new, options={"runs": _GLANCE_RUNS}), self._in_new, SIMULATE).violated
+        refuted = self._check(new.with_options({"runs": _GLANCE_RUNS}), self._in_new, SIMULATE).violated
         after = self._check(new, self._in_new)
         after = replace(after, verdicts=tuple(v if v.is_final else refuted.get(v.property, v) for v in after.verdicts))
         with self._in_old():
@@ -431,13 +435,14 @@ class _Comparison:
         before = _unchecked(self._old)
         if names:
             deadline = self._limit(_GLANCE_SECONDS / 2, 1)
-            before = self._check(replace(self._old, properties=names, deadline=deadline), self._in_old)
+            before = self._check(self._old.for_properties(names).until(deadline), self._in_old)
         return self._change(before, after, difference, is_exhaustive=False)
 
     @property
     def _has_larger_budgets(self) -> bool:
         """Whether the verdicts cover more early timeouts than the states and the compiled rules do."""
-        return any(further_questions(r.model, r.is_bounded) or asks_about_rivals(r) for r in (self._old, self._new))
+        sides = (self._old, self._new)
+        return any(further_questions(side.model, side.policy.is_bounded) or asks_about_rivals(side) for side in sides)
 
     @property
     def _found(self) -> BehaviorDifference | None:
@@ -457,7 +462,7 @@ class _Comparison:
 
     def _proved(self) -> VersionChange:
         assert self._rules is not None
-        if self._rules.horizon and not self._old.is_bounded and (change := self._beyond(self._rules.horizon)):
+        if self._rules.horizon and not self._old.policy.is_bounded and (change := self._beyond(self._rules.horizon)):
             return change
 
         before, after = map(_unchecked, (self._old, self._new))

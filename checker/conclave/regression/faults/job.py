@@ -354,7 +354,7 @@ def _provisional(request: Request, result: Run) -> Run:
     """Withhold the proofs of the first search that a later question may refute or limit."""
     model = request.model
     has_ties = any(rule.is_clocked_tie for rule in model.rules)
-    is_open = asks_about_rivals(request) or has_unstated_budget(model) or has_ties or request.wider > 1
+    is_open = asks_about_rivals(request) or has_unstated_budget(model) or has_ties or request.question.wider > 1
     return withheld(result, _UNFINISHED, lambda verdict: verdict.is_proof and (is_open or bool(verdict.horizon)))
 
 

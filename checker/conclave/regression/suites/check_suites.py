@@ -166,7 +166,7 @@ def _run(request: Request, configuration: Configuration, is_recording: bool) -> 
         reduced = replace(configuration, parameters=parameters)
         model = bound_model(reduced)
         warn(model, _ignored(refusal, configuration))
-        return _run(replace(request, model=model), reduced, is_recording)
+        return _run(request.about(model), reduced, is_recording)
 
 
 def _ignored(refusal: NoEffect, configuration: Configuration) -> ModelWarning:

@@ -36,7 +36,7 @@ RECORDED_ENGINE_SECONDS = 120.0
 
 def decide(request: Request, configuration: Configuration, is_recording: bool = False) -> tuple[Run, list[str]]:
     """Return the result, and remarks on how it came about. The options of ``request`` are for the explorer."""
-    request = replace(request, wider=configuration.wider)
+    request = request.with_question(wider=configuration.wider)
     decision = _Decision(request, configuration)
     refuted, decision.remarks = replay_listed(request, configuration)
     decision.verdicts.update(refuted)
@@ -58,7 +58,7 @@ def decide(request: Request, configuration: Configuration, is_recording: bool = 
 def with_expected_violations(request: Request, configuration: Configuration, result: Run) -> Run:
     """Search further for each expected violation that ``decide`` has missed."""
     if configuration.seconds is not None and request.deadline.seconds is None:
-        request = replace(request, deadline=Deadline(configuration.seconds))
+        request = request.until(Deadline(configuration.seconds))
     return with_longer_widening(request, result, missed_violations(configuration, result))
 
 
@@ -87,7 +87,7 @@ class _Decision:
     def explore(self) -> Run:
         options = {**self._request.options, **self._configuration.options}
         deadline = self._deadline(self._configuration.seconds)
-        request = replace(self._request, options=options, deadline=deadline)
+        request = self._request.until(deadline).with_options(options)
         result = run_engine(request, EXPLORER)
         found = {v.property for v in result.verdicts if v.outcome in FAILURES and not v.needs_wider_limits}
         verdicts = (v if v.property in found else self.verdicts.get(v.property, v) for v in result.verdicts)
@@ -99,7 +99,7 @@ class _Decision:
 
     def ask_named_engine(self) -> None:
         config = self._configuration
-        self._ask(config.engine, self._open(), replace(self._request, options=config.options), config.seconds)
+        self._ask(config.engine, self._open(), self._request.with_options(config.options), config.seconds)
         if self._request.properties or config.engine == BDD:
             return
 
@@ -119,7 +119,8 @@ class _Decision:
                 continue
             # In its role, induction has only one of its methods: bmc tries the others in its name.
             role = None if engine == INDUCTION else engines()[engine].role
-            request = replace(self._request, options=role.options if role else {}, is_beside_explorer=bool(role))
+            request = self._request.with_options(role.options if role else {})
+            request = request.with_question(is_beside_explorer=bool(role))
             with suppress(UsageError, ModelMistake):  # if the model is invalid, the default engine says so
                 self._ask(engine, names, request, self._configuration.seconds or RECORDED_ENGINE_SECONDS)
             if lost := [name for name in self._open() if recorded.get(name) == engine]:
@@ -129,7 +130,10 @@ class _Decision:
         """Random runs follow for what stays unknown, but they never replace a proof that is lost."""
         config = self._configuration
         self._ask(
-            AUTO, self._open(), replace(self._request, options={}, threads=None, has_company=False), config.seconds
+            AUTO,
+            self._open(),
+            self._request.with_resources(threads=None, has_company=False).with_options({}),
+            config.seconds,
         )
         unproved = [name for name in self._open() if name not in config.decided_by or name in config.expect]
         if all(verdict.outcome is not Outcome.MODEL_ERROR for verdict in self.verdicts.values()):
@@ -156,13 +160,13 @@ class _Decision:
         if not names:
             return
         if {*names} != request.selection.names:
-            request = replace(request, properties=tuple(names))
+            request = request.for_properties(tuple(names))
         if engine == SIMULATE:
-            request = replace(request, options=simulation_options(self._configuration, request.model))
+            request = request.with_options(simulation_options(self._configuration, request.model))
         if self._results:
-            request = replace(request, model=Rebinder.of(request.model).fresh())
+            request = request.about(Rebinder.of(request.model).fresh())
         deadline = self._deadline(seconds)
-        result = run_engine(replace(request, deadline=deadline), engine)
+        result = run_engine(request.until(deadline), engine)
         if deadline.is_over:
             result = replace(result, is_cut_short=True)
 

@@ -29,13 +29,12 @@ def with_earlier_answers(request: Request, checked: SuiteResult) -> SuiteResult:
     if result is None or not names:
         return checked
 
-    request = replace(
-        request,
-        model=Rebinder.of(request.model).fresh(),
-        properties=tuple(names.values()),
-        options={"exhaustive": True},
-        is_bounded=bool(config.bounded) or config.may_predate("0.7.0"),
-        widening_seconds=0,
+    request = (
+        request.about(Rebinder.of(request.model).fresh())
+        .for_properties(tuple(names.values()))
+        .with_policy(is_bounded=bool(config.bounded) or config.may_predate("0.7.0"))
+        .with_options({"exhaustive": True})
+        .with_tactics(widening_seconds=0)
     )
     found, _ = decide(request, _renamed(config, names))
     present = {earlier: name for name, earlier in names.items()}

@@ -133,7 +133,7 @@ class _Test:
     def _look_for_errors_in_random_runs(self) -> None:
         model = Rebinder.of(self._request.model).fresh()
         options = {RUNS.name: _COMPILED_RUNS}
-        request = replace(self._request, model=model, properties=[NO_MODEL_ERROR.name], options=options)
+        request = self._request.about(model).for_properties([NO_MODEL_ERROR.name]).with_options(options)
         with suppress(ModelMistake):  # a prover may accept what is too large for machine code
             self.errors = [v for v in dispatch(request, SIMULATE).verdicts if v.outcome is Outcome.MODEL_ERROR]
         request.deadline.check_time()

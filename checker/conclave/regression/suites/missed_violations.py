@@ -36,14 +36,13 @@ def with_longer_widening(request: Request, result: Run, names: Sequence[str]) ->
     if not names or result.interrupted:
         return result
     scaled_work = budgets.EXPECTED_VIOLATION_FACTOR * widening_work(request)
-    longer = replace(
-        request,
-        model=Rebinder.of(request.model).fresh(),
-        properties=tuple(names),
-        options={},
-        is_bounded=False,
-        wider=1,
-        widening_seconds=max(budgets.EXPECTED_VIOLATION_WORK, scaled_work),
+    longer = (
+        request.about(Rebinder.of(request.model).fresh())
+        .for_properties(tuple(names))
+        .with_question(wider=1)
+        .with_policy(is_bounded=False)
+        .with_options({})
+        .with_tactics(widening_seconds=max(budgets.EXPECTED_VIOLATION_WORK, scaled_work))
     )
     found = run_engine(longer, EXPLORER)
     failed = (v for v in found.verdicts if v.property in names and v.outcome in FAILURES)

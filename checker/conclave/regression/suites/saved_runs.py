@@ -52,7 +52,7 @@ def _replay(request: Request, configuration: Configuration, saved: SavedRun) -> 
     if configuration.engine == EVERY_N and "n" in saved.parameters:
         nodes = parameters_from_table(type(model), {"n": saved.parameters["n"]})
         model = instantiate(type(model), {**model.parameters, **nodes})
-    return replay_saved(model, saved, request.is_bounded)
+    return replay_saved(model, saved, request.policy.is_bounded)
 
 
 def runs_to_record(request: Request, configuration: Configuration, result: Run) -> dict[str, str]:

@@ -1,8 +1,8 @@
 """``Rebinder``: binds the configuration of a subject again, in the form that a task needs."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from contextlib import AbstractContextManager, nullcontext
-from typing import Any, ClassVar
+from typing import ClassVar
 
 from conclave.language.data.sizes import with_large_sizes
 from conclave.language.model import Model
@@ -10,8 +10,10 @@ from conclave.semantics.interpreter.subject import Facet
 
 
 class Rebinder(Facet):
-    sizing_limits: ClassVar[Mapping[str, Any]] = {}
-    """The fields of a ``Request`` that keep a search for sizes short."""
+    sizing_threads: ClassVar[int | None] = None
+    """The threads of a search for sizes; None for all cores."""
+    sizing_states: ClassVar[int | None] = None
+    """The number of states after which that search stops; None for the default."""
 
     def for_search(self) -> Model:
         """Return the model in a form whose states can be compared, and so searched."""

@@ -88,7 +88,7 @@ class ActorCheck:
         reject_unsupported(request, engine)
         request = withholding_untested_results(request)
         if is_metered():  # the work of a step depends on the history by which some thread first reaches its state
-            request = replace(request, threads=1)
+            request = request.with_resources(threads=1)
 
         model = request.model
         assert isinstance(model, ActorSystem)
@@ -96,7 +96,7 @@ class ActorCheck:
         result = search(request)
         if _should_rerun(request, result) and len(model._tables.numbering.numbers) > known_states:
             # Threads number new states in any order, which affects the counterexample. One thread is reproducible.
-            rerun = search(replace(request, model=rebind(model), threads=1, on_verdict=None))
+            rerun = search(request.about(rebind(model)).with_resources(threads=1).with_listener(on_verdict=None))
             if [v.outcome for v in rerun.verdicts] == [v.outcome for v in result.verdicts]:
                 result = rerun
 
@@ -106,22 +106,25 @@ class ActorCheck:
             self._confirm(verdict.trace)
 
         result = _with_findings(model, result, engine)
-        with _deferring_interrupts(replace(request, on_progress=None)) as quiet:
+        with _deferring_interrupts(request.with_listener(on_progress=None)) as quiet:
             result = withhold_if_time_stops(quiet, result)
         return _reword_reasons(self._audit(request, result))
 
     def _search(self, request: Request, engine: str) -> Run:
         def on_verdict(verdict: Verdict) -> None:
-            assert request.on_verdict is not None
+            assert request.listener.on_verdict is not None
             self._confirm(verdict.trace)
-            request.on_verdict(verdict)
+            request.listener.on_verdict(verdict)
 
         def on_progress(progress: Progress) -> None:
-            assert request.on_progress is not None and isinstance(request.model, ActorSystem)
-            request.on_progress(replace(progress, describe_growth=partial(growth_in, request.model._tables.behavior)))
+            assert isinstance(request.model, ActorSystem)
+            request.report_progress(
+                replace(progress, describe_growth=partial(growth_in, request.model._tables.behavior))
+            )
 
-        watched = replace(
-            request, on_verdict=request.on_verdict and on_verdict, on_progress=request.on_progress and on_progress
+        watched = request.with_listener(
+            on_verdict=request.listener.on_verdict and on_verdict,
+            on_progress=request.listener.on_progress and on_progress,
         )
         with _deferring_interrupts(watched) as wrapped:
             return self._call(wrapped, engine)
@@ -253,10 +256,10 @@ def _deferring_interrupts(request: Request) -> Iterator[Request]:
             deferred.clear()
             pending.is_interrupted = False
             raise KeyboardInterrupt
-        if request.on_progress is not None:
-            request.on_progress(progress)
+        if request.listener.on_progress is not None:
+            request.listener.on_progress(progress)
 
-    wrapped = replace(request, on_progress=on_progress)
+    wrapped = request.with_listener(on_progress=on_progress)
     if threading.current_thread() is not threading.main_thread():
         yield wrapped
         return
@@ -274,7 +277,7 @@ def _should_rerun(request: Request, result: Run) -> bool:
     remaining = request.deadline.remaining
     has_time = not result.interrupted and (remaining is None or remaining > 2 * request.deadline.elapsed)
     is_found = any(v.trace is not None and v.engine == EXPLORER for v in result.verdicts)
-    return has_threads and has_time and not request.has_company and is_found
+    return has_threads and has_time and not request.resources.has_company and is_found
 
 
 def _with_late_probe(deadline: Deadline) -> Deadline:

@@ -45,7 +45,7 @@ def search_or_simulate(request: Request, search: _Search, has_live_runs: bool) -
         deadline = request.deadline
         if not deadline.seconds:
             deadline = replace(deadline, seconds=deadline.elapsed + _RESUMED_SECONDS)
-        result = search(replace(request, deadline=deadline), EXPLORER)
+        result = search(request.until(deadline), EXPLORER)
 
     if growth:
         result = withheld(result, Stop(Cause.UNBOUNDED, growth), lambda verdict: verdict.cause in _CUT_SHORT)
@@ -70,10 +70,10 @@ def _search_until_endless(request: Request, search: _Search) -> tuple[Run, str]:
             growth = probe_growth(model._tables.behavior, is_endless=True, until=request.deadline)
             patience = 3 * deadline.elapsed
         deadline.is_cancelled = bool(growth) or request.deadline.is_cancelled
-        if request.on_progress is not None:
-            request.on_progress(progress)
+        if request.listener.on_progress is not None:
+            request.listener.on_progress(progress)
 
-    result = search(replace(request, deadline=deadline, on_progress=on_progress), EXPLORER)
+    result = search(request.until(deadline).with_listener(on_progress=on_progress), EXPLORER)
     return result, growth
 
 
@@ -89,8 +89,8 @@ def _with_random_runs(request: Request, result: Run, search: _Search) -> tuple[R
         seconds = _BATCH_SECONDS
         if remaining is not None:  # half of the time stays for what follows
             seconds = min(seconds, remaining / 2)
-        batch = replace(request, deadline=Deadline(seconds), options={"runs": runs, "steps": steps})
-        random = simulate(replace(batch, on_partial_result=None), model, search)
+        batch = request.until(Deadline(seconds)).with_options({"runs": runs, "steps": steps})
+        random = simulate(batch.with_listener(on_partial_result=None), model, search)
 
         found = [verdict for verdict in random.verdicts if verdict.trace is not None and verdict.property in unknown]
         result = replace(merge(result, found), interrupted=random.interrupted)
@@ -112,6 +112,6 @@ def simulate(request: Request, model: ActorSystem, search: _Search) -> Run:
         generation = max(size_overrides(model).get(TABLES.name, 0), INITIAL_SIZE + 1)
         try:
             roomy = resized(model, {TABLES.name: generation, **capacity})
-            return search(replace(request, model=roomy), SIMULATE)
+            return search(request.about(roomy), SIMULATE)
         except Retuned:
             model = rebind(model)

@@ -32,7 +32,7 @@ def check_far_enough(request: Request, engine: str, check: _Check) -> Run:
         if "last_tick" in request.model.__given__ or needed > MAX_EXTENDED_TICK or result.interrupted:
             return _withhold_if_too_early(result)
 
-        further = check(replace(request, model=bound_anew(request.model, last_tick=needed)), engine)
+        further = check(request.about(bound_anew(request.model, last_tick=needed)), engine)
         if result.violated.keys() - further.violated.keys():  # it was cut short
             return _withhold_if_too_early(replace(result, interrupted=further.interrupted, is_cut_short=True))
         result = replace(further, parameters=result.parameters)
@@ -55,7 +55,7 @@ def _withhold_if_too_early(result: Run) -> Run:
 
 def _with_long_runs(request: Request, result: Run, check: _Check) -> Run:
     """The source does not show every duration: one may come in a message, for example."""
-    quiet = replace(request, options=_LONG_RUNS, on_partial_result=None, on_verdict=None)
+    quiet = request.with_options(_LONG_RUNS).withholding_verdicts()
     try:
         runs = simulate(quiet, bound_anew(request.model, last_tick=_LONG_RUNS["steps"]), check)
     except (GaveUp, KeyboardInterrupt):

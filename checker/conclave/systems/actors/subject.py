@@ -71,7 +71,7 @@ class ActorChecker(Checker):
 
     def check(self, request: Request, engine: str, call: EngineCall) -> Run:
         check = checking.ActorCheck(call).check
-        return check(request, engine) if request.is_bounded else check_far_enough(request, engine, check)
+        return check(request, engine) if request.policy.is_bounded else check_far_enough(request, engine, check)
 
     def cutoffs(self, proof: Verdict) -> Iterator[Cutoff]:
         yield from horizon_cutoffs(self.model, proof, self._describe_last_tick())

@@ -44,7 +44,7 @@ def withhold_if_time_stops(request: Request, result: Run) -> Run:
     try:
         if not may_stop_time(model._tables.behavior):
             return result
-        stop = _find_timelock(replace(request, model=model))
+        stop = _find_timelock(request.about(model))
     except MemoryError:
         stop = Stop(Cause.MEMORY, f"out of memory, {_UNTESTED}; {memory_remedy()}")
     except (GaveUp, KeyboardInterrupt) as problem:

@@ -144,7 +144,7 @@ def search_alone(request: Request, search: Search) -> Run:
 
 
 def needs_long_runs(request: Request, result: Run) -> bool:
-    return not request.is_bounded and any(map(ends_at_last_tick, result.verdicts))
+    return not request.policy.is_bounded and any(map(ends_at_last_tick, result.verdicts))
 
 
 class RunThenProve:
@@ -217,7 +217,7 @@ class RunThenProve:
     def _search(self, search: Search) -> Run:
         request = self._request
         deadline = replace(request.deadline, is_needless=self._is_search_needless, run_scheduler=self._run_scheduler)
-        watched = replace(request, deadline=deadline, on_progress=self._on_progress, on_partial_result=None)
+        watched = request.until(deadline).with_listener(on_progress=self._on_progress, on_partial_result=None)
         try:
             try:
                 return search_alone(watched, search)
@@ -277,9 +277,9 @@ class RunThenProve:
 
         if not self._may_search_catch_up(_SHORTENING_TURNS) and not self._is_search_needless():
             self._confirm_findings(unless=self._refuted_by_search)
-        if self._request.on_progress is not None:
+        if self._request.listener.on_progress is not None:
             violated = tuple(dict.fromkeys([*progress.violated, *self._verdicts.found]))
-            self._request.on_progress(replace(progress, violated=violated))
+            self._request.listener.on_progress(replace(progress, violated=violated))
 
     # After the search
 
@@ -430,8 +430,8 @@ class _Verdicts:
         verdict = self._replayer(_REPLAY_SECONDS).confirm(finding, self.properties[finding.name], self._seed)
         if verdict is not None:
             self.found[verdict.property] = verdict
-            if self._request.on_verdict is not None:
-                self._request.on_verdict(verdict)
+            if self._request.listener.on_verdict is not None:
+                self._request.listener.on_verdict(verdict)
         self._tried.add(finding.name)  # an interrupted replay does not count
 
     def _replayer(self, extra_seconds: float) -> Replayer:
@@ -510,7 +510,7 @@ def _describe_obstacle(obstacle: ModelMistake) -> str:
 def _report_progress(
     request: Request, tally: Tally, violated: Iterable[str], leaderless: Leaderless | None = None
 ) -> None:
-    if request.on_progress is None:
+    if request.listener.on_progress is None:
         return
     progress = Progress(
         request.title,
@@ -524,4 +524,4 @@ def _report_progress(
         outage=_outage_of(request, leaderless, tally),
         activity=f"live run {format_count(tally.runs + 1)}, {plural(tally.steps, 'step')}",
     )
-    request.on_progress(progress)
+    request.listener.on_progress(progress)

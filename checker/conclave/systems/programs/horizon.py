@@ -19,7 +19,7 @@ _COARSE_TICKS = 10
 
 def search_far_enough(request: Request, search: Callable[[Request], Run]) -> Run:
     """Raise ``Retuned`` if the search has to begin again with a later last tick."""
-    if request.is_bounded:
+    if request.policy.is_bounded:
         return _with_last_tick(search(request.revising_partial_results(_with_last_tick)))
 
     assert isinstance(request.model, ProgramSystem)

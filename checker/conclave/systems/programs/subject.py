@@ -145,7 +145,7 @@ class ProgramChecker(ActorChecker):
     def _search(self, request: Request, engine: str, call: EngineCall, has_live_runs: bool = False) -> Run:
         if engine == POR:
             engine = EXPLORER  # the proof of a reduction would run programs in unreachable states
-        request = replace(request, threads=1)  # a process stays with the thread that began it
+        request = request.with_resources(threads=1)  # a process stays with the thread that began it
         check = ActorCheck(call, has_live_runs)
         search = partial(search_far_enough, search=partial(check.check, engine=engine))
 
@@ -154,7 +154,7 @@ class ProgramChecker(ActorChecker):
         while True:
             try:
                 with without_collector():
-                    return reject_idle_faults(withhold_if_in_doubt(search(replace(request, model=model))))
+                    return reject_idle_faults(withhold_if_in_doubt(search(request.about(model))))
             except Retuned:
                 with interruptible(request.deadline):
                     model = rebind(model)
@@ -191,7 +191,8 @@ class LiveChecker(ProgramChecker):
 
 
 class ProgramRebinder(ActorRebinder):
-    sizing_limits: ClassVar = {"threads": 1, "max_states": 5000}  # a process stays with the thread that began it
+    sizing_threads: ClassVar = 1  # a process stays with the thread that began it
+    sizing_states: ClassVar = 5000
 
     model: ProgramSystem
     search_world: World | None = None

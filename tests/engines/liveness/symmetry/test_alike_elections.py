@@ -1,7 +1,6 @@
 """Generated elections get the same verdicts and failover times on representatives as on all states."""
 
 from collections.abc import Callable
-from dataclasses import replace
 from random import Random
 
 import pytest
@@ -32,7 +31,7 @@ def compared(generate: Callable[[Random], RandomModel], seed: int) -> Run:
     """Return the run on representatives."""
     made = generate(Random(seed))
     request = Request(made.model(), "model", PROPERTIES, 256 << 20, threads=1, is_bounded=True)
-    some, whole = (run_engine(replace(request, options={"no_symmetry": off}), "explorer") for off in (False, True))
+    some, whole = (run_engine(request.with_options({"no_symmetry": off}), "explorer") for off in (False, True))
     found, expected = ([(v.outcome, v.cause, v.vacuous, v.failover) for v in run.verdicts] for run in (some, whole))
     assert found == expected, made.source
     assert some.figures.representatives < some.figures.states == whole.figures.states

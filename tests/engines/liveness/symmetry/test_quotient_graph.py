@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from random import Random
 
 import pytest
@@ -65,7 +64,7 @@ def test_random_models(seeds: range) -> None:
         figures = some.figures
         if figures is None or figures.representatives is None or figures.states > MOST or not figures.complete:
             return False
-        whole = run_engine(replace(request, options={"no_symmetry": True}))
+        whole = run_engine(request.with_options({"no_symmetry": True}))
         assert verdicts(some) == verdicts(whole)
         return not any(ONE_BY_ONE in note for note in some.notes)
 
@@ -75,7 +74,7 @@ def test_random_models(seeds: range) -> None:
 @pytest.mark.parametrize("model", [large(Randomized(n=3)), RaftElection(n=3)], ids=["randomized", "raft"])
 def test_elections_need_no_more_than_representatives(model: Randomized | RaftElection) -> None:
     request = Request(model, "model", (), MEMORY, threads=1)
-    some, whole = run_engine(request), run_engine(replace(request, options={"no_symmetry": True}))
+    some, whole = run_engine(request), run_engine(request.with_options({"no_symmetry": True}))
     assert some.figures is not None and some.figures.representatives is not None
     assert verdicts(some) == verdicts(whole)
     assert not any(ONE_BY_ONE in note for note in some.notes)
@@ -157,7 +156,7 @@ def test_unbounded_counters_need_no_more_than_representatives() -> None:
     request = Request(Tickets(), "model", (), MEMORY, threads=1)
     some = run_engine(request)
     assert some.figures is not None and some.figures.representatives is not None
-    assert verdicts(some) == verdicts(run_engine(replace(request, options={"no_symmetry": True})))
+    assert verdicts(some) == verdicts(run_engine(request.with_options({"no_symmetry": True})))
     assert not any(ONE_BY_ONE in note for note in some.notes)
 
 
@@ -234,7 +233,7 @@ def model_with_rounds(seed: int) -> Model:
 def on_representatives(model: Model) -> bool:
     """Compare with the search of all states, and return whether representatives sufficed."""
     request = Request(model, "model", (), 1 << 30, threads=1)
-    some, whole = (ExplorerEngine().check(replace(request, options={"no_symmetry": off})) for off in (False, True))
+    some, whole = (ExplorerEngine().check(request.with_options({"no_symmetry": off})) for off in (False, True))
     assert verdicts(some) == verdicts(whole)
     return some.figures.representatives is not None and not any(ONE_BY_ONE in note for note in some.notes)
 

@@ -62,8 +62,8 @@ class Answers:
         self._reported.add(verdict.property)
         if verdict.outcome is Outcome.VIOLATED:
             self._unshared.append(verdict)
-        if self._request.on_verdict is not None:
-            self._request.on_verdict(verdict)
+        if self._request.listener.on_verdict is not None:
+            self._request.listener.on_verdict(verdict)
 
     def add_counterexamples(self, violations: Iterable[Verdict]) -> None:
         self._unshared += violations

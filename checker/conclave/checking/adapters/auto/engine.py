@@ -47,7 +47,7 @@ class AutoEngine(Engine):
     options = ExplorerEngine.options
 
     def check(self, request: Request) -> Run:
-        if request.options or request.has_company:
+        if request.options or request.resources.has_company:
             return check_with_open_sizes(request, EXPLORER)
         if too_many_initial(request.model):
             return _check_with_solvers(request)
@@ -64,7 +64,7 @@ def _search(request: Request) -> Run:
     counts_in_zones = model.counting and time_method(request).is_by_zones
     drifts_apart = counts_in_zones and (active_repairs(model) or model.parameters.get(SLOW_LINKS))
     has_unbounded_copy = timing_of(model).has_durations and (drifts_apart or has_within(model))
-    if not request.is_single or request.is_bounded or not has_unbounded_copy:
+    if not request.question.is_single or request.policy.is_bounded or not has_unbounded_copy:
         return check_with_open_sizes(request, EXPLORER)
     from conclave.checking.adapters.auto.unbounded_first import UnboundedFirst
 
@@ -92,8 +92,8 @@ def _check_with_solvers(request: Request) -> Run:
         from conclave.checking.adapters.symbolic.query import compile_query
 
         compile_query(request, BOUNDED)  # fail early if compiling would take minutes
-        request = replace(request, deadline=Deadline(SOLVER_SECONDS))
-    result = answer(check_with_open_sizes, replace(request, options={TRY_PROOFS.name: True}), BOUNDED)
+        request = request.until(Deadline(SOLVER_SECONDS))
+    result = answer(check_with_open_sizes, request.with_options({TRY_PROOFS.name: True}), BOUNDED)
     result = with_skipped_properties(request, BOUNDED, result)
     remedy = "; choose smaller parameters" if any(verdict.cause for verdict in result.verdicts) else ""
     return replace(result, notes=(*result.notes, f"{BOUNDED} and {INDUCTION} worked alone: {TOO_MANY_INITIAL}{remedy}"))

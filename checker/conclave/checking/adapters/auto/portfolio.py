@@ -112,8 +112,8 @@ class Portfolio:
     def _search(self, search: Callable[[Request], Run]) -> Run:
         request = self._request
         partial_results: list[Run] = []
-        on_verdict = None if request.on_verdict is None else self._answers.report
-        watched = replace(request, deadline=self._deadline, on_progress=self._on_progress, on_verdict=on_verdict)
+        on_verdict = None if request.listener.on_verdict is None else self._answers.report
+        watched = request.until(self._deadline).with_listener(on_progress=self._on_progress, on_verdict=on_verdict)
         try:
             # With low thresholds the others come first: the explorer would finish a small model before they begin.
             self._race.explorer.seconds = threshold(0.0, low=16.0)

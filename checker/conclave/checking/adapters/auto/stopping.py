@@ -102,7 +102,7 @@ class StopPolicy:
 
     def _is_violation_enough(self, progress: Progress) -> bool:
         """Return whether a user who has a counterexample would have to wait long for the other verdicts."""
-        if not self._request.is_interactive or self._has_time_limit:
+        if not self._request.question.is_interactive or self._has_time_limit:
             return False
         is_refuted = bool(progress.violated) or Outcome.VIOLATED in self._answers.outcomes
         is_long = self._race.explorer.expected_seconds > _LONG_SEARCH_SECONDS

@@ -45,11 +45,12 @@ class UnboundedFirst:
 
     def check(self) -> Run:
         with self._bounded_search:
-            result = self._search(replace(self._request, on_progress=self._watch, on_partial_result=self._take_states))
+            watched = self._request.with_listener(on_progress=self._watch, on_partial_result=self._take_states)
+            result = self._search(watched)
             return replace(result, counted=self._unbounded)
         assert self._unbounded is not None
-        self._request.budget.drops_messages |= self._budget.drops_messages
-        self._request.budget.has_many_zones |= self._budget.has_many_zones
+        self._request.tactics.budget.drops_messages |= self._budget.drops_messages
+        self._request.tactics.budget.has_many_zones |= self._budget.has_many_zones
         model = _with_capacities_of(self._unbounded.model, self._request.model)
         return replace(self._unbounded, model=model, sizes=(), counted=self._unbounded)
 
@@ -65,8 +66,8 @@ class UnboundedFirst:
         if result.figures is not None and result.figures.states > _LARGE and result.holds:
             self._has_all_states = True
             self._try_copy()
-        if self._request.on_partial_result is not None:
-            self._request.on_partial_result(replace(result, counted=self._unbounded))
+        if self._request.listener.on_partial_result is not None:
+            self._request.listener.on_partial_result(replace(result, counted=self._unbounded))
 
     def _try_copy(self) -> None:
         request = self._request
@@ -75,11 +76,11 @@ class UnboundedFirst:
         self._is_tried = True
         from conclave.checking.beyond.unbounded_copy import unbounded_copy
 
-        quiet = replace(request, on_progress=self._watch_copy, on_verdict=None, on_partial_result=None)
-        question = replace(quiet, budget=self._budget)
+        quiet = request.withholding_verdicts().with_listener(on_progress=self._watch_copy)
+        question = quiet.with_tactics(budget=self._budget)
         with suppress(ModelMistake), self._unbounded_search, asking("without bounds"):
             if (model := unbounded_copy(request)) is not None:
-                self._take_unbounded(self._search(replace(question, model=model)))
+                self._take_unbounded(self._search(question.about(model)))
 
     def _take_unbounded(self, found: Run) -> None:
         loses_verdicts = self._has_all_states and found.lacked_resources

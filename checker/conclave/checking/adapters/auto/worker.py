@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import errno
 from contextvars import Context
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import cast
 
 from conclave.base.channel import Channel
@@ -80,7 +80,7 @@ def _answer(request: Request, engine: str, channel: Channel) -> None:
         if progress.activity:
             channel.send(progress)
 
-    watched = replace(request, on_verdict=on_verdict, on_progress=on_progress)
+    watched = request.with_listener(on_verdict=on_verdict, on_progress=on_progress)
     result = call_on_large_stack(lambda: dispatch(watched, engine))
     for verdict in result.verdicts:  # an engine need not report each one early
         on_verdict(verdict)

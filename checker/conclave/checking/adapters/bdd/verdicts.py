@@ -177,8 +177,8 @@ class BddCheck:
         prover.open = [name for name in prover.open if name != verdict.property]
         if verdict.outcome is Outcome.MODEL_ERROR and verdict.property == NO_MODEL_ERROR.name:
             prover.stop(STOPPED_AT_ERROR.reason)
-        if self._request.on_verdict is not None:
-            self._request.on_verdict(verdict)
+        if self._request.listener.on_verdict is not None:
+            self._request.listener.on_verdict(verdict)
 
     def _on_search(self, has_sets: bool, is_compact: bool, nodes: int) -> None:
         encoding = "links as sets" if has_sets else "exact"
@@ -189,7 +189,7 @@ class BddCheck:
     def _report_progress(self, phase: str, is_promising: bool, nodes: int) -> None:
         request = self._request
         seconds = self._request.deadline.elapsed
-        if request.on_progress and (phase != self._phase or seconds > self._reported_at + REPORT_SECONDS):
+        if request.listener.on_progress and (phase != self._phase or seconds > self._reported_at + REPORT_SECONDS):
             self._phase = phase
             self._reported_at = seconds
             request.report_activity(phase, is_promising, memory=nodes * BYTES_PER_NODE, left_out=self._left_out)
@@ -266,7 +266,7 @@ class BddCheck:
             if is_last:
                 wrap_up = max(_WRAP_UP_SECONDS, _WRAP_UP_SHARE * remaining)
                 seconds = max(seconds, remaining - wrap_up)
-        if self._request.is_beside_explorer:
+        if self._request.question.is_beside_explorer:
             seconds = min(seconds, max(0.0, BESIDE_EXPLORER_SECONDS - self._confirmation_seconds))
 
         free_bytes = self._request.memory - prover.nodes * BYTES_PER_NODE

@@ -40,7 +40,7 @@ def failed_validation(problem: NotValidated) -> str:
 def search_deadline(request: Request, waiting: int = 0) -> Deadline:
     """Return the limit of a search for lemmas. It leaves time for a diagnosis, and for ``waiting`` invariants."""
     remaining = request.deadline.remaining
-    if remaining is None or request.is_beside_explorer:
+    if remaining is None or request.question.is_beside_explorer:
         return Deadline()
     return Deadline(LATER_SHARE**waiting * (remaining - min(DIAGNOSIS_SHARE * remaining, MAX_DIAGNOSIS_SECONDS)))
 

@@ -44,7 +44,7 @@ class InvariantVerdicts:
             with deadline_scope(limit):
                 proof = self._prover.prove(prop.function, lambda: self._refutation(prop) is not None)
         except OutOfTime:
-            if self._request.is_beside_explorer:
+            if self._request.question.is_beside_explorer:
                 raise
             return self._out_of_time(prop), []
         except LemmasNeeded:
@@ -65,7 +65,7 @@ class InvariantVerdicts:
         return source, (source.method(lemma, name) for lemma in lemmas)
 
     def _refutation(self, prop: Property) -> Verdict | None:
-        if self._request.is_beside_explorer:
+        if self._request.question.is_beside_explorer:
             return None
         return self._small.counterexamples([prop.name]).get(prop.name)
 

@@ -49,7 +49,7 @@ def _errors(request: Request) -> Iterator[tuple[int, Verdict]]:
 
     searched = 0
     for n in ALL_SIZES if has_assertions else ALL_SIZES[1:]:
-        verdict = _ask(replace(search, max_states=MAX_STATES), n, EXPLORER)
+        verdict = _ask(search.with_tactics(max_states=MAX_STATES), n, EXPLORER)
         if verdict is not None and verdict.outcome is Outcome.UNKNOWN:
             break
         if verdict is not None and verdict.outcome is Outcome.MODEL_ERROR:
@@ -57,7 +57,7 @@ def _errors(request: Request) -> Iterator[tuple[int, Verdict]]:
         searched = n
 
     for n in (n for n in _SAMPLED_SIZES if has_assertions and n > searched):
-        verdict = _ask(replace(search, options={RUNS.name: _RUNS}), n, SIMULATE)
+        verdict = _ask(search.with_options({RUNS.name: _RUNS}), n, SIMULATE)
         if verdict is not None and verdict.outcome is Outcome.MODEL_ERROR:
             yield n, verdict
 
@@ -66,7 +66,7 @@ def _ask(request: Request, n: int, engine: str) -> Verdict | None:
     with suppress(ConclaveError, GaveUp):  # the model may reject this number of nodes
         request.deadline.check_time()
         instance = copy_model(request.model, parameters={"n": n})
-        result = dispatch(replace(request, model=instance), engine)
+        result = dispatch(request.about(instance), engine)
         return replace(result.verdict(NO_MODEL_ERROR.name), engine=EVERY_N)
     return None
 

@@ -59,7 +59,7 @@ def prove_for_every_n(request: Request) -> Run:
 def _prove(timed: Request, request: Request) -> Run:
     """timed: the request as given. Without its timing, the model may have further errors."""
     with sharing_work(cores_for_proofs(request)):
-        if request.is_beside_explorer:
+        if request.question.is_beside_explorer:
             if find_failed_assertion(timed) is not None:
                 return timed_run(request, request.model, [], ())
             return _prove_in_turn(request)
@@ -85,15 +85,15 @@ def _prove_in_turn(request: Request) -> Run:
 
         request.report_activity(f"a proof of {name} for every n", is_promising)
         try:
-            verdict = _Attempt(replace(request, properties=(name,)), termination).run().verdict(name)
+            verdict = _Attempt(request.for_properties((name,)), termination).run().verdict(name)
         except (ModelMistake, UsageError, KeyError):  # it cannot be translated, or is left out
             is_promising = False
             continue
 
         verdicts.append(verdict)
         is_promising &= verdict.cause is not Cause.INCONCLUSIVE
-        if verdict.outcome is Outcome.HOLDS and request.on_verdict is not None:
-            request.on_verdict(verdict)
+        if verdict.outcome is Outcome.HOLDS and request.listener.on_verdict is not None:
+            request.listener.on_verdict(verdict)
     return timed_run(request, model, verdicts, ())
 
 
@@ -123,7 +123,7 @@ class _Attempt:
         interrupted = stop is not None and stop.cause is Cause.INTERRUPT
 
         verdicts = list(withdraw_uncovered([self._decided[prop.name] for prop in self._properties]))
-        if not request.is_beside_explorer:
+        if not request.question.is_beside_explorer:
             if any(verdict.cause is Cause.INCONCLUSIVE for verdict in verdicts):
                 _check_predicates(request)
             if not interrupted:
@@ -155,7 +155,7 @@ class _Attempt:
             with interruptible(request.deadline), session():
                 self._decide_cheapest_first()
         except ModelMistake as mistake:
-            if request.is_beside_explorer:
+            if request.question.is_beside_explorer:
                 raise
             _check_predicates(request)
             with session():
@@ -172,7 +172,7 @@ class _Attempt:
         request = self._request
         if self._invariants:
             induction = InvariantVerdicts(request, self._builder, self._small)
-        if not request.is_beside_explorer:
+        if not request.question.is_beside_explorer:
             asked = [*(prop.name for prop in self._properties), *_errors_to_search(request)]
             self._decided = self._small.counterexamples(asked, FIRST_SIZES)
         for prop in filter(self._is_open, self._liveness):
@@ -322,7 +322,7 @@ def _test_proofs(request: Request, small: SmallInstances, verdicts: list[Verdict
     from conclave.engines.audit.random_runs import RandomRunAudit
 
     proved = [v.property for v in verdicts if v.outcome is Outcome.HOLDS]
-    violated = small.violations(proved) if proved and not request.is_beside_explorer else {}
+    violated = small.violations(proved) if proved and not request.question.is_beside_explorer else {}
     unrefuted = [name for name in proved if name not in violated]
     if unrefuted:
         states = [prop for prop in request.selection.states if prop.name in unrefuted]

@@ -84,7 +84,7 @@ class SmallInstances:
         if new := [name for name in names if name not in known]:
             try:
                 small = copy_model(model, parameters={"n": n})
-                verdicts = search_instance(self._request, small, new, looks_beyond=not self._request.is_bounded)
+                verdicts = search_instance(self._request, small, new, looks_beyond=not self._request.policy.is_bounded)
                 known |= {verdict.property: verdict for verdict in verdicts}
             except ConclaveError:  # the model may reject this number of nodes
                 pass

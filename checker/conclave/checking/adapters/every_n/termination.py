@@ -98,7 +98,7 @@ class TerminationVerdicts:
                 self.gaps[prop.name] = failure.gap
             return self._builder.unknown(prop, Stop(Cause.INCONCLUSIVE, f"no proof found: {failure}")), []
         except OutOfTime:
-            if not self._termination.pending or self._request.is_beside_explorer:
+            if not self._termination.pending or self._request.question.is_beside_explorer:
                 raise
             problem = f"{OutOfTime.after(self._request.deadline)}, while ruling out that {self._termination.pending}"
             return self._builder.unknown(prop, stop_with_remedy(Cause.TIME, problem)), []

@@ -52,13 +52,13 @@ def prove_under_any_timing(request: Request, prove: Callable[[Request], Run]) ->
         if not names:
             return all_unknown(request, EVERY_N, Stop(Cause.UNSUPPORTED, _IGNORES_TIMING))
 
-    result = prove(replace(request, model=without_timing(request.model), properties=names))
+    result = prove(request.about(without_timing(request.model)).for_properties(names))
     refuted = [verdict.property for verdict in result.verdicts if verdict.outcome is Outcome.VIOLATED]
 
     model = request.model
     if isinstance(budget_of(model), UnstatedBudget):
         model = with_early_timeouts(model, FALLBACK_BUDGET)
-    small = SmallInstances(replace(request, model=model))
+    small = SmallInstances(request.about(model))
     timed = small.counterexamples(refuted)
 
     def with_timing(verdict: Verdict) -> Verdict:

@@ -69,7 +69,7 @@ class DroppingCheck:
         return replace(result, verdicts=tuple(self._shortest.get(v.property, v) for v in result.verdicts))
 
     def _restart_if_long(self, exploration: Exploration) -> None:
-        budget = self._request.budget
+        budget = self._request.tactics.budget
         search = exploration.search
         work = exploration.all_in_memory.transitions * transition_words(exploration.native)
         is_long = budget.drops_messages or work >= threshold(_LONG_SEARCH, low=0)
@@ -136,7 +136,8 @@ def reduced_system(exploration: Exploration) -> TransitionSystem | None:
         return None
 
     reduced = replace(system, ignored=links)
-    if request.budget.drops_messages:  # an earlier search has taken the sample, and this one has too few states yet
+    # An earlier search has taken the sample, and this one has too few states yet.
+    if request.tactics.budget.drops_messages:
         return reduced
     return reduced if _share_with_ignored(exploration, reduced) >= threshold(_MIN_SHARE, low=0) else None
 

@@ -144,7 +144,7 @@ class ExplorerEngine(Engine):
             raise UsageError("--until NAME and --umb FILE go with --chances")
         chosen = request.selection
         if not request.option(CLUSTER):
-            request = replace(request, memory=fit_address_space(request.memory, SEARCH_FACTOR))
+            request = request.with_resources(memory=fit_address_space(request.memory, SEARCH_FACTOR))
 
         try:
             exploration = _explore(request, meter, tabled, system, on_milestone)
@@ -179,7 +179,7 @@ def _may_drop_messages(request: Request) -> bool:
     """The other options ask about all states, or store them."""
     has_clock = timing_of(request.model).has_durations
     given = {name for name, value in request.options.items() if value}
-    return request.may_drop_messages and has_clock and given <= {NO_SYMMETRY.name}
+    return request.policy.may_drop_messages and has_clock and given <= {NO_SYMMETRY.name}
 
 
 def _explore(
@@ -200,15 +200,15 @@ def _explore(
     is_compiled = Traits.of(request.model).has_compiled_steps
 
     def report(exploration: Exploration, k: int) -> None:
-        assert request.on_verdict is not None
-        request.on_verdict(violation_verdict(exploration, k))
+        assert request.listener.on_verdict is not None
+        request.listener.on_verdict(violation_verdict(exploration, k))
 
     exploration = explore(
         request,
         properties=chosen.states,
         stop_when_decided=not needs_all,
         persistence=_persistence(request),
-        on_violation=report if request.on_verdict is not None else None,
+        on_violation=report if request.listener.on_verdict is not None else None,
         may_reduce=is_compiled and not (request.option(NO_SYMMETRY) or has_figures),
         for_graph=needs_graph,
         system=system,
@@ -216,7 +216,7 @@ def _explore(
         tabled=tabled,
         on_milestone=on_milestone,
     )
-    request.budget.expected_states = max(request.budget.expected_states, exploration.search.states)
+    request.tactics.budget.expected_states = max(request.tactics.budget.expected_states, exploration.search.states)
     return exploration
 
 
@@ -243,8 +243,8 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
         stands = is_compiled
     else:
         stands = not exploration.is_over
-    if stands and request.on_partial_result is not None:
-        request.on_partial_result(replace(result, left_out={**result.left_out, **chosen.left_out}))
+    if stands and request.listener.on_partial_result is not None:
+        request.listener.on_partial_result(replace(result, left_out={**result.left_out, **chosen.left_out}))
 
     bounds = request.option(BOUNDS)
     chances = request.option(CHANCES)
@@ -255,7 +255,7 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
         result = analyze_graph(exploration, result, bounds, get_chances)
 
     is_reduced = exploration.system.reduction or exploration.system.ignored
-    if request.asks_about_starvation and exploration.persistent is None and not is_reduced:
+    if request.question.asks_about_starvation and exploration.persistent is None and not is_reduced:
         result = _with_starvation(exploration, result)
     return mark_if_trivial(exploration, result)
 
@@ -273,7 +273,7 @@ def _with_starvation(exploration: Exploration, result: Run) -> Run:
         return replace(result, starvation=replace(proofs[0], property=NO_STARVED_TIMEOUT.name, failover=None))
     if not is_worth_asking_in_passing(result):
         return result
-    question = replace(exploration.request, properties=[NO_STARVED_TIMEOUT.name])
+    question = exploration.request.for_properties([NO_STARVED_TIMEOUT.name])
     found = analyze_graph(replace(exploration, request=question), result, bounds=False, get_chances=None)
     verdict = found.verdict(NO_STARVED_TIMEOUT.name)
     return replace(result, starvation=None if is_unfinished(verdict) else verdict, interrupted=found.interrupted)

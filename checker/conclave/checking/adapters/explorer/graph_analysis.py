@@ -223,7 +223,7 @@ def _explore_unreduced(exploration: Exploration) -> Exploration:
     memory_after_graph(search.states, search.transitions, search.memory, request.memory)
     # The first search still holds its memory, unless that is on other machines.
     in_use = 0 if search.is_remote else search.memory
-    request = replace(request, memory=request.memory - in_use)
+    request = request.with_resources(memory=request.memory - in_use)
     return explore(request, exploration.properties, for_graph=True, system=exploration.compiled.system)
 
 

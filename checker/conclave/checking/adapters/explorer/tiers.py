@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable
-from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import deadline_scope, without_deadlines
@@ -44,7 +43,7 @@ MAX_INTERPRETED_STATES = 50_000
 
 def check_in_tiers(request: Request, check: Callable[..., Run]) -> Run:
     """Call ``check`` with a ``meter`` for the compiler, and again with ``tabled`` if the interpreter is ready first."""
-    if request.budget.has_many_states or request.gaps is not None:  # only machine code saturates
+    if request.tactics.budget.has_many_states or request.tactics.gaps is not None:  # only machine code saturates
         return check(request)
 
     request = reporting_once(request)
@@ -53,7 +52,7 @@ def check_in_tiers(request: Request, check: Callable[..., Run]) -> Run:
         with turns.compilation:
             return check(request, meter=turns.meter)
     finally:
-        request.budget.compiled = turns.meter.work
+        request.tactics.budget.compiled = turns.meter.work
         turns.meter.on_limit = lambda: None  # the system outlives this check, and may compile further predicates
 
     from conclave.engines.search.tabled import NeedsCompiler
@@ -78,7 +77,7 @@ class _Turns:
         self._tabulation: Tabulation | None = None
         self.tabled: TabledSystem | None = None
         self.compilation = Attempt()
-        self.meter = Meter(_FIRST_REVIEW_SHARE * PATIENCE, self._review, work=request.budget.compiled)
+        self.meter = Meter(_FIRST_REVIEW_SHARE * PATIENCE, self._review, work=request.tactics.budget.compiled)
 
     def _review(self) -> None:
         """Abandon the compilation, or return to let the compiler go on."""
@@ -87,7 +86,7 @@ class _Turns:
         meter = self.meter
         expected = meter.work + meter.remaining()
         max_states = min(expected / WORK_PER_STATE, MAX_INTERPRETED_STATES)
-        is_due = expected >= self._patience and max_states > self._request.budget.expected_states
+        is_due = expected >= self._patience and max_states > self._request.tactics.budget.expected_states
         if not is_due or self._interpret(max_states):
             meter.limit = meter.work + _REVIEW_SHARE * PATIENCE
 
@@ -110,20 +109,21 @@ class _Turns:
                 self._tabulation = self._tabulation or Tabulation(model, properties)
                 self.tabled = self._tabulation.advance(max_states)
         except TooMuchWork:
-            request.budget.has_many_states = True
+            request.tactics.budget.has_many_states = True
             return False
         except NeedsCompiler:
             return False
 
         if self.tabled is not None:
             self.compilation.abandon("the interpreter is faster")
-        request.budget.expected_states = max(request.budget.expected_states, self._tabulation.table.forecast)
+        budget = request.tactics.budget
+        budget.expected_states = max(budget.expected_states, self._tabulation.table.forecast)
         return True
 
 
 def reporting_once(request: Request) -> Request:
     """A search may have reported violations when it is started again."""
-    report = request.on_verdict
+    report = request.listener.on_verdict
     reported = set()
 
     def report_once(verdict: Verdict) -> None:
@@ -133,6 +133,6 @@ def reporting_once(request: Request) -> Request:
 
     if report is None:
         return request
-    changed = replace(request, on_verdict=report_once)
+    changed = request.with_listener(on_verdict=report_once)
     vars(changed)["selection"] = request.selection
     return changed

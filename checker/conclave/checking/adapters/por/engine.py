@@ -79,7 +79,7 @@ class PartialOrderEngine(Engine):
 
         is_alone = request.option(REDUCED_ONLY)
         options = {name: value for name, value in request.options.items() if name == NO_SYMMETRY.name}
-        plain = replace(request, options=options)
+        plain = request.with_options(options)
 
         def try_explorer() -> None:
             if not is_alone:
@@ -106,7 +106,7 @@ def _completed_by_explorer(request: Request, reduced: Run, names: list[str]) -> 
     """Search without the reduction for the properties that it has left open."""
     is_optional = names == [NO_MODEL_ERROR.name] and not request.properties
     limit = _CAPACITY_STATES if is_optional else None
-    full = ExplorerEngine().check(replace(request, properties=names, max_states=limit))
+    full = ExplorerEngine().check(request.for_properties(names).with_tactics(max_states=limit))
 
     def is_adopted(verdict: Verdict) -> bool:
         if verdict.property not in names:
@@ -147,7 +147,7 @@ def _answer_if_small(request: Request, system: TransitionSystem | None) -> None:
             raise _ManyStates
 
     # Detecting symmetry takes longer than so short a search. If that fails, the reduced one reports the violations.
-    attempt = replace(request, options={NO_SYMMETRY.name: True}, on_progress=watch, on_verdict=None)
+    attempt = request.with_options({NO_SYMMETRY.name: True}).with_listener(on_progress=watch, on_verdict=None)
     try:
         if Traits.of(request.model).has_compiled_steps:
             result = ExplorerEngine().check_compiled(attempt, system)

@@ -30,7 +30,7 @@ def runs_from(exploration: Exploration, halts: Int64Array, rules: Collection[int
     ended = {k for k, rule in enumerate(system.rules) if rule.kind is RuleKind.FAULT and k not in rules}
     instances = tuple(instance for instance in system.instances if instance.rule not in ended)
     steady = explore(
-        replace(exploration.request, on_progress=None, max_states=_MAX_STATES),
+        exploration.request.with_tactics(max_states=_MAX_STATES).with_listener(on_progress=None),
         exploration.properties,
         for_graph=True,
         system=replace(system, instances=instances, reduction=None),

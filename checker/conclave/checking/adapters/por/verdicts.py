@@ -103,13 +103,13 @@ class ReducedCheck:
         except GaveUp as problem:
             return compilation_stopped(request, POR, problem)
 
-        exploration.request = replace(request, on_progress=None) if self._is_alone else request
+        exploration.request = request.with_listener(on_progress=None) if self._is_alone else request
         if exploration.is_out_of_time:
             cancel_alarm()  # it must not interrupt the report of what is decided
 
         result = self._state_results(exploration)
-        if exploration.is_complete and request.on_partial_result is not None:
-            request.on_partial_result(result)
+        if exploration.is_complete and request.listener.on_partial_result is not None:
+            request.listener.on_partial_result(result)
         stats = result.figures
         if self._is_alone and exploration.is_complete and stats is not None:
             progress = Progress(
@@ -126,7 +126,7 @@ class ReducedCheck:
         return replace(result, figures=replace(result.figures, total=request.deadline.elapsed))
 
     def _explore(self) -> Exploration:
-        request = replace(self._request, on_progress=self._on_progress)
+        request = self._request.with_listener(on_progress=self._on_progress)
         chosen = self._request.selection
         self._system = self._system or compile_for_search(request, self._states)
         return explore(
@@ -178,9 +178,10 @@ class ReducedCheck:
         self._request.report_progress(replace(progress, activity=activity))
 
     def _report(self, verdict: Verdict) -> Verdict:
-        if self._request.on_verdict is not None and verdict.is_final and verdict.property not in self._reported:
+        is_new = verdict.is_final and verdict.property not in self._reported
+        if is_new and self._request.listener.on_verdict is not None:
             self._reported.add(verdict.property)
-            self._request.on_verdict(verdict)
+            self._request.listener.on_verdict(verdict)
         return verdict
 
     def _with_reduction(self, system: TransitionSystem) -> TransitionSystem:

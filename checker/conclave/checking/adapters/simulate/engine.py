@@ -34,7 +34,7 @@ class SimulateEngine(Engine):
 
     def answer(self, request: Request, sized_check: Callable[[Request], Run]) -> Run:
         # A further question of a check can afford only a brief sample.
-        is_sample = request.is_follow_up or request.max_states is not None
+        is_sample = request.question.is_follow_up or request.tactics.max_states is not None
         if is_sample or not Traits.of(request.model).has_editable_rules:
             return sized_check(request)
         method = method_of_timed_runs(request)

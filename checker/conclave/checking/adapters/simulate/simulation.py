@@ -76,7 +76,7 @@ class Simulation:
         """Perform ``runs`` runs (None: no limit), or fewer if all requested properties are decided."""
         requested = {prop for prop in self._checked if prop.name not in self.left_out}
         # After an overflow of an open size, the runs start again with more capacity.
-        while self.runs != runs and (self.request.is_endless or not self._has_overflowed()):
+        while self.runs != runs and (self.request.tactics.is_endless or not self._has_overflowed()):
             # Once the stated properties are violated, a model error is not worth all the time that is left.
             seeks_error = self.request.selection.errors and (runs is not None or self.runs < DEFAULT_RUNS)
             is_open = NO_MODEL_ERROR not in self.violations and (seeks_error or not requested)
@@ -154,20 +154,20 @@ class Simulation:
 
     def _report(self, prop: Property | TemporalProperty, verdict: Verdict) -> None:
         self.violations[prop] = verdict
-        if self.request.on_verdict is not None:
-            self.request.on_verdict(verdict)
+        if self.request.listener.on_verdict is not None:
+            self.request.listener.on_verdict(verdict)
 
     def _on_pause(self) -> None:
         check_deadlines()
         now = time.perf_counter()
         request = self.request
-        if request.on_progress is None or now - self._reported_at < REPORT_SECONDS:
+        if request.listener.on_progress is None or now - self._reported_at < REPORT_SECONDS:
             return
 
         self._reported_at = now
         witnesses = {prop for prop in self.properties if prop.is_witness}
         steps = sum(self._walker.taken)
-        request.on_progress(
+        request.listener.on_progress(
             Progress(
                 f"{request.title}, random run {format_count(self.runs + 1)}",
                 states=steps + self.runs,

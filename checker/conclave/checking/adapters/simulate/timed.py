@@ -63,20 +63,20 @@ def _take_runs(request: Request, runs: TimedRuns, found: dict[str, Verdict]) -> 
     with interruptible(request.deadline), interruptible(share):
         for verdict in runs.verdicts(inf if count is None else count, steps):
             found[verdict.property] = verdict
-            if request.on_verdict is not None:
-                request.on_verdict(verdict)
+            if request.listener.on_verdict is not None:
+                request.listener.on_verdict(verdict)
 
 
 def _rest(request: Request, found: dict[str, Verdict]) -> Request:
     """Return the request for the runs of ticks. If all is decided, they do not use up the time."""
 
     def report(verdict: Verdict) -> None:
-        if request.on_verdict is not None and verdict.property not in found:
-            request.on_verdict(verdict)
+        if request.listener.on_verdict is not None and verdict.property not in found:
+            request.listener.on_verdict(verdict)
 
     if request.selection.names <= found.keys() and request.option(RUNS) is None:
-        return replace(request, on_verdict=report, options={**request.options, RUNS.name: DEFAULT_RUNS})
-    return replace(request, on_verdict=report)
+        return request.with_options({**request.options, RUNS.name: DEFAULT_RUNS}).with_listener(on_verdict=report)
+    return request.with_listener(on_verdict=report)
 
 
 def _with_count(verdict: Verdict, runs: TimedRuns) -> Verdict:

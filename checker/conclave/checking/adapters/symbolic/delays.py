@@ -60,7 +60,8 @@ def check_with_delays(
         check.search(ANY_WORK)
         return check.result()
 
-    is_recorded = not request.is_single and not request.is_follow_up  # a suite may expect what ticks find
+    # A suite may expect what ticks find.
+    is_recorded = not request.question.is_single and not request.question.is_follow_up
     if is_recorded or not method.are_ticks_fine:
         check.add(check_with_ticks(request))
         check.search(_FIRST_WORK)
@@ -74,7 +75,7 @@ def check_with_delays(
     names = {*others, *check.undecided} if check.is_refused or ticks_may_prove else {*others}
     if names and not check.has_ended:
         names |= check.undecided & {NO_MODEL_ERROR.name}  # a search for a lasso ignores full links
-        check.add(check_with_ticks(replace(request, properties=sorted(names))))
+        check.add(check_with_ticks(request.for_properties(sorted(names))))
         check.search(ANY_WORK)
     return check.result()
 
@@ -158,7 +159,7 @@ class _DelayCheck:
         has_run_out = stop is not None and stop.cause is not Cause.INCONCLUSIVE and depth >= 0
         if depth == self._depth:
             stop = Stop(Cause.INCONCLUSIVE, searched)
-        elif prop.name in self._verdicts and not (has_run_out and self._request.is_single):
+        elif prop.name in self._verdicts and not (has_run_out and self._request.question.is_single):
             return self._verdicts[prop.name]
         elif stop is None:
             stop = Stop(Cause.INTERRUPT, "interrupted")
@@ -168,7 +169,7 @@ class _DelayCheck:
 
     @cached_property
     def _automaton(self) -> Automaton:
-        request = replace(self._request, model=control_copy(self._request.model))
+        request = self._request.about(control_copy(self._request.model))
         automaton = Automaton(compile_for_search(request, [*self._properties.values()]))
         require_exact_stalls(automaton)
         return automaton
@@ -222,5 +223,5 @@ class _DelayCheck:
 
     def _accept(self, verdict: Verdict) -> None:
         self._verdicts[verdict.property] = verdict
-        if self._request.on_verdict is not None:
-            self._request.on_verdict(verdict)
+        if self._request.listener.on_verdict is not None:
+            self._request.listener.on_verdict(verdict)

@@ -82,7 +82,7 @@ class SymbolicEngine(Engine):
 def _full_effort(request: Request) -> Effort:
     from conclave.engines.smt.limits import z3_megabytes
 
-    known = request.known_depth
+    known = request.tactics.known_depth
     depth = request.option(DEPTH)
     return Effort(
         depth if known is None else max(known, depth),
@@ -169,7 +169,7 @@ class InductionEngine(ProvingEngine):
         from conclave.checking.adapters.symbolic.turns import with_quick_liveness
 
         with sharing_work(cores_for_proofs(request)):
-            if request.is_beside_explorer:
+            if request.question.is_beside_explorer:
                 return self._prove_from_lemmas(request)
             if request.option(NO_LEMMAS) or not provable_formulas(request.selection):
                 return super().check(request)
@@ -200,25 +200,25 @@ class InductionEngine(ProvingEngine):
         verdicts = []
         for verdict in LemmaCheck(request).verdicts(request.deadline.remaining, OpenErrors.FULL_LINK):
             verdicts.append(verdict)
-            if verdict.outcome is Outcome.HOLDS and request.on_verdict is not None:
-                request.on_verdict(verdict)
+            if verdict.outcome is Outcome.HOLDS and request.listener.on_verdict is not None:
+                request.listener.on_verdict(verdict)
         return timed_run(request, request.model, verdicts, ())
 
     def _check_states(self, request: Request, names: list[str]) -> Run:
         """Check these state properties. A certificate, if one is wanted, is about the temporal property."""
         options = {name: value for name, value in request.options.items() if name != CERTIFICATE.name}
-        return super().check(replace(request, properties=names, options=options))
+        return super().check(request.for_properties(names).with_options(options))
 
 
 def _may_count_ticks(request: Request) -> bool:
     """Return whether liveness gets any amount of work. If ticks are slow to compile, the user has to ask for that."""
     model = request.model
-    is_wanted = bool(request.properties or model.lemma_names) or not request.is_single
+    is_wanted = bool(request.properties or model.lemma_names) or not request.question.is_single
     return is_wanted or timing_of(model).latency <= SHORT_LATENCY
 
 
 def cores_for_proofs(request: Request) -> int:
-    if request.has_company:
+    if request.resources.has_company:
         return 1
     return request.threads or usable_cores()
 

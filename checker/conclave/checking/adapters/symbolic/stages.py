@@ -133,8 +133,8 @@ class _StagedCheck:
             verdict = self._with_certificate(self._certificate, prop, verdict, result)
 
         self._verdicts[prop.name] = verdict
-        if request.on_verdict is not None and verdict.outcome is not Outcome.UNKNOWN:
-            request.on_verdict(verdict)
+        if request.listener.on_verdict is not None and verdict.outcome is not Outcome.UNKNOWN:
+            request.listener.on_verdict(verdict)
 
     def _with_certificate(self, path: Path, prop: Property, verdict: Verdict, result: SymbolicResult) -> Verdict:
         """Write the certificate, or note why there is none."""

@@ -46,7 +46,7 @@ def _within_work(request: Request, prover: Prover, work: float) -> Run | None:
         deadline.started = request.deadline.started
         try:
             with deadline_scope(request.deadline), deadline_scope(deadline):
-                return prover(replace(request, deadline=deadline))
+                return prover(request.until(deadline))
         except OutOfTime:
             return None
 
@@ -78,4 +78,4 @@ def _rest(request: Request, result: Run, *causes: Cause) -> Request | None:
     names = [verdict.property for verdict in result.verdicts if verdict.cause in causes]
     if not names or has_error or result.interrupted or request.deadline.is_over:
         return None
-    return replace(request, properties=names)
+    return request.for_properties(names)

@@ -76,8 +76,8 @@ def prove_with_zones(
 
     credited = [replace(verdict, engine=engine) for verdict in verdicts.values()]
     for verdict in credited:
-        if request.on_verdict is not None and verdict.outcome is not Outcome.UNKNOWN:
-            request.on_verdict(verdict)
+        if request.listener.on_verdict is not None and verdict.outcome is not Outcome.UNKNOWN:
+            request.listener.on_verdict(verdict)
     return timed_run(
         request,
         found.model,
@@ -113,9 +113,9 @@ def _search_zones(request: Request, names: list[str]) -> Run:
     def refuse_ticks(_: Request) -> Run:
         raise _NeedsTicks
 
-    quiet = replace(request, properties=names, options={}, on_verdict=None, on_partial_result=None)
+    quiet = request.for_properties(names).with_options({}).withholding_verdicts()
     # A dropped message might have filled a link.
-    return check_with_zones(replace(quiet, may_use_hulls=True, zones_may_drop_messages=False), refuse_ticks)
+    return check_with_zones(quiet.with_policy(may_use_hulls=True, zones_may_drop_messages=False), refuse_ticks)
 
 
 class _Confirmation:
@@ -181,7 +181,7 @@ class _Confirmation:
 
 def check_zone_certificate(text: str, request: Request, limits: Limits) -> CertificateCheck:
     """Verify a certificate of zones for the one property of a request."""
-    if not time_method(replace(request, prefers_zones=True)).is_by_zones:
+    if not time_method(request.with_policy(prefers_zones=True)).is_by_zones:
         return CertificateCheck(False, "it is about zones, which do not apply to this model and property")
     states = request.selection.states
     with session():
@@ -203,7 +203,7 @@ def check_zone_certificate(text: str, request: Request, limits: Limits) -> Certi
 
 
 def _encoding(request: Request) -> TimedEncoding:
-    control = compile_for_search(replace(request, model=control_copy(request.model)), request.selection.states)
+    control = compile_for_search(request.about(control_copy(request.model)), request.selection.states)
     automaton = Automaton(control)
     require_exact_stalls(automaton)
     return TimedEncoding(automaton)

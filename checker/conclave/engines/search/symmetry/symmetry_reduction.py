@@ -139,7 +139,7 @@ class SymmetryReduction:
     def _detect_if_affordable(self) -> None:
         model = self._native.system.model
         deadline = self._request.deadline
-        budget = self._request.budget
+        budget = self._request.tactics.budget
         node = node_domain(model)
         started = deadline.elapsed
         if node is None:
@@ -182,7 +182,7 @@ class SymmetryReduction:
         samples = None
         if unreduced is not None:
             samples = SampledStates(self._native, node, unreduced.state, unreduced.states, self._terms)
-        known = request.budget.symmetries
+        known = request.tactics.budget.symmetries
         asked = tuple(predicate.name for predicate in system.predicates)
 
         def is_refuted(permutation: Permutation) -> bool:

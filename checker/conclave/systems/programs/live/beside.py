@@ -99,12 +99,12 @@ def _take_runs(model: LiveSystem, request: Request, is_alone: bool, channel: Cha
 
     world = model._constants.world
     assert isinstance(world, LiveWorld)
-    if not request.is_bounded:
+    if not request.policy.is_bounded:
         world.drop_last_tick()
 
     with without_deadlines():
         simulation = LiveSimulation(model, request.selection.states, SEED, MAX_LENGTH)
-        simulation.needs_plain_run = not request.has_passed_plain_run
+        simulation.needs_plain_run = not request.tactics.has_passed_plain_run
         simulation.is_awaited = lambda: is_alone or channel.has_message()
         simulation.on_violation = lambda finding: channel.send(_Unshrunk(finding))
         threading.Thread(target=keep_reporting, daemon=True).start()

@@ -137,11 +137,14 @@ def _completed_by_ticks(
     names = [*check.undecided, *_at_horizon_for_good(request, result)]
     if not names:
         return result
-    rest = _request_for_ticks(replace(request, properties=names, on_partial_result=None), result, check.exact.runs)
+    undecided = request.for_properties(names).with_listener(on_partial_result=None)
+    rest = _request_for_ticks(undecided, result, check.exact.runs)
     if rest is None:
         return result
-    if rest.max_states is None and request.on_partial_result is not None:  # the ticks may take all the time
-        request.on_partial_result(result)
+    if (
+        rest.tactics.max_states is None and request.listener.on_partial_result is not None
+    ):  # the ticks may take all the time
+        request.listener.on_partial_result(result)
     found = logged_search(EXPLORER, check_with_ticks, rest)
     answers = {v.property: v for v in found.verdicts if v.trace is not None or (v.is_final and found.is_complete)}
     verdicts = (answers.get(verdict.property, verdict) for verdict in result.verdicts)
@@ -159,16 +162,16 @@ def _request_for_ticks(request: Request, of_zones: Run, runs: ZoneRuns | None) -
     if has_timers:
         if has_short_timers(model) or request.options.get("exhaustive") or runs is None:
             return request
-        room = request.max_states or request.memory // _BYTES_PER_STATE
+        room = request.tactics.max_states or request.memory // _BYTES_PER_STATE
         if runs.zones.estimated_states() <= _TIMER_STATES_FACTOR * room:
             return request
 
     assert of_zones.figures is not None
-    limit = request.max_states or budgets.TICK_STATES // (_DIVISOR_AFTER_VIOLATION if of_zones.violated else 1)
+    limit = request.tactics.max_states or budgets.TICK_STATES // (_DIVISOR_AFTER_VIOLATION if of_zones.violated else 1)
     ticks_per_state = 1 if has_timers else _TICKS_PER_STATE  # a timer takes each of its values
     if of_zones.figures.states * max(longest_waits(model)) > ticks_per_state * limit:
         return None
-    return replace(request, max_states=limit)
+    return request.with_tactics(max_states=limit)
 
 
 def check_folded(request: Request) -> Run:
@@ -176,7 +179,7 @@ def check_folded(request: Request) -> Run:
     model = resized(request.model, dict.fromkeys(request.model.networks, CAPACITY))
     try:
         with Background.of(request) as background:
-            return _FoldedCheck(replace(request, model=model, asks_about_starvation=True), background).run()
+            return _FoldedCheck(request.about(model).with_question(asks_about_starvation=True), background).run()
     except Undecided as problem:
         return all_unknown(request, EXPLORER, Stop(Cause.INCONCLUSIVE, str(problem)))
 
@@ -184,7 +187,7 @@ def check_folded(request: Request) -> Run:
 def _at_horizon_for_good(request: Request, result: Run) -> list[str]:
     """Return the properties that a bound leaves unknown, unless the copy without bounds will be asked."""
     names = [verdict.property for verdict in result.verdicts if Safeguard.NO_PROGRESS in verdict.safeguards]
-    if not names or request.is_bounded or result.model.counting:
+    if not names or request.policy.is_bounded or result.model.counting:
         return names
     from conclave.checking.beyond.unbounded_copy import unbounded_copy
 
@@ -222,8 +225,9 @@ class _ZoneCheck:
         self._request = request
         self._background = background
         self._states = request.selection.states
-        control = compile_for_search(replace(request, model=control_copy(request.model)), self._states)
-        self._model = request.gaps.real if request.gaps else with_dead_counters_of(control.model, request.model)
+        control = compile_for_search(request.about(control_copy(request.model)), self._states)
+        gaps = request.tactics.gaps
+        self._model = gaps.real if gaps else with_dead_counters_of(control.model, request.model)
         self._control = control
         temporal = [*request.selection.temporal, *lasting_recovery(request)]
         if has_phases(control.model):
@@ -269,7 +273,7 @@ class _ZoneCheck:
     def _reduce(self, samples: SampledStates | None = None) -> bool:
         """Prove the reductions that the budget asks for, each once. Return whether there is a new one."""
         request = self._request
-        budget = request.budget
+        budget = request.tactics.budget
         automaton = self._automaton
         asked = _ZoneCheck, request.selection.names
         may_rename = not request.options.get("no_symmetry") and not self._conditions.names_nodes
@@ -311,7 +315,7 @@ class _ZoneCheck:
     def _start_walks(self) -> None:
         """Prepare the random runs of the audit, and start them in another process if the search is large."""
         self._walks = Ahead(AUDIT, partial(random_walk, self._search, self._model))
-        if self._request.budget.has_many_zones:
+        if self._request.tactics.budget.has_many_zones:
             self._walks.start(self._background, self._model, AUDITS[-1])
 
     def _explore(self) -> Stop | None:
@@ -331,7 +335,7 @@ class _ZoneCheck:
             if is_many and not self._search.has_failed and self._add_reduction():
                 self._begin(exact.verdicts)
                 return self._explore()
-            if request.max_states is not None and self._search.fields.stored > request.max_states:
+            if request.tactics.max_states is not None and self._search.fields.stored > request.tactics.max_states:
                 return Stop(Cause.NOT_NEEDED, f"the search reached its limit after {self._count}")
         if self._search.has_failed:
             return self._fail(exact.failing_run())
@@ -353,7 +357,7 @@ class _ZoneCheck:
 
     @property
     def _may_use_hulls(self) -> bool:
-        return self._request.may_use_hulls and not self.is_folded and not self._request.options.get("exhaustive")
+        return self._request.policy.may_use_hulls and not self.is_folded and not self._request.options.get("exhaustive")
 
     @property
     def _stored(self) -> int:
@@ -369,12 +373,12 @@ class _ZoneCheck:
 
         Without obsolete messages, a proof names the spread of its counters. So they stay while they cost little.
         """
-        budget = self._request.budget
+        budget = self._request.tactics.budget
         before = budget.has_many_zones, budget.drops_messages
         has_backlogs = bool(self._model.parameters.get(SLOW_LINKS) or self._automaton.timing.pauses)
         is_large = self._stored > threshold(_ZONES_WORTH_A_SPREAD, low=0)
         budget.has_many_zones = True
-        if self._request.zones_may_drop_messages:
+        if self._request.policy.zones_may_drop_messages:
             budget.drops_messages |= has_backlogs or is_large or not self._model.counting
         if before == (budget.has_many_zones, budget.drops_messages):
             return False
@@ -395,14 +399,14 @@ class _ZoneCheck:
     def _report_progress(self) -> None:
         request = self._request
         fields = self._search.fields
-        if request.on_progress is not None:
+        if request.listener.on_progress is not None:
             seconds = request.deadline.elapsed
             rate = fields.transitions / (seconds - self._started)
             counts = self._stored, fields.transitions, self._search.depth, 0, self._space.memory, request.memory
             violated = tuple(
                 name for name, verdict in self.exact.verdicts.items() if verdict.outcome is Outcome.VIOLATED
             )
-            request.on_progress(Progress(request.title, *counts, rate, seconds, violated=violated, unit="zone"))
+            request.report_progress(Progress(request.title, *counts, rate, seconds, violated=violated, unit="zone"))
         request.deadline.attend()
 
     # The result.
@@ -425,7 +429,7 @@ class _ZoneCheck:
         """Return a clause that names the variables with the most values in a sample of locations, or an empty text."""
         space = self._space
         count = space.fields.count
-        if count < _SAMPLED_VALUES or self._request.is_follow_up:
+        if count < _SAMPLED_VALUES or self._request.question.is_follow_up:
             return ""
         numbers = range(0, count, count // _SAMPLED_VALUES)
         states = [space.system.decode(space.native.layout.unpack(space.state_of(number))) for number in numbers]

@@ -108,8 +108,8 @@ class ZoneFindings:
 
     def _report(self, verdict: Verdict) -> None:
         self.verdicts[verdict.property] = verdict
-        if self._request.on_verdict is not None:
-            self._request.on_verdict(verdict)
+        if self._request.listener.on_verdict is not None:
+            self._request.listener.on_verdict(verdict)
 
     def _violation(self, prop: Property, location: int) -> Verdict:
         """Return the verdict for a location that violates a state property, with a replayed run to it."""
@@ -147,7 +147,7 @@ class ZoneFindings:
         self.verdicts[NO_MODEL_ERROR.name] = builder.build(NO_MODEL_ERROR, Outcome.HOLDS)
 
         request = self._request
-        if request.asks_about_starvation and NO_STARVED_TIMEOUT.name not in request.properties:
+        if request.question.asks_about_starvation and NO_STARVED_TIMEOUT.name not in request.properties:
             with suppress(Undecided), self._limited():
                 self.verdicts[NO_STARVED_TIMEOUT.name] = runs.passing_of_time(builder)
         for prop in self._states:
@@ -177,10 +177,10 @@ class ZoneFindings:
             zones_per_run = _ZONES_PER_AUDIT * (4 if is_folded else 1)  # its runs are longer, and have long links
             count = AUDITS[min(self.search.fields.stored // zones_per_run, len(AUDITS) - 1)]
             audit_zones(self.search, walks.results(count))
-        if self._request.gaps is not None:
+        if self._request.tactics.gaps is not None:
             from conclave.engines.audit.gaps import audit_gaps
 
-            audit_gaps(self._space.native, self._request.gaps)
+            audit_gaps(self._space.native, self._request.tactics.gaps)
 
     def _record(self, prop: Property | TemporalProperty, decide: Callable[[], Verdict]) -> None:
         """Record the verdict of a property that has none yet. If zones do not decide it, add it to ``undecided``."""

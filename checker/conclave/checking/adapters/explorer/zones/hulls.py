@@ -89,7 +89,7 @@ class HullFindings(ZoneFindings):
     def are_enough(self) -> bool:
         """Return whether the exact search may end. It gets some more work if it may have a sharper answer."""
         needed = {*self._request.selection.names}
-        if self._request.asks_about_starvation:
+        if self._request.question.asks_about_starvation:
             needed.add(NO_STARVED_TIMEOUT.name)
         if self.runs is None or not needed <= self.verdicts.keys() | self._exact.verdicts.keys():
             return False
