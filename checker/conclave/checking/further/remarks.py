@@ -14,6 +14,7 @@ from conclave.checking.verdicts.credits import credits_of
 from conclave.language.data.types import OutOfRange
 from conclave.language.model import Model
 from conclave.language.timeouts.budget import has_timeouts
+from conclave.language.timers import bound_timers
 from conclave.semantics.compiler.access_log import CompiledSteps
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.assumptions import AssumptionKind
@@ -67,7 +68,8 @@ def _hints_on_chosen_bounds(result: Run) -> Iterator[str]:
 
 
 def _common_start(check: Check) -> Iterator[Assumed]:
-    if proofs := [proof for proof in check.proofs if rests_on_timing(proof)]:
+    proofs = [proof for proof in check.proofs if rests_on_timing(proof)]
+    if proofs and bound_timers(check.result.model):
         from conclave.checking.timing.common_start import assumed_start
 
         start = assumed_start(check.result.model)
