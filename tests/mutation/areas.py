@@ -17,7 +17,10 @@ class Area(NamedTuple):
 
 AREAS = {
     "hulls": Area(("checking/adapters/explorer/zones/hulls.py", "engines/zones/kernels_*.py::*_hull"), "hull"),
-    "phases": Area(("engines/zones/phases.py", "engines/zones/comparisons.py"), "phases|instant|skew|leases"),
+    "phases": Area(
+        ("engines/zones/phases.py", "engines/zones/comparisons.py", "semantics/compiler/time_forms.py"),
+        "phases|instant|skew|leases",
+    ),
     "drift": Area(
         (
             "checking/drift/budget.py",

@@ -8,7 +8,6 @@ the answer of each comparison of two readings. A comparison with a number gives 
 """
 
 import operator
-from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping
 from itertools import product
 from typing import NamedTuple
@@ -21,6 +20,7 @@ from conclave.engines.zones.undecided import UnsupportedTime
 from conclave.language.data.types import ORIGIN, Plain
 from conclave.language.instants import is_reading
 from conclave.language.timeouts.clock_binding import MAX_TICKS
+from conclave.semantics.compiler.time_forms import Sum, SumAnalysis, Sums
 from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, cells_in, postorder
 from conclave.semantics.transitions.substitution import with_args
 
@@ -58,17 +58,6 @@ class TimeCell(NamedTuple):
     position: Position | None = None
 
 
-class Sum(NamedTuple):
-    """The sum of some times, each a pair of a cell and its factor, and of an offset that is the same all phase long."""
-
-    times: tuple[tuple[int, int], ...]
-    offset: Expr
-
-
-Sums = dict[Sum, Expr]
-"""A number, by cases: the condition under which it equals each sum."""
-
-
 class Question(NamedTuple):
     """Whether ``cell`` - ``other`` <= ``limit``. Without another cell, it is a cut."""
 
@@ -77,10 +66,10 @@ class Question(NamedTuple):
     limit: int
 
 
-class Comparisons:
+class Comparisons(SumAnalysis[Expr]):
     """Rewrites expressions so that they have the same value for all times within a phase, and collects their questions.
 
-    presents: the cells of the clocks. They are among the times of a ``Sum``.
+    presents: the cells of the clocks. They are among the times of a ``Sum``, whose offset is constant in a phase.
     new_bit: declares the cell of an order bit.
     place: the rule or the predicate in hand, for the message of a refusal.
     is_closed: whether a new question comes too late.
@@ -99,7 +88,7 @@ class Comparisons:
         self._new_bit = new_bit
         self._max_bits = _MAX_BITS + _BITS_PER_PAIR * sum(not time.stops for time in times.values()) ** 2
         self._rewritten: dict[Expr, Expr] = {}
-        self._sums: dict[Expr, Sums] = {}
+        self._sums: dict[Expr, Sums[Expr]] = {}
         self._values: dict[Expr, set[int] | None] = {}
         self.cuts: dict[int, set[int]] = {cell: set() for cell in times}
         self.bits: dict[Question, Expr] = {}
@@ -117,11 +106,11 @@ class Comparisons:
         position = self.place.position_of_use(self._use) or declaration
         return UnsupportedTime(f"{self.place.name} {use.format(names)}", remedy, position)
 
-    def stored(self, one: Sum) -> tuple[tuple[int, int], ...]:
+    def stored(self, one: Sum[Expr]) -> tuple[tuple[int, int], ...]:
         """Return the times of a sum without the presents."""
         return tuple((cell, factor) for cell, factor in one.times if cell not in self.presents)
 
-    def require_storable(self, cell: int, one: Sum) -> None:
+    def require_storable(self, cell: int, one: Sum[Expr]) -> None:
         """Raise unless a time may be set to a sum: an instant to an instant or 0, plus a duration."""
         target = self._times[cell]
         is_instant = self._has_instants(one)
@@ -129,7 +118,7 @@ class Comparisons:
             raise self.refusal("mixes a Timer and an Instant in {}", [cell], _ONE_KIND)
         if target.stops:
             return
-        if one.times and (self._readings(one) != 1 or any(factor != 1 for _, factor in self.stored(one))):
+        if one.times and (one.weight != 1 or any(factor != 1 for _, factor in self.stored(one))):
             raise self.refusal("stores a difference, sum or multiple of {}", dict(one.times))
         shift = sum(self._times[source].zero for source, _ in self.stored(one)) - target.zero
         for offset in self._values_of(one.offset) or (one.offset.low, one.offset.high):
@@ -142,23 +131,19 @@ class Comparisons:
             remedy = "count in a larger unit; for an instant that never comes, use None in an Optional(Instant)"
             raise self.refusal(f"combines {{}} with a number beyond {MAX_TICKS}", cells, remedy)
 
-    def _has_instants(self, one: Sum) -> bool:
+    def _has_instants(self, one: Sum[Expr]) -> bool:
         kinds = {cell in self.presents or not self._times[cell].stops for cell, _ in one.times}
         if len(kinds) > 1:
             raise self.refusal("mixes a Timer and an Instant in {}", dict(one.times), _ONE_KIND)
         return any(kinds)
 
-    def _readings(self, one: Sum) -> int:
-        """Return how many instants a sum adds up: 0 for a duration, and 1 for an instant."""
-        return sum(factor for _, factor in one.times)
-
-    def _relative_answer(self, one: Sum, limit: int) -> Expr:
+    def _relative_answer(self, one: Sum[Expr], limit: int) -> Expr:
         """Return the condition that the times of a sum are at most ``limit``, with the presents at ``ORIGIN``."""
         if not self._has_instants(one):
             return self._answer(one.times, limit)
         stored = self.stored(one)
-        presents = self._readings(one) - sum(factor for _, factor in stored)
-        if not self._readings(one):
+        presents = one.weight - sum(factor for _, factor in stored)
+        if not one.weight:
             zeros = sum(factor * self._times[cell].zero for cell, factor in stored)
             self.require_duration(limit - zeros, dict(stored))
         elif stored and presents:
@@ -199,12 +184,11 @@ class Comparisons:
         """Return whether an expression is a part of any that has been rewritten."""
         return expr in self._rewritten
 
-    def sums(self, expr: Expr) -> Sums:
-        """Return the cases of a number."""
-        new = self.rewritten(expr)
-        return self._sums.get(expr) or {Sum((), new): self._terms.true}
+    def sums(self, number: Expr) -> Sums[Expr]:
+        new = self.rewritten(number)
+        return self._sums.get(number) or {Sum((), new): self._terms.true}
 
-    def offsets(self, one: Sum) -> list[int]:
+    def offsets(self, one: Sum[Expr]) -> list[int]:
         """Return the values that the offset of a sum may have."""
         values = self._values_of(one.offset)
         if values is None:
@@ -227,7 +211,7 @@ class Comparisons:
         """Return the condition ``left`` - ``right`` <= ``limit``, in terms of cuts and bits."""
         terms = self._terms
         cases = []
-        for one, condition in self._added(left, right, -1).items():
+        for one, condition in self.difference(left, right).items():
             if not one.times:
                 cases.append(terms.and_(condition, terms.le(one.offset, terms.int(limit))))
                 continue
@@ -241,7 +225,7 @@ class Comparisons:
         answer = self.at_most(left, right, -1 if comparison.op is Op.LT else 0)
         if comparison.op is Op.EQ:
             answer = self._terms.and_(answer, self.at_most(right, left, 0))
-        needs_bits = any(len(self.stored(one)) > 1 for one in self._added(left, right, -1))
+        needs_bits = any(len(self.stored(one)) > 1 for one in self.difference(left, right))
         return answer if needs_bits else with_new_args
 
     def _answer(self, times: tuple[tuple[int, int], ...], limit: int) -> Expr:
@@ -285,51 +269,25 @@ class Comparisons:
             raise self.refusal("compares {} in a way that no rule or property does", [question.cell], remedy)
         self.questions.append(question)
 
-    def _computed(self, expr: Expr) -> Sums:
+    def _computed(self, expr: Expr) -> Sums[Expr]:
         """Return the cases of an operation on times."""
-        terms = self._terms
-        first, *rest = expr.args
-        if expr.op is Op.NARROW:
-            return self.sums(first)
-        if expr.op in (Op.ADD, Op.SUB):
-            return self._added(first, rest[0], 1 if expr.op is Op.ADD else -1)
-        if expr.op is Op.MUL and rest[0].is_const:
-            return self._added(terms.int(0), first, rest[0].data)
-        if expr.op not in (Op.ITE, Op.PICK):
+        sums = self._linear_cases(expr)
+        if sums is None:
             raise self.refusal(_USES.get(expr.op, "stores or sends the value of") + " {}", self._times_in(expr.args))
+        return sums
 
-        choice = self.steady(first)
-        if expr.op is Op.ITE:
-            branches = [choice, terms.not_(choice)]
-        else:
-            branches = [terms.eq(choice, terms.int(k)) for k in range(len(rest))]
-        return self._merged(
-            (one, terms.and_(is_chosen, condition))
-            for is_chosen, item in zip(branches, rest, strict=True)
-            for one, condition in self.sums(item).items()
-        )
+    def _selector(self, choice: Expr) -> Expr:
+        return self.steady(choice.args[0])
 
-    def _added(self, left: Expr, right: Expr, factor: int) -> Sums:
-        """Return the cases of ``left`` + ``factor`` * ``right``."""
-        terms = self._terms
-        cases = []
-        for (one, if_one), (other, if_other) in product(self.sums(left).items(), self.sums(right).items()):
-            factors = Counter(dict(one.times))
-            factors.update({cell: factor * own for cell, own in other.times})
-            times = tuple(sorted((cell, total) for cell, total in factors.items() if total))
-            offset = terms.add(one.offset, terms.mul(other.offset, terms.int(factor)))
-            cases.append((Sum(times, offset), terms.and_(if_one, if_other)))
-        sums = self._merged(cases)
+    def _added(self, left: Expr, right: Expr, factor: int) -> Sums[Expr]:
+        sums = super()._added(left, right, factor)
         if len(sums) > _MAX_SUMS:
             raise self.refusal("computes too much with {}", cells_in([left, right]), _COMPARE_TWO)
         return sums
 
-    def _merged(self, cases: Iterable[tuple[Sum, Expr]]) -> Sums:
-        conditions = defaultdict(list)
-        for one, condition in cases:
-            if condition is not self._terms.false:
-                conditions[one].append(condition)
-        return {one: self._terms.or_(*alternatives) for one, alternatives in conditions.items()}
+    def _added_offsets(self, left: Expr, right: Expr, factor: int) -> Expr:
+        terms = self._terms
+        return terms.add(left, terms.mul(right, terms.int(factor)))
 
     def _times_in(self, numbers: Iterable[Expr]) -> set[int]:
         return {cell for number in numbers for one in self._sums.get(number, ()) for cell, _ in one.times}

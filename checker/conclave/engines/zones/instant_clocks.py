@@ -7,11 +7,12 @@ that it is compared with. A cell has one age, so it cannot serve as the ``START`
 from collections.abc import Callable, Collection, Iterator, Mapping
 
 from conclave.base.errors import ModelMistake
-from conclave.engines.zones.comparisons import Sums, TimeCell
+from conclave.engines.zones.comparisons import TimeCell
 from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.instants import is_reading
 from conclave.language.timeouts.stretching import fixed_rates
 from conclave.language.timeouts.timer_clocks import monotonic_clocks
+from conclave.semantics.compiler.time_forms import Sums
 from conclave.semantics.transitions.expr import Expr
 from conclave.semantics.transitions.system import TransitionSystem
 
@@ -46,7 +47,7 @@ class InstantRates:
             return self.flags[cell][clock]
         return self._terms.bool(self._rates.get(self._names.get(cell, "")) == self._rates[clock])
 
-    def updates(self, cell: int, new: Sums) -> Iterator[tuple[int, Expr]]:
+    def updates(self, cell: int, new: Sums[Expr]) -> Iterator[tuple[int, Expr]]:
         """Yield the updates of the flags of a cell that gets a new value."""
         terms = self._terms
         sources = [(source, condition) for one, condition in new.items() for source, _ in one.times]

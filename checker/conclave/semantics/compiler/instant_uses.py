@@ -68,7 +68,7 @@ class InstantUses:
         if is_conclave_file(node.at.file):
             return
         numbers = [*self._numbers(a), *self._numbers(b)]
-        forms = [form for number in numbers for form in self.forms.of(number) if form.times]
+        forms = [form for number in numbers for form in self.forms.sums(number) if form.times]
         is_sum = symbol in ("+", "-")
         if is_sum and len(numbers) == 2:
             self._note_sum(evaluator, symbol, (a, b), node)
@@ -108,7 +108,7 @@ class InstantUses:
         is_balanced = any(form.weight == 0 for form in forms)
         if is_balanced or self._terms.int(0) in numbers or self._may_be_from_zero(evaluator, numbers):
             return
-        if any(form.weight > 1 for number in numbers for form in self.forms.of(number)):
+        if any(form.weight > 1 for number in numbers for form in self.forms.sums(number)):
             raise _sum_mistake(node)
         remedy = "compare two instants, as in self.now(i) > START + 5000, or subtract one: self.now(i) - began > 5000"
         raise node.refuse(f"{node.text} compares an instant with a duration", remedy)
@@ -122,7 +122,7 @@ class InstantUses:
             if k in zeros:
                 self._stores.setdefault(leaf, node.position)
                 self._check_instant(evaluator, leaf, zeros[k], node)
-            elif forms := [form for form in self.forms.of(leaf) if form.times]:
+            elif forms := [form for form in self.forms.sums(leaf) if form.times]:
                 if any(form.weight != 1 for form in forms):
                     raise _difference_mistake(node)
                 problem = f"{node.text} stores an instant as a plain number"
@@ -131,7 +131,7 @@ class InstantUses:
                     raise self._postponed
 
     def _check_instant(self, evaluator: Evaluator, leaf: Expr, zero: int, node: Node) -> None:
-        forms = self.forms.of(leaf)
+        forms = self.forms.sums(leaf)
         for form in forms:
             factors = self._stored_factors(form)
             if factors not in ([], [1]):
@@ -223,10 +223,11 @@ class InstantUses:
         copies = defaultdict[int, list[_Copy]](list)
         for step in steps:
             for cell in sorted(step.own_updates.keys() & self.zeros.keys() - self.clocks):
-                for form in self.forms.of(step.own_updates[cell]):
-                    if len(form.times) == 1 and form.low == form.high:
+                for form in self.forms.sums(step.own_updates[cell]):
+                    low, high = form.offset
+                    if len(form.times) == 1 and low == high:
                         source, _ = form.times[0]
-                        copies[source].append(_Copy(cell, form.low + self.zeros[source] - self.zeros[cell], step))
+                        copies[source].append(_Copy(cell, low + self.zeros[source] - self.zeros[cell], step))
 
         for source, outgoing in copies.items():
             for copy in outgoing:

@@ -111,7 +111,7 @@ class Provenance:
         for step in self._steps:
             if not step.own_updates.keys().isdisjoint(watched):
                 new = step.own_updates.get(cell) or self._cells.read(cell, set())
-                for form, condition in self._uses.forms.of(new).items():
+                for form, condition in self._uses.forms.sums(new).items():
                     yield cell, step, form, condition
 
     def _stored(self, cell: int, step: Instance, form: Form, condition: Expr) -> Iterator[_Holding]:
