@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import operator
 import sys
-from collections.abc import Callable
 from dataclasses import dataclass
 from types import FrameType
 from typing import Any, NoReturn
@@ -17,6 +16,7 @@ from conclave.engines.counterexamples import confirm
 from conclave.language.data import data_types, types
 from conclave.language.data.lifted_bounds import Ceiling
 from conclave.semantics.interpreter import interpreter
+from conclave.semantics.interpreter.int_proxy import Comparison, IntProxy, first_change
 
 _BOOKKEEPERS = (confirm.__name__, interpreter.__name__)
 """The modules that may hash a plain value, to tell messages apart. A proof compares these itself."""
@@ -38,17 +38,13 @@ class Validity:
     rounds: int | None = None
 
 
-class Linear:
-    """It is no subclass of ``int``, whose value Python would read without asking, as in ``range(term)``."""
+class Linear(IntProxy):
+    """The number ``start + slope * k`` in round k."""
 
     def __init__(self, start: int, slope: int, validity: Validity) -> None:
         self.start = start
         self.slope = slope
         self._validity = validity
-
-    @property  # type: ignore[misc]
-    def __class__(self) -> Any:
-        return int
 
     def _new(self, start: int, slope: int) -> Any:
         return linear(start, slope, self._validity)
@@ -58,18 +54,6 @@ class Linear:
             raise MixedLines
         start, slope = coefficients(other)
         return self._new(self.start + start, self.slope + slope)
-
-    def __sub__(self, other: Any) -> Any:
-        return self + -other
-
-    def __rsub__(self, other: Any) -> Any:
-        return -self + other
-
-    def __neg__(self) -> Any:
-        return self * -1
-
-    def __abs__(self) -> Any:
-        return -self if self < 0 else self
 
     def __mul__(self, other: Any) -> Any:
         factor = _constant(other)
@@ -87,39 +71,16 @@ class Linear:
     def __mod__(self, other: Any) -> Any:
         return divmod(self, other)[1]
 
-    __radd__ = __add__
-    __rmul__ = __mul__
-
-    def _compare(self, relation: Callable[[int, int], bool], other: Any) -> bool:
+    def _compare(self, compare: Comparison, other: Any) -> bool:
         if type(other) is Ceiling:
-            return relation(0, other)
+            return compare(0, other)
+        if compare in (operator.eq, operator.ne) and not isinstance(other, int | float):
+            return compare is operator.ne
 
         gap, slope = coefficients(self - other)
-        answer = relation(gap, 0)
-        if slope:
-            crossing = -gap // slope
-            for k in (crossing, crossing + 1):
-                if k > 0 and relation(gap + slope * k, 0) != answer:
-                    self._validity.rounds = min(k, self._validity.rounds or k)
-        return answer
-
-    def __eq__(self, other: object) -> bool:
-        return isinstance(other, int | float) and self._compare(operator.eq, other)
-
-    def __lt__(self, other: Any) -> bool:
-        return self._compare(operator.lt, other)
-
-    def __le__(self, other: Any) -> bool:
-        return self._compare(operator.le, other)
-
-    def __gt__(self, other: Any) -> bool:
-        return self._compare(operator.gt, other)
-
-    def __ge__(self, other: Any) -> bool:
-        return self._compare(operator.ge, other)
-
-    def __bool__(self) -> bool:
-        return self != 0
+        if slope and (k := first_change(compare, gap, slope)):
+            self._validity.rounds = min(k, self._validity.rounds or k)
+        return compare(gap, 0)
 
     def __int__(self) -> int:
         """A type may ask for the rank of a number. That of a map's key is right for one round only."""

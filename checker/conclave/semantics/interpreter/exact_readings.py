@@ -6,9 +6,11 @@ notes the constraints under which it keeps its result. A model sees the whole un
 
 import operator
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any, NamedTuple
+
+from conclave.semantics.interpreter.int_proxy import Comparison, IntProxy, by_value
 
 NOW = sys.maxsize
 """As the tick of a reading: the present, which is later than any event."""
@@ -75,19 +77,7 @@ def exact_form(number: Any) -> Form:
     return number.form if type(number) is ExactReading else Form(number)
 
 
-def _comparison(compare: Callable[[Any, Any], bool]) -> Callable[..., bool]:
-    def method(reading: "ExactReading", other: Any) -> bool:
-        if not isinstance(other, int):
-            return compare(reading.value, other)
-        difference = reading - other
-        if difference.form.terms:
-            reading.noted.extend(_same_result(compare, difference.value, difference.form))
-        return compare(difference.value, 0)
-
-    return method
-
-
-def _same_result(compare: Callable[[Any, Any], bool], value: int, form: Form) -> Iterator[Constraint]:
+def _same_result(compare: Comparison, value: int, form: Form) -> Iterator[Constraint]:
     """Yield the constraints under which a number compares with 0 as its ``value`` in the run does."""
     _, slope = form.terms[-1]
     lateness = (form - value) * (1 if slope > 0 else -1)
@@ -101,16 +91,8 @@ def _same_result(compare: Callable[[Any, Any], bool], value: int, form: Form) ->
             yield at_least(lateness, (units + 1) * abs(slope))
 
 
-def _by_value(function: Callable[..., Any]) -> Callable[..., Any]:
-    """Note nothing. A link sorts its messages by value, and zones refuse a model that uses the value of a time."""
-    return lambda reading, *arguments: function(reading.value, *arguments)
-
-
-class ExactReading:
-    """A number that is ``value`` in the run, and exactly ``form``. Its comparisons append to ``noted``.
-
-    It only claims to be an ``int``, since Python would read the value of a subclass unnoticed.
-    """
+class ExactReading(IntProxy):
+    """A number that is ``value`` in the run, and exactly ``form``. Its comparisons append to ``noted``."""
 
     __slots__ = ("form", "noted", "value")
 
@@ -118,8 +100,6 @@ class ExactReading:
         self.value = value
         self.form = form
         self.noted = noted
-
-    __class__ = int  # type: ignore[assignment]
 
     def __add__(self, other: Any) -> Any:
         if not isinstance(other, int):
@@ -131,31 +111,19 @@ class ExactReading:
             return self.value * other
         return ExactReading(self.value * other, self.form * other, self.noted)
 
-    def __neg__(self) -> Any:
-        return self * -1
+    def _compare(self, compare: Comparison, other: Any) -> bool:
+        if not isinstance(other, int):
+            return compare(self.value, other)
+        difference = self - other
+        if difference.form.terms:
+            self.noted.extend(_same_result(compare, difference.value, difference.form))
+        return compare(difference.value, 0)
 
-    def __sub__(self, other: Any) -> Any:
-        return self + -other
+    def __index__(self) -> int:
+        """Note nothing. A link sorts its messages by value, and zones refuse a model that uses the value of a time."""
+        return int(self.value)
 
-    def __rsub__(self, other: Any) -> Any:
-        return -self + other
-
-    def __abs__(self) -> Any:
-        return -self if self < 0 else self
-
-    def __bool__(self) -> bool:
-        return self != 0
-
-    __radd__ = __add__
-    __rmul__ = __mul__
-    __lt__ = _comparison(operator.lt)
-    __le__ = _comparison(operator.le)
-    __gt__ = _comparison(operator.gt)
-    __ge__ = _comparison(operator.ge)
-    __eq__ = _comparison(operator.eq)
-    __ne__ = _comparison(operator.ne)
-    __index__ = _by_value(int)
-    __hash__ = _by_value(hash)
-    __repr__ = _by_value(repr)
-    __floordiv__ = _by_value(operator.floordiv)
-    __mod__ = _by_value(operator.mod)
+    __hash__ = by_value(hash)
+    __repr__ = by_value(repr)
+    __floordiv__ = by_value(operator.floordiv)
+    __mod__ = by_value(operator.mod)

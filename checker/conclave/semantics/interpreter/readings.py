@@ -6,13 +6,14 @@ Until the first of these, the code takes the same path. Nothing here relies on t
 """
 
 import operator
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from typing import Any
 
 from conclave.language.instants import clock_variables, map_instants, map_state
 from conclave.language.model import Model, State
 from conclave.language.timeouts.waits import own_timers
 from conclave.language.timers import AWAITS_START
+from conclave.semantics.interpreter.int_proxy import Comparison, IntProxy, by_value, first_change
 
 
 class Readings:
@@ -60,33 +61,8 @@ class ShiftedReadings(Readings):
         """Ignore it. A link sorts its messages by value, and a model that uses the value of an instant is refused."""
 
 
-def _comparison(compare: Callable[[Any, Any], bool]) -> Callable[..., bool]:
-    def method(reading: "_Reading", other: Any) -> bool:
-        if not isinstance(other, int):
-            return compare(reading.value if other is None else int(reading), other)
-        difference = reading - other
-        if type(difference) is not _Reading:
-            return compare(difference, 0)
-
-        result = compare(difference.value, 0)
-        before_zero = -difference.value // difference.slope
-        for ticks in (before_zero, before_zero + 1):  # only these can change the sign
-            if ticks > 0 and compare(difference.value + ticks * difference.slope, 0) != result:
-                reading.readings.note(ticks)
-        return result
-
-    return method
-
-
-def _by_value(function: Callable[..., Any]) -> Callable[..., Any]:
-    return lambda reading, *arguments: function(int(reading), *arguments)
-
-
-class _Reading:
-    """The number ``value`` + ``slope`` * t, after t further ticks.
-
-    It only claims to be an ``int``, since Python would read the value of a subclass unnoticed.
-    """
+class _Reading(IntProxy):
+    """The number ``value`` + ``slope`` * t, after t further ticks."""
 
     __slots__ = ("readings", "slope", "value")
 
@@ -94,8 +70,6 @@ class _Reading:
         self.value = value
         self.slope = slope
         self.readings = readings
-
-    __class__ = int  # type: ignore[assignment]
 
     def _with(self, value: int, slope: int) -> Any:
         return _Reading(value, slope, self.readings) if slope else value
@@ -112,30 +86,21 @@ class _Reading:
     def __mul__(self, other: Any) -> Any:
         return self._with(self.value * other, self.slope * other) if type(other) is int else int(self) * other
 
-    def __neg__(self) -> Any:
-        return self * -1
+    def _compare(self, compare: Comparison, other: Any) -> bool:
+        if type(other) is _Reading:
+            gap = self.value - other.value
+            slope = self.slope - other.slope
+        elif isinstance(other, int):
+            gap = self.value - other
+            slope = self.slope
+        else:
+            return compare(self.value if other is None else int(self), other)
 
-    def __sub__(self, other: Any) -> Any:
-        return self + -other
+        if slope and (ticks := first_change(compare, gap, slope)):
+            self.readings.note(ticks)
+        return compare(gap, 0)
 
-    def __rsub__(self, other: Any) -> Any:
-        return -self + other
-
-    def __abs__(self) -> Any:
-        return -self if self < 0 else self
-
-    def __bool__(self) -> bool:
-        return self != 0
-
-    __radd__ = __add__
-    __rmul__ = __mul__
-    __lt__ = _comparison(operator.lt)
-    __le__ = _comparison(operator.le)
-    __gt__ = _comparison(operator.gt)
-    __ge__ = _comparison(operator.ge)
-    __eq__ = _comparison(operator.eq)
-    __ne__ = _comparison(operator.ne)
-    __hash__ = _by_value(hash)
-    __repr__ = _by_value(repr)
-    __floordiv__ = _by_value(operator.floordiv)
-    __mod__ = _by_value(operator.mod)
+    __hash__ = by_value(hash)
+    __repr__ = by_value(repr)
+    __floordiv__ = by_value(operator.floordiv)
+    __mod__ = by_value(operator.mod)
