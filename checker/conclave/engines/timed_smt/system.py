@@ -49,7 +49,7 @@ class TimedSystem:
         self._numbers = {slot: number for number, slot in enumerate(self._slots)}
         self._settled = {cell: new for cell, new in automaton.clocks.settled.items() if cell not in system.constants}
         self._read_by_settling = {cell: cells_in([new]) | {cell} for cell, new in self._settled.items()}
-        self._read_by_slots = {slot: cells_in([slot.count, slot.kept]) for slot in self._slots}
+        self._read_by_slots = {slot: cells_in([slot.count, slot.kept, *slot.copies.values()]) for slot in self._slots}
 
         further = count(len(system.cells))
         self.is_tied = terms.cell(next(further), 0, 1, Sort.BOOL)
@@ -153,7 +153,10 @@ class TimedSystem:
             if not self._read_by_slots[slot].isdisjoint(updates):
                 kept = terms.number(marked(slot.kept))
                 for place, clock in enumerate(self._clocks_of(slot)):
-                    updates[clock.data] = self._age_after(move, slot, kept, place)
+                    age = self._age_after(move, slot, kept, place)
+                    for cell, is_copied in slot.copies.items():
+                        age = terms.ite(marked(is_copied), self._age_of_phase(cell), age)
+                    updates[clock.data] = age
 
         if self._clocks_of(outage):
             goes_on = terms.false if move.is_fault else terms.truth(outage.count)
@@ -179,13 +182,14 @@ class TimedSystem:
         if (behind := self._messages_behind(move)) is not None:
             last = terms.add(here, behind)
             age = terms.ite(terms.and_(terms.lt(last, kept), terms.lt(last, present)), clocks[place], age)
-        age = terms.ite(terms.and_(terms.truth(slot.count), terms.lt(here, kept)), age, terms.int(0))
+        return terms.ite(terms.and_(terms.truth(slot.count), terms.lt(here, kept)), age, terms.int(0))
 
-        for source in self.automaton.clocks.phases.values():
-            is_copied = terms.eq(kept, terms.int(-self._numbers[source]))
-            for clock in self._clocks_of(source):
-                age = terms.ite(terms.and_(is_copied, source.count), clock, age)
-        return age
+    def _age_of_phase(self, cell: int) -> Expr:
+        """Return the clock of the time in a cell, or 0 while it has none."""
+        terms = self.terms
+        slot = self.automaton.clocks.phases[cell]
+        clocks = self._clocks_of(slot)
+        return terms.ite(slot.count, clocks[0], terms.int(0)) if clocks else terms.int(0)
 
     def _messages_behind(self, move: Move) -> Expr | None:
         """Return how many messages follow the one that a move takes or doubles, or None if that is the head."""

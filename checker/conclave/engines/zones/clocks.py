@@ -29,12 +29,12 @@ class Slot:
     cell: the mark by which a symmetry finds the slot; None if it belongs to no node.
     count: how many clocks it has in a location.
     kept: right after a step, how many of the clocks are not reset. These are the youngest.
-        If it is -k, the slot copies the clock of slot k.
     l_bound: L, the highest c of a guard x >= c.
     invariant: U, the c of the invariant x <= c, also called the deadline; ``UNBOUNDED`` for a free clock.
     stops_time: whether the invariant forces a step of the model. If not, the clock can ripen.
     is_due: whether the slot makes the location urgent.
     ripened: the marks that replace the oldest clock.
+    copies: by the cell of a time, whether the last step has copied its clock into this slot. A copy overrides ``kept``.
     """
 
     cell: int | None
@@ -45,6 +45,7 @@ class Slot:
     stops_time: Expr
     is_due: Expr
     ripened: Mapping[int, Expr] = field(default_factory=dict)
+    copies: Mapping[int, Expr] = field(default_factory=dict)
 
     @property
     def description(self) -> tuple[Expr, ...]:

@@ -123,15 +123,12 @@ class Phases:
 
     # What the automaton asks.
 
-    def slots(self, first: int) -> dict[int, Slot]:
-        """Return a slot for each time. They get the numbers from ``first`` on."""
+    def slots(self) -> dict[int, Slot]:
+        """Return a slot for each time."""
         terms = self._terms
-        numbers = {cell: number for number, cell in enumerate(self.times, start=first)}
         slots = {}
         for cell, time in self.times.items():
-            kept = terms.number(terms.not_(self._resets[cell]))
-            for source, is_copied in self._copies[cell].items():
-                kept = terms.ite(is_copied, terms.int(-numbers[source]), kept)
+            kept = terms.not_(self._resets[cell])
             length = terms.sub(time.value, self._next_cut(cell))
             shortest, longest = self._in_real_time(length, time)
             for clock, has_its_rate in self.rates.flags.get(cell, {}).items():
@@ -140,7 +137,8 @@ class Phases:
             runs = self._has_clock(cell)
             if cell in self._holds:
                 runs = terms.and_(runs, terms.not_(self._values[self._holds[cell]]))
-            slots[cell] = Slot(cell, runs, kept, shortest, longest, terms.true, self.due[cell])
+            copies = self._copies[cell]
+            slots[cell] = Slot(cell, runs, kept, shortest, longest, terms.true, self.due[cell], copies=copies)
         return slots
 
     def _in_real_time(self, length: Expr, time: TimeCell) -> tuple[Expr, Expr]:

@@ -238,7 +238,7 @@ class ZoneSpace:
         clocks = self.automaton.clocks
         module = ModuleBuilder()
         self._add_function(module, "describe", description, {})
-        self._add_function(module, "settle", [slot.kept for slot in clocks.slots], clocks.settled)
+        self._add_function(module, "settle", _packed_origins(self.automaton), clocks.settled)
 
         identity, *others = self.renamings
         names = {element.generator: f"rename{k}" for k, element in enumerate(others, start=1)}
@@ -325,3 +325,21 @@ def _description(automaton: Automaton, covers_by_inclusion: bool = False) -> lis
     constants = dict.fromkeys(bound.ticks for move in automaton.moves for bound in automaton.guard_of(move))
     constants |= dict.fromkeys(_overtaken_lengths(automaton).values())
     return description + [ticks for ticks in constants if ticks not in description]
+
+
+def _packed_origins(automaton: Automaton) -> list[Expr]:
+    """Return what the kernel ``add_origins`` reads of each slot: ``Slot.kept``, or -k for a copy of slot k.
+
+    Slot 0 is that of the outage, which is never copied.
+    """
+    terms = automaton.system.terms
+    clocks = automaton.clocks
+    numbers = {slot: number for number, slot in enumerate(clocks.slots)}
+    origins = []
+    for slot in clocks.slots:
+        origin = slot.kept
+        for cell, is_copied in slot.copies.items():
+            source = numbers[clocks.phases[cell]]
+            origin = terms.ite(is_copied, terms.int(-source), terms.number(origin))
+        origins.append(origin)
+    return origins
