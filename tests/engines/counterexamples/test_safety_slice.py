@@ -218,6 +218,11 @@ def test_only_nodes_with_equal_values_are_folded():
     assert [one.text for one in findings if not one.is_detail] == ["node 0 waits; likewise node 2", "node 1 waits"]
 
 
+def test_a_folded_node_shows_its_step_if_that_differs():
+    entries = [Entry(f"node {node} votes", node=node, step=step) for node, step in enumerate([4, 4, 7])]
+    assert select_findings(entries)[0].text == "node 0 votes; likewise node 1 and node 2 (step 7)"
+
+
 def test_the_twelve_nearest_lines_are_shown_and_the_others_are_kept_as_details():
     findings = select_findings([waiting(0, term=k, line=k, rank=10 - k) for k in range(10)])
     assert [one.is_detail for one in findings] == [True] * 4 + [False] * 6

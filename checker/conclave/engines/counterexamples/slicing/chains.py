@@ -30,7 +30,7 @@ class Obstacle:
     starts_with_main: whether its first line matters most. Otherwise the last one does.
     is_notable: whether the links that lead to it count less, as for a timer or an ignored message.
     awaits_message: whether it only says that a handler gets no message.
-    subject, is_link: see ``Entry``.
+    subject, is_link, step: see ``Entry``.
     """
 
     text: str
@@ -43,6 +43,7 @@ class Obstacle:
     awaits_message: bool = False
     subject: Hashable = None
     is_link: bool = False
+    step: int = 0
 
     def entry(self, parent: Entry | None) -> Entry:
         rank = self.distance + (parent.rank if parent else 0)
@@ -51,7 +52,7 @@ class Obstacle:
         further_line = _FURTHER_LINE * (_NOTABLE_SHARE if self.is_notable else 1)
         penalties = {line: place * further_line for place, line in enumerate(by_weight)}
         is_link = self.is_link and parent is not None
-        return Entry(self.text, self.lines, rank, self.node, parent, penalties, self.subject, is_link)
+        return Entry(self.text, self.lines, rank, self.node, parent, penalties, self.subject, is_link, step=self.step)
 
 
 def follow_chains(

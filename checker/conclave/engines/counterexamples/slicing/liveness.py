@@ -111,7 +111,9 @@ class _LivenessSlice:
         recording = self._history.recorder.call(need.function, self._states[at], *need.arguments)
         lines = [self._wording.condition(branch, at) for branch in recording.branches]
         if need.arguments and len({reading for line in lines for reading in line.readings}) > 1:
-            yield Obstacle(f"{need} is {recording.result} {describe_state(at)}", lines, need.arguments[0], PAST)
+            yield Obstacle(
+                f"{need} is {recording.result} {describe_state(at)}", lines, need.arguments[0], PAST, step=at
+            )
 
     def _missed_goals(self) -> Iterator[tuple[Formula, dict[int, bool]]]:
         """Yield each goal that the period misses, and its truth in each state."""
@@ -165,12 +167,13 @@ class _LivenessSlice:
                 text = f"{need} becomes {after.result} in step {at}, {self._wording.trigger(at)}"
                 lines = [self._wording.condition(branch, at) for branch in after.branches]
                 earlier = [write for cell in cells for write in self._obstacles.last_change(cell, at, EVENT)]
-                yield Obstacle(text, lines, next(iter(need.arguments), None), 0, [*earlier, *aims])
+                yield Obstacle(text, lines, next(iter(need.arguments), None), 0, [*earlier, *aims], step=at)
 
     def _unwritten(self, aims: list[Aim | Obstacle]) -> list[Entry]:
         """Return the values that the goal reads, for a model in which no line could change them."""
         cells = dict.fromkeys(aim.cell for aim in aims if isinstance(aim, Aim) and aim.cell)
-        return [Entry(str(self._wording.cell(cell, self._period[-1])), []) for cell in cells]
+        readings = (self._wording.cell(cell, self._period[-1]) for cell in cells)
+        return [Entry(str(reading), step=reading.step or 0) for reading in readings]
 
 
 def _needs_of_election(model: Election) -> list[_Need]:

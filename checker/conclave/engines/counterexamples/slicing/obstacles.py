@@ -48,6 +48,7 @@ from conclave.engines.counterexamples.slicing.skipping import skipping_branch
 from conclave.engines.counterexamples.slicing.wording import Wording, is_trivial, reads_only_arguments, reads_state
 from conclave.language.data.types import Plain
 from conclave.language.data.values import to_view
+from conclave.language.faults.partial_sends import unsent
 from conclave.language.model import Rule, RuleAction, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Message, Step
@@ -84,9 +85,14 @@ class Obstacles:
 
         self._prevented: TraceStep | None = None
         self._before = ""
+        self._before_step = 0
         self._during = "at the end"
-        if len(self._period) > 1:
-            self._during = "in the loop" if first == self._trace.loop_start else f"from step {first + 1} on"
+        self._during_step = 0
+        if len(self._period) > 1 and first == self._trace.loop_start:
+            self._during = "in the loop"
+        elif len(self._period) > 1:
+            self._during = f"from step {first + 1} on"
+            self._during_step = first + 1
 
     def before(self, number: int) -> "Obstacles":
         """Return the obstacles to the effects that would have prevented a step."""
@@ -94,7 +100,9 @@ class Obstacles:
         earlier._period = range(number - 1, number)
         earlier._prevented = self._trace[number - 1]
         earlier._before = f" before step {number}"
+        earlier._before_step = number
         earlier._during = "then"
+        earlier._during_step = 0
         return earlier
 
     @property
@@ -116,7 +124,7 @@ class Obstacles:
                 tests = [one for one in tests if not self._is_for_others(one)] or tests
                 lines = [self._condition(one, step.number - 1, step.number) for one in tests[-1:]]
                 distance = CONDITION if step.number > self._period.start else REMOTE
-                yield Obstacle(f"{self._event(step)} without effect", lines, step.actor, distance)
+                yield Obstacle(f"{self._event(step)} without effect", lines, step.actor, distance, step=step.number)
 
     def of_last_steps(self) -> Iterator[Obstacle]:
         """Yield the conditions and loops in the last step of each live node. The missing line may belong there."""
@@ -125,7 +133,8 @@ class Obstacles:
             if actor in self._trace.nodes and not self._stays_down(actor):
                 branches = filter(reads_state, self._history.recording(step.number).branches)
                 lines = _without_repeats(self._condition(one, step.number - 1, step.number) for one in branches)
-                yield Obstacle(f"{self._event(step)}, the last of {self._events.name(actor)}", lines, actor, REMOTE)
+                text = f"{self._event(step)}, the last of {self._events.name(actor)}"
+                yield Obstacle(text, lines, actor, REMOTE, step=step.number)
 
     def of_disabled(self, is_wanted: Callable[[Step], bool]) -> Iterator[Obstacle]:
         """Yield the guards that disable some steps in the last state."""
@@ -149,7 +158,7 @@ class Obstacles:
             read = {reading.name for line in lines if not line.is_detail for reading in line.readings}
             is_plain = read <= {cell_name(self._model, cell)} and not lines[-1].readings
             is_link = is_plain and number <= self._period.start and not self._wording.is_reset(cell, at)
-            yield Obstacle(text, lines, step.actor, distance, self._occasion(step, write), is_link=is_link)
+            yield Obstacle(text, lines, step.actor, distance, self._occasion(step, write), is_link=is_link, step=number)
 
     def _occasion(self, step: TraceStep, effect: Effect) -> Iterator[Aim | Obstacle]:
         """Yield what has led to an unwanted effect: a message, a timer that nothing restarts, or earlier writes."""
@@ -174,9 +183,8 @@ class Obstacles:
         text = (
             f"{_name(step.rule, step.step)} sends {self._events.describe_content(send.message)} in step {step.number}"
         )
-        return Obstacle(
-            text, self._lines_of(send, step.number), step.actor, distance, self._premises(send, step.number)
-        )
+        lines = self._lines_of(send, step.number)
+        return Obstacle(text, lines, step.actor, distance, self._premises(send, step.number), step=step.number)
 
     def _lines_of(self, effect: Effect, number: int) -> list[DecidingLine]:
         """Return an effect after the conditions that it depends on. All but the nearest two are details."""
@@ -267,7 +275,9 @@ class Obstacles:
                 is_ignored = step.received is not None and _is_idle(recording)
                 cells = (value.cell for value in inputs_of(branch.deciding_values) if value.cell)
                 obstacle.is_notable = is_ignored or any(self._wording.is_from_fault(cell, number - 1) for cell in cells)
-                yield replace(obstacle, node=step.actor, distance=distance, further=further, subject=number)
+                yield replace(
+                    obstacle, node=step.actor, distance=distance, further=further, subject=number, step=number
+                )
         elif aim.cell is not None and isinstance(effects[-1], Write):
             yield from self._of_write(aim, aim.cell, effects[-1], step, distance)
         elif aim.handler is not None and isinstance(send := effects[-1], Send):
@@ -289,7 +299,9 @@ class Obstacles:
             last = next(filter(aim.is_target_of, reversed(self._history.recording(number).writes)), write)
             further = chain(self._content_origin(step, last.sources), self._premises(last, number))
             text = f"{self._event(step)}, and {change}"
-            yield Obstacle(text, self._lines_of(last, number), step.actor, distance, further, subject=number)
+            yield Obstacle(
+                text, self._lines_of(last, number), step.actor, distance, further, subject=number, step=number
+            )
         elif number > self._period.start:
             yield from self._undoing(aim, cell)
 
@@ -347,9 +359,8 @@ class Obstacles:
         actor = _actor(line.rule, step)
         could = f"{step} could {aim.action}{self._before}, but"
         if self._stays_down(actor):
-            yield Obstacle(
-                f"{could} {self._events.name(actor)} is down", node=actor, distance=REMOTE, subject=("down", actor)
-            )
+            text = f"{could} {self._events.name(actor)} is down"
+            yield Obstacle(text, node=actor, distance=REMOTE, subject=("down", actor), step=self._before_step)
             return
 
         recordings = {at: self._history.recorder.step(self._trace.states[at], step) for at in self._period}
@@ -363,22 +374,29 @@ class Obstacles:
                 is_forever = self._trace.loop_start is not None
                 fairness = ", and has no fairness" if is_forever and not line.rule.is_fair else ""
                 text = f"{could} is not taken {self._during}{fairness}"
-                yield Obstacle(text, [_unexecuted(line)], actor, CONDITION if is_forever else REMOTE, subject=str(step))
+                distance = CONDITION if is_forever else REMOTE
+                named = self._before_step or self._during_step
+                yield Obstacle(text, [_unexecuted(line)], actor, distance, subject=str(step), step=named)
             if (branch := skipping_branch(self._addressing, aim, line, recordings[enabled[-1]])) is not None:
                 text = (
                     f"if {step} runs {describe_state(enabled[-1])}, it {_omission(aim, line, recordings[enabled[-1]])}"
                 )
-                yield replace(self._stopped(text, branch, step, enabled[-1]), node=actor, distance=PAST)
+                yield replace(
+                    self._stopped(text, branch, step, enabled[-1]), node=actor, distance=PAST, step=enabled[-1]
+                )
         elif not guards:
             is_paused = self._events.is_paused(self._last_state, actor)
             reason = f"{self._events.name(actor)} is paused" if is_paused else "cannot be taken"
             when = self._during if self._prevented else "at the end"
-            yield Obstacle(f"{could} {reason} {when}", [_unexecuted(line)], actor, PAST, subject=str(step))
+            text = f"{could} {reason} {when}"
+            yield Obstacle(text, [_unexecuted(line)], actor, PAST, subject=str(step), step=self._before_step)
 
         latest = {_decision(guard): at for at, guard in guards.items()}
         for at in latest.values():
-            when = describe_state(at) if enabled or len(latest) > 1 else self._during
+            varies = bool(enabled) or len(latest) > 1
+            when = describe_state(at) if varies else self._during
             obstacle = self._stopped(f"{could} is disabled {when}", guards[at], step, at)
+            obstacle.step = self._before_step or (at if varies else self._during_step)
             yield replace(obstacle, node=actor, distance=REMOTE if is_trivial(guards[at]) else CONDITION)
 
     def _of_timer(self, could: str, timer: RuleTimer, actor: Plain) -> Iterator[Obstacle]:
@@ -396,7 +414,8 @@ class Obstacles:
             receipt = f", on {self._events.describe_receipt(step.received)}" if step.received else ""
             text = f"{progress}: {step.rule.method} restarts it in step {number}{receipt}"
             further = chain(self._sending(step), self._premises(effect, number))
-            yield Obstacle(text, self._lines_of(effect, number), actor, EVENT, further, is_notable=True)
+            lines = self._lines_of(effect, number)
+            yield Obstacle(text, lines, actor, EVENT, further, is_notable=True, step=self._before_step or number)
         if not restarts:
             since = f"step {oldest.number}" if oldest.number else "the start"
             lines = self._duration(timer, oldest.number)
@@ -404,7 +423,8 @@ class Obstacles:
                 note = "starts the timer" if isinstance(oldest.effect, Write) else ""
                 lines.append(replace(self._wording.effect(oldest.effect, oldest.number), note=note))
             text = f"{could} its timer has run for {oldest.waited} of {needed} since {since}"
-            yield Obstacle(text, lines, actor, starts_with_main=True, is_notable=True)
+            named = self._before_step or oldest.number
+            yield Obstacle(text, lines, actor, starts_with_main=True, is_notable=True, step=named)
 
     def _duration(self, timer: RuleTimer, at: int) -> list[DecidingLine]:
         """Return the declaration of a timeout, with the values from which a function computes its duration."""
@@ -452,7 +472,8 @@ class Obstacles:
         since = f" after step {last_receipt}" if last_receipt else ""
         text = f"{line.rule.method} could {aim.action}{self._before}, but {name} gets no {awaited}{since}"
         lines = [replace(_unexecuted(line), is_detail=True)]
-        yield Obstacle(text, lines, target, PAST if last_receipt else EVENT, [send], awaits_message=True)
+        named = self._before_step or last_receipt
+        yield Obstacle(text, lines, target, PAST if last_receipt else EVENT, [send], awaits_message=True, step=named)
 
     def _arrows(self) -> Iterator[Arrow]:
         """Yield the messages as they stand at the end of the period, but for one that the prevented step takes."""
@@ -483,7 +504,8 @@ class Obstacles:
             yield from self._of_message_in_transit(line, arrow)
         elif arrow.outcome is not MessageOutcome.RECEIVED:
             if self._would_reach(line, arrow.message, arrow.end - 1):
-                yield Obstacle(self._events.describe_loss(arrow), node=arrow.message.target)
+                named = 0 if self._trace[arrow.end - 1].rule.function is unsent else arrow.end
+                yield Obstacle(self._events.describe_loss(arrow), node=arrow.message.target, step=named)
         elif self._trace[arrow.end - 1].state is not None:
             yield from self._of_execution(aim, line, self._trace[arrow.end - 1])
 
@@ -510,7 +532,7 @@ class Obstacles:
             is_delivery = [a.value for a in step.arguments[:3]] == [message.target, message.source, message.content]
             if is_delivery and (guard := self._history.recorder.step(state, step).false_guard):
                 obstacle = self._stopped(obstacle.text, guard, step, self._period[-1])
-        yield replace(obstacle, node=message.target)
+        yield replace(obstacle, node=message.target, step=self._before_step if is_taken_later else 0)
 
 
 def _is_own_rule(rule: Rule) -> bool:

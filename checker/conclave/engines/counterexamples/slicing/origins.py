@@ -315,7 +315,7 @@ class Origins:
         return actor if actor in self.trace.nodes else None
 
     def _child(self, parent: Entry, text: str, number: int, distance: float) -> Entry:
-        return Entry(text, rank=parent.rank + distance, node=self.node_of(number), parent=parent)
+        return Entry(text, rank=parent.rank + distance, node=self.node_of(number), parent=parent, step=number)
 
     def _distance_to_sender(self, link: _Link) -> float:
         """The sender of a message that resets a value is near, since it has decided on that reset."""

@@ -44,7 +44,7 @@ def _latest_execution(file: str, pinned: list[DecidingLine], wording: Wording) -
         for line in _lines_in(file, number, wording):
             if all(line.position == other.position and line.result != other.result for other in pinned):
                 text = f"step {number} runs the model's own code, {wording.trigger(number)}"
-                return [Entry(text, [line], is_link=True, pinned=[line])]
+                return [Entry(text, [line], is_link=True, pinned=[line], step=number)]
         if thread_time() > until:
             break
     return []

@@ -119,17 +119,17 @@ class _Slice:
         written = list(dict.fromkeys(write.cell for write in self.history.recording(self.end).writes))
         allows = partial(prop.allows, self.model, self.trace[-1].before)
         for cell in [cell for cell in written if self._is_critical(cell, allows)] or written:
-            entry = Entry(self.origins.describe_write(cell, self.end))
+            entry = Entry(self.origins.describe_write(cell, self.end), step=self.end)
             self.origins.add(entry, *self.history.last_write(cell, self.end))
             number, write = self.wording.writer(cell, self.end - 1)
-            earlier = Entry(self.origins.describe_write(cell, number), rank=_FURTHER_CELL, parent=entry)
+            earlier = Entry(self.origins.describe_write(cell, number), rank=_FURTHER_CELL, parent=entry, step=number)
             self.origins.add(earlier, number, write, depth=1)
         return self._findings()
 
     def of_error(self, fault: ModelFault) -> tuple[Finding, ...]:
         number = len(self.trace)
         recording = self.history.recording(number)
-        entry = Entry(f"step {number} fails, {self.wording.trigger(number)}")
+        entry = Entry(f"step {number} fails, {self.wording.trigger(number)}", step=number)
         effects = [effect for effect in recording.effects if _contains(effect.site, fault.position)]
         tests = [branch for branch in recording.branches if branch.kind is not BranchKind.RESULT]
         failed = [test for test in tests if test.kind is BranchKind.ASSERTION and not test.result]
@@ -166,7 +166,7 @@ class _Slice:
     def _add_property(self, recording: Recording) -> None:
         """Add the lines of a predicate that the author has written, unless it only reads one value."""
         if len(self.wording.readings(recording.values, self.end)) > 1 and recording.branches:
-            entry = Entry(f"the property fails {describe_state(self.end)}", rank=_PROPERTY)
+            entry = Entry(f"the property fails {describe_state(self.end)}", rank=_PROPERTY, step=self.end)
             last = recording.branches[-1]
             self.origins.add_conditions(entry, [*last.controls, last], self.end, None)
             self.origins.entries.append(entry)
@@ -201,14 +201,14 @@ class _Slice:
             text = self.origins.describe_write(cell, number)
             if cell in others:
                 rank = _BESIDE_LEADERS * (len(headings) > 1) + _FURTHER_CELL * others.index(cell)
-                entry = Entry(text, rank=rank, node=self.origins.node_of(number))
+                entry = Entry(text, rank=rank, node=self.origins.node_of(number), step=number)
             elif (node := leaders[cell]) not in headings:
                 entry = headings[node] = self._leader_entry(node, cell, number)
                 steps[node] = number
             elif number and number == steps[node]:
                 entry = headings[node]
             elif number:
-                entry = Entry(text, rank=_FURTHER_CELL, node=node, parent=headings[node])
+                entry = Entry(text, rank=_FURTHER_CELL, node=node, parent=headings[node], step=number)
             else:
                 yield headings[node], cell, writer
                 continue
@@ -264,7 +264,7 @@ class _Slice:
         elif number:
             text += ", " + self.wording.trigger(number).replace(f"when {name} ", "when it ")
 
-        entry = Entry(text, node=node)
+        entry = Entry(text, node=node, step=since or number)
         recording = self._leadership(node)
         if len(self.wording.readings(recording.values, self.end)) > 1 or self.wording.counts_down(cell, self.end):
             is_timed = any(value.kind is ValueKind.CLOCK for value in inputs_of(recording.values))
@@ -278,7 +278,8 @@ class _Slice:
         number, write = self.history.last_assignment(cell, self.end)
         if number > written and write is not None:
             text = self.origins.describe_write(cell, number)
-            self.origins.add(Entry(text, [], parent.rank + _RENEWAL, parent.node, parent), number, write, depth=1)
+            entry = Entry(text, [], parent.rank + _RENEWAL, parent.node, parent, step=number)
+            self.origins.add(entry, number, write, depth=1)
 
     def _add_missing_changes(self, parent: Entry, write: Write, written: int) -> None:
         """Add what stops the changes to the cells on which a write has relied, if they have kept their values."""

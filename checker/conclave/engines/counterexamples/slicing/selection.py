@@ -26,6 +26,7 @@ _REPETITION = 1.0
 """Added to the rank of a line of source that is shown already, with other values."""
 
 _FURTHER_LINE = 0.1
+"""Added for each line that an entry shows already. It is far less than a link, so entries of like rank take turns."""
 
 _STEP = re.compile(r"step \d+")
 
@@ -42,6 +43,7 @@ class Entry:
     subject: a step or a node about which one entry is enough.
     is_link: whether it only leads to its children, which are then shown without it.
     pinned: lines that are shown whatever the rank, and without the parent.
+    step: the first step that the text names, or 0. An entry that is folded shows only its node and this step.
     """
 
     text: str
@@ -53,6 +55,7 @@ class Entry:
     subject: Hashable = None
     is_link: bool = False
     pinned: list[DecidingLine] = field(default_factory=list)
+    step: int = 0
 
 
 def select_findings(entries: Sequence[Entry]) -> tuple[Finding, ...]:
@@ -172,6 +175,7 @@ def _symmetric_groups(entries: Sequence[Entry]) -> dict[Entry, list[Entry]]:
 
 
 def _shape(entry: Entry) -> Hashable:
+    """Return what an entry prints, with its node and all steps masked. "Likewise" stands for these very words."""
     lines = [line for line in entry.lines if not line.is_detail]
     texts = [entry.text, *(str(part) for line in lines for part in (*line.readings, line.note))]
     if isinstance(entry.node, int):
@@ -186,7 +190,6 @@ def _likewise(group: list[Entry]) -> str:
     names = {}
     for entry in group:
         if entry.node != first.node and entry.text != first.text:
-            steps = _STEP.findall(entry.text)[:1]
-            when = "" if steps == _STEP.findall(first.text)[:1] else f" ({steps[0]})"
+            when = "" if entry.step == first.step else f" (step {entry.step})"
             names[entry.node] = f"node {entry.node}{when}"
     return f"; likewise {join_with_and(list(names.values()))}" if names else ""
