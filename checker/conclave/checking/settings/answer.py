@@ -9,6 +9,7 @@ from dataclasses import replace
 from fractions import Fraction
 
 from conclave.base.deadline import (
+    ENDINGS,
     Cause,
     Deadline,
     GaveUp,
@@ -62,8 +63,7 @@ _OUTCOMES = {
     Kind.MODEL_ERROR: Outcome.MODEL_ERROR,
     Kind.UNKNOWN: Outcome.UNKNOWN,
 }
-_EARLY_ENDS = (GaveUp, KeyboardInterrupt, MemoryError)
-_ENDINGS = {
+_REASONS = {
     Cause.TIME: "out of time; give more --seconds, or fewer or narrower ranges",
     Cause.MEMORY: "out of memory; give more --memory, or narrower ranges",
     Cause.INTERRUPT: "interrupted",
@@ -82,7 +82,7 @@ def safe_settings(request: Request, box: Box) -> SafeSettings:
                 settings_kernels()  # only the first use compiles them
             with _ending_at(deadline):
                 answer = _Answer(question)
-        except _EARLY_ENDS as problem:
+        except ENDINGS as problem:
             return _unopened(request, box, deadline.cause_of(problem), problem)
         return answer.find()
 
@@ -94,7 +94,7 @@ def _unopened(request: Request, box: Box, cause: Cause, problem: BaseException) 
     properties = tuple(request.properties)
     with suppress(CannotOpen):
         properties = invariants_of(request)
-    ending = "out of time; give more --seconds, or fewer nodes" if cause is Cause.TIME else _ENDINGS.get(cause, problem)
+    ending = "out of time; give more --seconds, or fewer nodes" if cause is Cause.TIME else _REASONS.get(cause, problem)
     return SafeSettings(
         model=request.name,
         parameters={name: text for name, text in shown_parameters(request.model).items() if name not in box},
@@ -143,7 +143,7 @@ class _Answer:
                 self._search()
                 self._stage = "confirming the result"
                 self._confirm(self._summarize(deadline), deadline)
-        except _EARLY_ENDS as problem:
+        except ENDINGS as problem:
             self._end_early(deadline.cause_of(problem), problem)
         return replace(self._result, shares=self._stated_shares())
 
@@ -162,16 +162,16 @@ class _Answer:
 
     def _end_early(self, cause: Cause, problem: BaseException) -> None:
         """Say why the work has ended, and add what is known without any further search."""
-        reason = f"while {self._stage or 'searching'}: {_ENDINGS.get(cause, problem)}"
+        reason = f"while {self._stage or 'searching'}: {_REASONS.get(cause, problem)}"
         self._result = replace(self._result, cause=cause, reason=reason)
         if self._summary is None and cause is Cause.INTERRUPT:
-            with suppress(*_EARLY_ENDS):
+            with suppress(*ENDINGS):
                 self._summarize(Deadline(_GRACE_SECONDS))
 
         if self._summary is None:
             first_run = tuple(self._cover.cubes_of(Kind.UNSAFE)[:1])
             self._add_bugs(Summary(Condition.outside([()]), first_run, is_exact=False), {})
-        elif self._result.clauses is None and cause in _ENDINGS and self._cover.of_kind(Kind.SAFE):
+        elif self._result.clauses is None and cause in _REASONS and self._cover.of_kind(Kind.SAFE):
             formula = " and ".join(conjuncts(self._clauses(self._summary.safe)))
             where = f"if {formula}" if formula else "in the whole box"
             note = f"unconfirmed, since spot checks are missing: within its limits, the search finds no bug {where}"
@@ -205,7 +205,7 @@ class _Answer:
         if summary.is_exact:
             try:
                 self._add_bugs(summary, checks.confirm_borders(replace(summary, safe=safe)))
-            except _EARLY_ENDS:
+            except ENDINGS:
                 if checks.proved is not None:  # that is as much as an unfinished cover has
                     self._add_formula(summary.safe, checks.proved, len(checks.results))
                 raise
@@ -245,7 +245,7 @@ class _Answer:
 
     def _add_reason(self) -> None:
         cause = self._cover.ending or Cause.INCONCLUSIVE
-        reasons = [*self._oracle.obstacles[:1], _ENDINGS.get(cause)]
+        reasons = [*self._oracle.obstacles[:1], _REASONS.get(cause)]
         if cause is Cause.TIME and self._oracle.parametric.default_stall is not None:
             reasons.append("the default stall is long, so try slow_links=0, or a short range for longest_stall")
         if self._cover.of_kind(Kind.MODEL_ERROR):

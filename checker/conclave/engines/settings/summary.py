@@ -105,6 +105,13 @@ def _large_cubes(cover: Cover, kind: Kind, patience: float) -> list[Cube]:
     def gain(cube: Cube) -> int:
         return (sample.inside(cube) & ~sample.inside_any(cubes)).bit_count()
 
+    def gain_for_length(cube: Cube) -> float:
+        # A cube may miss the whole sample. One extra setting lets the length decide between such cubes.
+        settings = gain(cube) + 1
+        # A cube as such costs three faces, so a second face pays if it adds a quarter to the gain.
+        length = len(cube) + 3
+        return settings / length
+
     def urgency(part: Part) -> tuple[bool, int]:
         has_start = cover.start is not None and cover.start in part.region
         return has_start and not cubes, gain(cover.cubes[part])
@@ -118,7 +125,7 @@ def _large_cubes(cover: Cover, kind: Kind, patience: float) -> list[Cube]:
         with _optional(deadline):
             for order in (cover.cubes[seed], faces, weakest_first):
                 choices.append(fewest_faces(list(filter(seed.region.implies, order)), is_decided))
-        best = max(choices, key=lambda cube: (gain(cube) + 1) / (len(cube) + 3))
+        best = max(choices, key=gain_for_length)
         if cubes and gain(best) <= _MIN_GAIN * decided.bit_count():
             break
         cubes = [cube for cube in cubes if not _is_within(cover, cube, best)]
