@@ -41,7 +41,7 @@ AREAS = {
         "tiles|/settings/|/test_settings",
     ),
     "timed_smt": Area(("engines/timed_smt/*.py",), "timed_smt|certificate"),
-    "decision": Area(("checking/decision.py",), "decision"),
+    "decision": Area(("checking/decision.py", "checking/claims.py", "checking/asking/ladder.py"), "decision|stand_ins"),
 }
 
 TESTS = (
@@ -53,5 +53,6 @@ TESTS = (
     "tests/checking/beyond",
     "tests/checking/certificates/test_zones.py",
     "tests/checking/test_decision.py",
+    "tests/checking/test_stand_ins.py",
     "tests/command/test_settings.py",
 )

@@ -11,6 +11,7 @@ from conclave import (
     atom,
     check,
     invariant,
+    leads_to,
     reachable,
     rule,
     temporal,
@@ -134,3 +135,37 @@ def test_the_explorer_tells_that_the_proof_of_another_engine_is_vacuous():
             return i == 0 and self.is_elected
 
     assert marks(Unanimous, "recovery", engine="induction", crashes=1) == "○"
+
+
+class Lapsing(Election):
+    """A lease is renewed 1% before it lapses. That is always in time if one clock measures both."""
+
+    n = Param(2)
+    watcher = Param(0)
+    is_renewed = Var(bool)
+    is_lapsed = Var(bool)
+
+    @timeout(i=Election.Node, after=99)
+    def renew(self, i):
+        when(i == 0 and not self.is_renewed)
+        self.is_renewed = True
+
+    @timeout(i=Election.Node, after=100)
+    def lapse(self, i):
+        when(i == self.watcher and not self.is_renewed)
+        self.is_lapsed = True
+
+    def is_leader(self, i):
+        return i == 0 and self.is_renewed
+
+    @temporal
+    def is_repaired(self):
+        return leads_to(atom(lambda m: m.is_lapsed, "lapsed"), atom(lambda m: m.is_renewed, "renewed"))
+
+
+def test_only_real_rates_show_that_a_proof_is_not_vacuous():
+    assert [marks(Lapsing, "is repaired", drift_rate="5%", watcher=node) for node in (0, 1)] == ["○", "✓"]
+
+
+def test_only_real_steps_of_drift_show_that_a_proof_is_not_vacuous(low_thresholds):
+    assert [marks(Lapsing, "is repaired", drift=2, watcher=node) for node in (0, 1)] == ["○", "✓"]

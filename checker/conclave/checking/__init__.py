@@ -15,6 +15,8 @@ Start with ``decision.py``, which says what ✓ and ◐ need, and ``plan.py``, w
 5. After *violated*, ``shrinking/`` rids the run of needless faults and steps, and ``saved/`` writes it to a file, or
    replays such a file in a changed model. ``advice/`` suggests what to change, and tries it.
 
+Any step may search a *stand-in* for the model (``asking/ladder.py``). ``claims.py`` says what a verdict about it
+claims, and ``decision.py`` which of these claims carry over.
 If clocks drift, ``drift/`` takes several copies of the model through steps 2 to 4.
 ``settings/`` finds the safe durations of a model as a formula.
 ``cross_check.py`` holds engines against each other, and ``verify_certificate.py`` checks a stored proof.

@@ -66,7 +66,8 @@ UNBOUNDED_COPY_SHARE = 0.2
 UNBOUNDED_COPY_FACTOR_IF_UNKNOWN = 10
 """Only the copy can decide what the horizon leaves unknown, so it may then have twice the states of the model."""
 SATURATION_STATES = 300_000
-"""A search that follows the first may have this many, or four times as many as that."""
+SATURATION_FACTOR = 4
+"""A search that follows the first may have that many states, or so many times those of the first."""
 AFFORDABLE_STATES = 20_000_000
 AFFORDABLE_ZONES = 500_000
 AFFORDABLE_DEPTH = 100_000

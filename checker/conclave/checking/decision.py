@@ -9,6 +9,9 @@ Work beyond a limit may refute with a replayed run, prove, or widen the scope of
 
 Both marks name what the questions have assumed. A witness for ``@reachable`` is a run, and needs none of this.
 No artificial limit gives a ✗: if one may have cut off the run that a property needs, that property is *unknown*.
+
+Most searches are of a *stand-in*, which has more runs than the model, fewer, or the same. ``carries_of`` says what
+carries over from each.
 """
 
 from collections.abc import Iterable
@@ -28,19 +31,22 @@ from conclave.checking.evidence import (
     Guarded,
     HoldsToHorizon,
     LookedBeyond,
+    OfStandIn,
     Ran,
+    Relation,
     SkippedNearTies,
+    StandIn,
     Unreached,
     Vacuous,
     Weaker,
     Widened,
-    WidenedByDrift,
 )
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.covering import withdraw_uncovered
 from conclave.semantics.results.limits import Limit
 from conclave.semantics.results.missing_run import stop_for_missing_run
 from conclave.semantics.results.notes import NeverEnabledNote
+from conclave.semantics.results.outage import Failover
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 
@@ -79,6 +85,10 @@ def _with_evidence(result: Run, evidence: Evidence) -> Run:
         case Widened(proof, factor, is_demanded) if not has_run(known := result.verdict(proof.property)):
             first = known if known.narrower is None else known.narrower
             return result.with_proof(replace(proof, widening=factor, narrower=None if is_demanded else first))
+        case OfStandIn(verdict=found) if all(verdict.property != found.property for verdict in result.verdicts):
+            return replace(result, verdicts=(*result.verdicts, carried(evidence)))
+        case OfStandIn(verdict=found):
+            return result.with_proof(_with_stand_in(result.verdict(found.property), evidence))
         case CoveredBy(found):
             own = {verdict.property: verdict for verdict in result.verdicts}
             verdicts = tuple(own[verdict.property] for verdict in found.verdicts if verdict.property in own)
@@ -131,21 +141,99 @@ def _revised(verdict: Verdict, evidence: Evidence) -> Verdict:
             return replace(verdict, failover=failover)
         case Limit() if evidence not in verdict.limits:
             return verdict.with_limit(evidence)
-        case WidenedByDrift():
-            return _for_real_clocks(verdict, evidence)
     return verdict
 
 
-def _for_real_clocks(verdict: Verdict, widened: WidenedByDrift) -> Verdict:
-    """Keep what a verdict says about all runs, and take back whatever says that a run exists."""
-    is_existential = verdict.property in widened.existential
-    if has_run(verdict):
-        return verdict.as_unknown(widened.border, keeps_trace=False)
-    if verdict.outcome is Outcome.UNKNOWN:
-        holding = tuple(answer for answer in verdict.weaker if answer.holds and not is_existential)
-        return replace(verdict, trace=None, is_hint=False, weaker=holding)
-    # Zones prove such a formula by claims about all runs; see ``adapters/explorer/zones/hulls.py``.
-    if is_existential and not (verdict.is_proof and verdict.extent.unit == "zone"):
-        return verdict.as_unknown(widened.existential[verdict.property])
-    narrower = None if verdict.narrower is None else _for_real_clocks(verdict.narrower, widened)
-    return replace(verdict, failover=verdict.failover and verdict.failover.as_upper_bound(), narrower=narrower)
+# Stand-ins.
+
+
+def carries_of(stand_in: StandIn) -> Carries:
+    """Return the claims about a stand-in that are true of the model."""
+    if stand_in.names_limit:
+        return ~Carries.NOTHING
+    match stand_in.relation:
+        case Relation.MORE_RUNS:  # what all runs do
+            return Carries.PROOFS | Carries.UPPER_BOUNDS | stand_in.confirms
+        case Relation.FEWER_RUNS:  # what some run does
+            return Carries.RUNS | Carries.NON_VACUITY | Carries.LOWER_BOUNDS | stand_in.confirms
+        case Relation.SAME_RUNS:
+            return ~Carries.NOTHING
+
+
+def carried(evidence: OfStandIn) -> Verdict:
+    """Return what a verdict about a stand-in says of the model."""
+    stand_in, verdict, claims, _ = evidence
+    carries = carries_of(stand_in)
+    missing = claims & ~carries
+    if carries == ~Carries.NOTHING:
+        return verdict
+    if not verdict.is_final or Carries.DOUBTS in missing:
+        verdict = replace(verdict, weaker=tuple(one for one in verdict.weaker if one.holds and not missing))
+        return verdict if Carries.DOUBTS in carries else replace(verdict, trace=None, is_hint=False)
+    if missing & ~Carries.NON_VACUITY:
+        return verdict.as_unknown(stand_in.explain(verdict, missing), keeps_trace=False)
+    return replace(
+        verdict,
+        may_be_vacuous=Carries.NON_VACUITY in missing,
+        failover=_carried_time(verdict.failover, carries),
+        narrower=None if verdict.narrower is None else carried(evidence._replace(verdict=verdict.narrower)),
+    )
+
+
+def carried_result(found: Run, evidence: Iterable[OfStandIn]) -> Run:
+    """Return the first verdicts of a check that begins with a stand-in."""
+    return replace(found, verdicts=tuple(map(carried, evidence)))
+
+
+def extends(wider: Verdict, known: Verdict) -> bool:
+    """Return whether a proof for more runs replaces a known one. What is vacuous within a limit keeps its name."""
+    return not known.vacuous or bool(wider.vacuous)
+
+
+def _carried_time(failover: Failover | None, carries: Carries) -> Failover | None:
+    if failover is None or Carries.UPPER_BOUNDS | Carries.LOWER_BOUNDS in carries:
+        return failover
+    return failover.as_upper_bound() if Carries.UPPER_BOUNDS in carries else failover.as_lower_bound()
+
+
+def _with_stand_in(known: Verdict, evidence: OfStandIn) -> Verdict:
+    """Return what is known of a property after one more stand-in."""
+    answer = carried(evidence)
+    found = evidence.verdict
+    if has_run(known):
+        return known
+    if known.is_proof and found.is_proof and not (found.vacuous and evidence.has_last_word):
+        if Carries.NON_VACUITY in carries_of(evidence.stand_in):
+            return _with_real_runs(known, found, evidence.stand_in)
+        return _extended(known, answer) if answer.is_proof and extends(answer, known) else known
+    is_better = has_run(answer) or (answer.is_final and not known.is_proof)
+    return answer if is_better or evidence.has_last_word else known
+
+
+def _with_real_runs(proof: Verdict, real: Verdict, stand_in: StandIn) -> Verdict:
+    """Add to a proof what only real runs show: whether they put it to the test, and how long they lack a leader."""
+    if proof.narrower is not None:
+        proof = replace(proof, narrower=_with_real_runs(proof.narrower, real, stand_in))
+    if proof.failover is None and proof.engine == real.engine:
+        proof = replace(proof, failover=_carried_time(real.failover, carries_of(stand_in)))
+    if not proof.may_be_vacuous or real.may_be_vacuous:
+        return proof
+    if not real.vacuous or stand_in.relation is Relation.SAME_RUNS:
+        return replace(proof, vacuous=real.vacuous, is_leaderless=real.is_leaderless, may_be_vacuous=bool(real.vacuous))
+    if stand_in.scope:
+        return replace(proof, vacuous=f"{real.vacuous}, {stand_in.scope}", is_leaderless=real.is_leaderless)
+    return proof
+
+
+def _extended(known: Verdict, wider: Verdict) -> Verdict:
+    """Return a proof for more runs, with what the real runs of the known one show."""
+    return replace(wider, may_be_vacuous=known.may_be_vacuous, failover=_below(wider.failover, known.failover))
+
+
+def _below(upper: Failover | None, known: Failover | None) -> Failover | None:
+    """Return a time for more runs. The known one stays exact if it attains their upper bound."""
+    if known is None or known.time is None or (upper is not None and upper.time == known.time):
+        return known
+    if known.is_upper_bound:
+        return None if upper is None else replace(known, time=upper.time)
+    return known.as_lower_bound()

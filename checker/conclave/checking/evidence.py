@@ -1,9 +1,15 @@
-"""What the questions of a check find out. ``decision.py`` says what follows from it."""
+"""What the questions of a check find out. ``decision.py`` says what follows from it.
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from enum import Flag, auto
+Each kind of evidence is a small value. One about a changed model says what carries over from it: a further question
+states that as ``Carries``, and a ``StandIn`` declares its ``Relation`` to the model.
+"""
+
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from enum import Enum, Flag, auto
 from typing import TYPE_CHECKING, NamedTuple
 
+from conclave.base.deadline import Cause
 from conclave.language.model import Model
 from conclave.semantics.results.assumptions import Assumption
 from conclave.semantics.results.coverage import UnreachedLines
@@ -27,6 +33,66 @@ class Carries(Flag):
     """The variant has each run of the model."""
     DOUBTS = auto()
     """An *unknown* whose run shows why the property cannot be decided."""
+    NON_VACUITY = auto()
+    """Some run puts a proved property to the test."""
+    CTL = auto()
+    """Which runs can follow a state. More runs may change that, and so may fewer."""
+    PROBABILITY = auto()
+    """Whether chance can force a run out of a loop."""
+    TIES = auto()
+    """Whether chance can stop the ties of random timeouts."""
+    UPPER_BOUNDS = auto()
+    """No run is without a leader for longer."""
+    LOWER_BOUNDS = auto()
+    """Some run is without a leader for so long."""
+
+
+REPLAYED = Carries.RUNS | Carries.DOUBTS | Carries.LOWER_BOUNDS
+"""What a search confirms by replaying each of its runs in the model."""
+
+
+class Relation(Enum):
+    """The runs of a stand-in, compared with those of the model."""
+
+    MORE_RUNS = auto()
+    FEWER_RUNS = auto()
+    SAME_RUNS = auto()
+
+
+def _inconclusive(verdict: Verdict, missing: Carries) -> Stop:
+    return Stop(Cause.INCONCLUSIVE, "only a search with other runs than the model's has an answer")
+
+
+@dataclass(frozen=True)
+class StandIn:
+    """What is searched in place of the model. ``decision.py`` derives from its ``relation`` what carries over."""
+
+    relation: Relation
+    confirms: Carries = Carries.NOTHING
+    """What carries over besides. The declaration says why."""
+    names_limit: bool = False
+    """Whether each verdict names the limit that leaves out runs, and so is true as it stands."""
+    scope: str = ""
+    """The words after "is vacuous" for a stand-in with fewer runs. Without any, it shows only non-vacuity."""
+    explain: Callable[[Verdict, Carries], Stop] = _inconclusive
+    """Says why a verdict is unknown for the model, given its claims that do not carry over."""
+    is_exact: Callable[[Run], bool] = lambda found: False
+    """Tells whether a search has neither added nor left out any run after all."""
+
+    def as_searched(self, found: Run) -> "StandIn":
+        return replace(self, relation=Relation.SAME_RUNS) if self.is_exact(found) else self
+
+
+class OfStandIn(NamedTuple):
+    """A verdict about a stand-in, with its ``claims`` (``claims.py``).
+
+    has_last_word: it replaces an open verdict even if it is no answer.
+    """
+
+    stand_in: StandIn
+    verdict: Verdict
+    claims: Carries
+    has_last_word: bool = False
 
 
 class Answer(NamedTuple):
@@ -104,16 +170,6 @@ class Unreached(NamedTuple):
     lines: tuple[UnreachedLines, ...]
 
 
-class WidenedByDrift(NamedTuple):
-    """The verdicts are about widened durations, whose runs become the unknown ``border``.
-
-    existential: the properties whose proofs may need some run to exist, each with the unknown that it then becomes.
-    """
-
-    border: Stop
-    existential: Mapping[str, Stop]
-
-
 class Figure(NamedTuple):
     """Replaces the known time without a leader."""
 
@@ -167,7 +223,7 @@ Evidence = (
     | CutShort
     | Limit
     | Figure
-    | WidenedByDrift
+    | OfStandIn
     | str
 )
 """A ``Limit`` applies to all verdicts, and a string is a note."""

@@ -8,6 +8,7 @@ from conclave.base.errors import ModelMistake
 from conclave.checking import budgets
 from conclave.checking.asking.follow_up import follow_up
 from conclave.checking.beyond.unbounded_copy import unbounded_copy
+from conclave.checking.decision import extends
 from conclave.checking.evidence import (
     Evidence,
     Figure,
@@ -113,10 +114,7 @@ def unbounded_evidence(result: Run, names: Collection[str], found: Unbounded) ->
             yield Guarded(verdict.property, answer.safeguards)
 
     timing = early_timeouts_suffix(result.model)
-    # What is vacuous only up to the horizon keeps the name of that bound.
-    agreeing = {verdict.property for verdict in result.verdicts if not verdict.vacuous}
-    agreeing |= {answer.property for _, answer in answers if answer.vacuous}
-    proved = [name for name in found.proved if name in names and name in agreeing]
+    proved = [one.property for known, one in answers if one.property in found.proved and extends(one, known)]
     if proved and found.run is not None:
         yield Ran(found.run)
         yield DetailNote(f"{', '.join(proved)}: proved beyond the horizon, too, with saturated gaps{timing}")

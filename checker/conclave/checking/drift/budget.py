@@ -1,6 +1,6 @@
 """Checks a model with ``drift`` and long durations by zones, and leaves to ticks what these do not decide."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from fractions import Fraction
 from functools import partial
 from itertools import islice
@@ -11,11 +11,11 @@ from conclave.base.exact import as_fraction
 from conclave.base.thresholds import threshold
 from conclave.checking import budgets
 from conclave.checking.asking.follow_up import Ask
-from conclave.checking.decision import decide
+from conclave.checking.asking.ladder import Rung, is_open
 from conclave.checking.drift.candidates import lateness
 from conclave.checking.drift.retiming import with_drift_steps
 from conclave.checking.drift.searches import DriftSearches, with_clocks
-from conclave.checking.evidence import if_cut_short
+from conclave.checking.evidence import Relation, StandIn
 from conclave.checking.time_method import time_method
 from conclave.language.classes.referenced_names import is_mentioned, names_in_user_code
 from conclave.language.data.variant import DRIFT_RULES, ClockSetting
@@ -26,14 +26,16 @@ from conclave.language.timers import bound_timers
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.outage import TIME_LIMIT
-from conclave.semantics.results.verdict import Outcome, Run, Stop
+from conclave.semantics.results.verdict import Run, Stop, Verdict
 from conclave.semantics.traces.trace import Trace
 
+_TICKS = StandIn(Relation.SAME_RUNS)
 _WIDENED = ClockSetting(replaces_drift=True)
 _HALVED = ClockSetting(replaces_drift=True, halves_drift=True)
 _EXACT = ClockSetting(rates=(), replaces_drift=True)
 _OF_DRIFT = (*DRIFT_RULES, "spend_drift", "drifted", "drift_left")
 _MAX_CANDIDATES = 8
+"""Each costs a compilation. So many cover exact clocks, and a fast and a slow one for the three longest timeouts."""
 _FEW_TICKS = 200
 """If no duration has more, single ticks get the first try: they give shortest runs, and an exact failover time."""
 
@@ -71,49 +73,38 @@ def check_with_budget(request: Request, engine: str, check: Ask) -> Run:
     """Return the verdicts of a model that ``can_widen``. ``check`` takes a copy to its final verdicts."""
     model = request.model
     if max(timing_of(model).waits.values()) <= threshold(_FEW_TICKS, low=0) and not request.policy.prefers_zones:
-        brief = request.with_question(is_single=False).with_tactics(
-            max_states=request.tactics.max_states or budgets.DRIFT_TICKS_STATES
-        )
-        by_ticks = check(brief, EXPLORER)
-        if not _undecided(by_ticks) or by_ticks.is_complete or by_ticks.interrupted:
+        by_ticks = check(_limited(request, budgets.DRIFT_TICKS_STATES), EXPLORER)
+        if not any(map(is_open, by_ticks.verdicts)) or by_ticks.is_complete or by_ticks.interrupted:
             return by_ticks
 
-    searches = DriftSearches(request, engine, check, with_clocks(model, _WIDENED), _BORDER)
-    confirm = partial(with_drift_steps, model)
-    for suspect in searches.suspects:
-        searches.accept_if_confirmed(suspect, confirm)
+    searches = DriftSearches(request, engine, check)
+    return searches.climb(_rungs(request, searches, partial(_search_ticks, engine, check)))
 
-    invariants = {prop.name for prop in request.selection.states} - {TIME_LIMIT}
-    names = [suspect.property for suspect in searches.suspects if suspect.property in invariants]
-    if names and not searches.result.interrupted:
-        halved = DriftSearches(_about(request, names), engine, check, with_clocks(model, _HALVED), _BORDER)
-        searches.result = _with_answers(searches.result, halved.result)
-        for suspect in halved.suspects:
-            searches.accept_if_confirmed(suspect, confirm)
 
+def _rungs(request: Request, searches: DriftSearches, search_ticks: Callable[[Request], Run]) -> Iterator[Rung]:
+    model = request.model
+    retime = partial(with_drift_steps, model)
+    yield searches.widened(with_clocks(model, _WIDENED), _BORDER, retime)
+
+    if searches.suspects:
+        invariants = {prop.name for prop in request.selection.states} - {TIME_LIMIT}
+        halved = searches.widened(with_clocks(model, _HALVED), _BORDER, retime)
+        yield halved._replace(wants=lambda verdict: verdict.property in invariants and searches.is_suspect(verdict))
     if suspects := searches.suspects:
         assert suspects[0].trace is not None
-        searches.refute(islice(_with_fixed_rates(model, suspects[0].trace), _MAX_CANDIDATES), confirm)
-    if searches.lacks_failover:
-        searches.confirm_failover(with_clocks(model, _EXACT))
-    return _completed_by_ticks(request, engine, check, searches.result)
+        yield from searches.refuting(islice(_with_fixed_rates(model, suspects[0].trace), _MAX_CANDIDATES), retime)
+
+    # Any other rate may spend more than the drift.
+    exact = with_clocks(model, _EXACT)
+    yield searches.measuring(exact)
+    yield from searches.testing_vacuity([exact])
+    if not searches.ladder.has_model_error:
+        yield Rung(_TICKS, search_ticks, _needs_ticks)
 
 
-def _undecided(result: Run) -> list[str]:
-    return [v.property for v in result.verdicts if not v.is_final and v.cause is not Cause.NOT_NEEDED]
-
-
-def _about(request: Request, names: list[str]) -> Request:
-    return request.for_properties(names).with_listener(on_partial_result=None)
-
-
-def _with_answers(result: Run, found: Run) -> Run:
-    """Add the final verdicts of another search, each with its assumptions."""
-    unknown = {verdict.property for verdict in result.verdicts if verdict.outcome is Outcome.UNKNOWN}
-    for verdict in found.verdicts:
-        if verdict.property in unknown and verdict.is_final:
-            result = result.with_proof(verdict)
-    return decide(result, if_cut_short(found))
+def _needs_ticks(verdict: Verdict) -> bool:
+    is_vacuous_without_drift = verdict.may_be_vacuous and bool(verdict.vacuous)
+    return is_open(verdict) or is_vacuous_without_drift
 
 
 def _with_fixed_rates(model: Model, suspect: Trace) -> Iterator[Model]:
@@ -129,15 +120,12 @@ def _with_fixed_rates(model: Model, suspect: Trace) -> Iterator[Model]:
             yield with_clocks(model, ClockSetting(((clock, 1 / (1 + sign * share)),), replaces_drift=True))
 
 
-def _completed_by_ticks(request: Request, engine: str, check: Ask, result: Run) -> Run:
-    names = _undecided(result)
-    has_error = any(verdict.outcome is Outcome.MODEL_ERROR for verdict in result.verdicts)
-    if not names or has_error or result.interrupted or request.deadline.is_over:
-        return result
-    rest = _about(request, names)
-    if max(timing_of(request.model).waits.values()) > _FEW_TICKS:
-        rest = rest.with_question(is_single=False).with_tactics(
-            max_states=request.tactics.max_states or budgets.TICK_STATES
-        )
-        engine = EXPLORER
-    return _with_answers(result, check(rest, engine))
+def _search_ticks(engine: str, check: Ask, request: Request) -> Run:
+    if max(timing_of(request.model).waits.values()) <= _FEW_TICKS:
+        return check(request, engine)
+    return check(_limited(request, budgets.TICK_STATES), EXPLORER)
+
+
+def _limited(request: Request, max_states: int) -> Request:
+    """Return the request for a search that may well not end, and so gets no side searches."""
+    return request.with_question(is_single=False).with_tactics(max_states=request.tactics.max_states or max_states)

@@ -1,13 +1,13 @@
 """Checks a model with a ``drift_rate``."""
 
 from collections.abc import Iterator
-from itertools import chain
 from math import ceil
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import UsageError
 from conclave.base.exact import as_fraction
 from conclave.checking.asking.follow_up import Ask, follow_up
+from conclave.checking.asking.ladder import Rung
 from conclave.checking.drift.candidates import EXACT, RateChoice, Rates, slow_sets
 from conclave.checking.drift.searches import DriftSearches, with_clocks
 from conclave.checking.tick_features import ENGINES_WITH_DELAYS
@@ -42,31 +42,32 @@ def check_with_rate(request: Request, engine: str, check: Ask) -> Run:
     if request.policy.prefers_zones is False:  # the ticks of stretched durations are far too many
         request = request.with_policy(prefers_zones=None)
 
+    searches = DriftSearches(request, engine, check)
+    rungs = _rungs_with_timers if has_drifting_timers(request.model) else _rungs
+    return searches.climb(rungs(request, engine, searches))
+
+
+def _rungs(request: Request, engine: str, searches: DriftSearches) -> Iterator[Rung]:
     model = request.model
-    if has_drifting_timers(model):
-        return _check_with_timers(request, engine, check)
     needs_ticks = engine not in (SIMULATE, EVERY_N) and bool(time_method(request, engine).obstacles)
     if engine in ENGINES_WITH_DELAYS:  # ticks check its temporal properties, and come first in a suite
         prefers_temporal = engine == BOUNDED or not request.selection.states
         needs_ticks |= not request.question.is_single or (prefers_temporal and bool(request.selection.temporal))
     widened = with_clocks(_in_coarse_ticks(model) if needs_ticks else model, ClockSetting())
-    searches = DriftSearches(request, engine, check, widened, _border(widened))
-    for suspect in searches.suspects:
-        if suspect.trace is not None and not timing_of(suspect.trace.model).has_durations:
-            searches.accept(suspect)  # the engine has asked about any timing
+    yield searches.widened(widened, _border(widened), _if_untimed)
 
     if suspects := searches.suspects:
         assert suspects[0].trace is not None
         if time_method(follow_up(request, model, [suspect.property for suspect in suspects])).obstacles:
             model = _in_coarse_ticks(model)
-        searches.refute(_with_fixed_rates(model, suspects[0].trace), _if_real)
-    if searches.lacks_failover:
+        yield from searches.refuting(_with_fixed_rates(model, suspects[0].trace), _if_real)
+    if searches.ladder.wanted(searches.lacks_failover):
         rates = _choice(model).with_parts(1) if model.parameters[RESOLUTION] else _choice(model).readable()
-        searches.confirm_failover(with_clocks(model, ClockSetting(rates.of(clocks_of(model), clocks_of(model)))))
-    return searches.result
+        yield searches.measuring(with_clocks(model, ClockSetting(rates.of(clocks_of(model), clocks_of(model)))))
+    yield from searches.testing_vacuity(_with_fixed_rates(model, None))
 
 
-def _check_with_timers(request: Request, engine: str, check: Ask) -> Run:
+def _rungs_with_timers(request: Request, engine: str, searches: DriftSearches) -> Iterator[Rung]:
     model = request.model
     if not has_fine_ticks(model):
         raise UsageError(
@@ -76,15 +77,10 @@ def _check_with_timers(request: Request, engine: str, check: Ask) -> Run:
     for cause, way_round in time_method(request, engine).obstacles:
         raise UsageError(f"with {kind}, {DRIFT_RATE} needs zones, but {cause}: {way_round}")
 
-    searches = DriftSearches(request, engine, check, with_clocks(model, ClockSetting()), _border(model))
-    exact = _with_exact_clocks(model)
-    clocks = clocks_of(model)
-    rates = Rates(1 - drift_rate_of(model), 1 + drift_rate_of(model))
-    drifting = (with_clocks(model, ClockSetting(rates.of(clocks, slow))) for slow in slow_sets(clocks, None))
-    searches.refute(chain([exact], drifting), _if_real)
-    if searches.lacks_failover:
-        searches.confirm_failover(exact)
-    return searches.result
+    yield searches.widened(with_clocks(model, ClockSetting()), _border(model))
+    yield from searches.refuting(_with_extreme_rates(model), _if_real)
+    yield searches.measuring(_with_exact_clocks(model))
+    yield from searches.testing_vacuity(_with_extreme_rates(model))
 
 
 def _border(widened: Model) -> Stop:
@@ -114,7 +110,7 @@ def _in_coarse_ticks(model: Model) -> Model:
     return copy_model(model, parameters={RESOLUTION: as_fraction(timing.resolution) / parts})
 
 
-def _with_fixed_rates(model: Model, suspect: Trace) -> Iterator[Model]:
+def _with_fixed_rates(model: Model, suspect: Trace | None) -> Iterator[Model]:
     """Yield the copies to search. Exact clocks come first, so that a run has drift only if it needs that."""
     yield _with_exact_clocks(model)
     clocks = clocks_of(model)
@@ -130,6 +126,19 @@ def _with_fixed_rates(model: Model, suspect: Trace) -> Iterator[Model]:
     yield from copies(choice.readable(), splits)
     if (closest := choice.closest()) != choice.readable():
         yield from copies(closest, splits)
+
+
+def _with_extreme_rates(model: Model) -> Iterator[Model]:
+    """Likewise for a model whose timers fix the tick, so that no rate needs a finer one."""
+    yield _with_exact_clocks(model)
+    clocks = clocks_of(model)
+    rates = Rates(1 - drift_rate_of(model), 1 + drift_rate_of(model))
+    yield from (with_clocks(model, ClockSetting(rates.of(clocks, slow))) for slow in slow_sets(clocks, None))
+
+
+def _if_untimed(verdict: Verdict) -> Verdict | None:
+    """Keep the run of an engine that has asked about any timing."""
+    return verdict if verdict.trace is not None and not timing_of(verdict.trace.model).has_durations else None
 
 
 def _if_real(verdict: Verdict) -> Verdict | None:

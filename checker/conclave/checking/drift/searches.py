@@ -1,30 +1,41 @@
-"""The two searches of a model whose clocks drift, and what carries over from each."""
+"""The stand-ins for a model whose clocks drift, as rungs of a ladder (``asking/ladder.py``)."""
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 
-from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible
-from conclave.base.errors import UsageError
+from conclave.base.deadline import Cause
+from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking import budgets
-from conclave.checking.asking.follow_up import GRACE_SECONDS, Ask, follow_up, with_grace
+from conclave.checking.asking.follow_up import Ask, follow_up
+from conclave.checking.asking.ladder import Ladder, Replay, Rung, may_be_vacuous
 from conclave.checking.asking.log import asking_all
 from conclave.checking.asking.search import sample
-from conclave.checking.asking.unknown import out_of_time, stop_with_remedy
 from conclave.checking.decision import decide, has_run
 from conclave.checking.dispatch import dispatch
-from conclave.checking.evidence import Answer, Carries, CutShort, Doubt, WidenedByDrift
+from conclave.checking.evidence import Carries, Doubt, Relation, StandIn
 from conclave.language.data.sizes import size_overrides
 from conclave.language.data.variant import ClockSetting, copy_model, variant_of
-from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
+from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers
-from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run, Stop, Verdict
+from conclave.semantics.traces.trace_text import join_with_and
+
+WIDENED = StandIn(Relation.MORE_RUNS, confirms=Carries.PROBABILITY)
+"""Only the scheduler gains choices, and a proof with probability 1 is about every scheduler."""
+FIXED_RATES = StandIn(
+    Relation.FEWER_RUNS,
+    confirms=Carries.CTL | Carries.PROBABILITY | Carries.TIES,
+    scope="at the clock rates that were tried",
+)
+"""Real clocks may keep their rates forever, so another rate is no way out of a dead end or a trap."""
+_WITHOUT_STALLS = StandIn(Relation.FEWER_RUNS)
 
 _NEEDS_A_RUN = Stop(
     Cause.UNSUPPORTED,
@@ -36,11 +47,12 @@ _NEEDS_CHANCE = Stop(
     "no violation if ties stop, but single ticks do not show that chance stops them whatever the drift; "
     "use the default engine without resolution=, or widen the range of the random timeouts",
 )
-_TOO_LARGE = (Cause.NOT_NEEDED, Cause.MEMORY)
-_TIME_ENDED = "durations that are widened by the drift give no proof, and the search for a real run"
-
-Confirm = Callable[[Verdict], Verdict | None]
-"""Returns the verdict with a real run, if there is one like the given."""
+_TOO_MANY_STATES = Stop(
+    Cause.INCONCLUSIVE,
+    "durations that are widened by the drift give no proof, and the search for a real run has too many states; "
+    "try fewer nodes",
+)
+_SHORT_SEARCH, _ = budgets.FIXED_RATES_STATES
 
 
 def with_clocks(model: Model, clocks: ClockSetting | None) -> Model:
@@ -48,134 +60,130 @@ def with_clocks(model: Model, clocks: ClockSetting | None) -> Model:
     return copy_model(model, variant=replace(variant_of(model), clocks=clocks))
 
 
-def proofs_of(request: Request, widened: Run, border: Stop) -> Run:
-    """Return what a result of widened durations says about real clocks. Each run becomes the unknown ``border``."""
-    has_ties = any(rule.is_clocked_tie for rule in widened.model.rules)
-    existential = {
-        prop.name: _NEEDS_A_RUN if is_ctl(formula) else _NEEDS_CHANCE
-        for prop, formula in request.selection.temporal
-        if has_ties or is_ctl(formula)
-    }
-    carried = decide(widened, [WidenedByDrift(border, existential)])
-    return replace(carried, model=with_clocks(widened.model, None), parameters=shown_parameters(request.model))
-
-
 class DriftSearches:
-    """Checks ``model``, a copy with widened durations, and then looks for real runs.
+    """Makes the rungs for one request, of which the first is ``widened``. ``check`` takes a copy to its verdicts."""
 
-    check: takes a request to its final verdicts.
-    result: what is known about real clocks.
-    """
-
-    def __init__(self, request: Request, engine: str, check: Ask, model: Model, border: Stop) -> None:
+    def __init__(self, request: Request, engine: str, check: Ask) -> None:
         self._request = request
+        self._engine = engine
         self._check = check
-        self._after_ctrl_c: Deadline | None = None
-        """The time for confirming all runs that an interrupted search has found."""
-        quiet = request.about(model).with_listener(on_verdict=None, on_easier_answer=None, on_progress=self._report)
-        self._widened = check(quiet.revising_partial_results(lambda run: proofs_of(request, run, border)), engine)
-        self.result = proofs_of(request, self._widened, border)
+        self.ladder = Ladder(request)
+        self._unfinished: list[Model] = []
+        """The copies with fixed rates that have had too many states in the last round."""
 
-    def _report(self, progress: Progress) -> None:
-        self._request.report_progress(replace(progress, violated=()))
+    def climb(self, rungs: Iterable[Rung]) -> Run:
+        """Return what is known about real clocks after these rungs."""
+        result = self.ladder.climb(rungs)
+        if self._unfinished and self.ladder.stop is None:
+            result = decide(result, [Doubt(self.ladder.wanted(self.is_suspect), _TOO_MANY_STATES)])
+        if untested := self.ladder.wanted(lambda verdict: verdict.may_be_vacuous and not verdict.vacuous):
+            note = f"{join_with_and(untested)} may hold only vacuously: no search with fixed clock rates has ended"
+            result = decide(result, [note])
+        return result
 
     @property
     def suspects(self) -> list[Verdict]:
         """The runs of widened durations, for the properties that are still undecided."""
-        undecided = {verdict.property for verdict in self.result.verdicts if not verdict.is_final}
-        found = self._widened.with_traces
+        widened = self.ladder.searches[0]
+        found = widened.with_traces
         if has_drifting_timers(self._request.model):  # the interpreter cannot follow a path of widened phases
-            found += [v for v in self._widened.verdicts if v.cause is Cause.INCONCLUSIVE and v.trace is None]
-        return [verdict for verdict in found if verdict.property in undecided]
+            found += [v for v in widened.verdicts if v.cause is Cause.INCONCLUSIVE and v.trace is None]
+        return [verdict for verdict in found if not self.ladder.result.verdict(verdict.property).is_final]
 
-    def accept(self, verdict: Verdict | None) -> None:
-        """Take over a verdict with a real run."""
-        if verdict is None:
-            return
-        shown = replace(verdict, is_shortest=False)  # other rates may have a shorter run
-        self.result = decide(self.result, [Answer(shown, Carries.RUNS | Carries.DOUBTS)])
+    def is_suspect(self, verdict: Verdict) -> bool:
+        return any(suspect.property == verdict.property for suspect in self.suspects)
 
-    def accept_if_confirmed(self, verdict: Verdict, confirm: Confirm) -> None:
-        """Take over the real run that ``confirm`` makes of a verdict, unless the time ends or the user interrupts."""
-        deadline = self._request.deadline
-        if self.result.interrupted and self._after_ctrl_c is None:
-            self._after_ctrl_c = Deadline(GRACE_SECONDS)
-        try:
-            with interruptible(self._after_ctrl_c or with_grace(deadline)):
-                self.accept(confirm(verdict))
-        except GaveUp as problem:
-            self.result = decide(self.result, [CutShort(deadline.is_ctrl_c(problem))])
+    def widened(self, model: Model, border: Stop, replay: Replay | None = None) -> Rung:
+        """Return the search of a copy with widened durations. A run that does not replay is unknown, by ``border``."""
 
-    def refute(self, models: Iterable[Model], confirm: Confirm) -> None:
-        """Search copies with fixed rates. Each gets a short search before any gets a long one."""
-        for max_states in budgets.FIXED_RATES_STATES:
-            limit = min(filter(None, [max_states, self._request.tactics.max_states]), default=None)
-            models = [*self._unfinished(models, confirm, limit)]
-        if (stop := self._stop(has_unfinished=bool(models))) is not None and self.suspects:
-            names = [verdict.property for verdict in self.suspects]
-            self.result = decide(self.result, [Doubt(names, stop), CutShort(stop.cause is Cause.INTERRUPT)])
+        def explain(verdict: Verdict, missing: Carries) -> Stop:
+            if has_run(verdict):
+                return border
+            return _NEEDS_A_RUN if Carries.CTL in missing else _NEEDS_CHANCE
 
-    def _stop(self, has_unfinished: bool = False) -> Stop | None:
-        if self.result.interrupted:
-            return stop_with_remedy(Cause.INTERRUPT, f"{_TIME_ENDED} was interrupted")
-        if self._request.deadline.is_over:
-            return out_of_time(self._request.deadline)
-        return (
-            Stop(Cause.INCONCLUSIVE, f"{_TIME_ENDED} has too many states; try fewer nodes") if has_unfinished else None
-        )
-
-    def _unfinished(self, models: Iterable[Model], confirm: Confirm, max_states: int | None) -> Iterator[Model]:
-        """Search the copies while a property is undecided, and yield those with more states."""
-        for model in models if self.suspects else ():
-            if self._stop() is not None:
-                return
-            question = self._question(model, max_states)
-            with asking_all("fixed rates"):
-                found = self._check(question, EXPLORER)
-                self._take(found, confirm)
-                is_unfinished = any(v.cause in _TOO_LARGE for v in found.verdicts if v.property in question.properties)
-                if is_unfinished and self.suspects and not found.is_complete and self._stop() is None:
-                    self._take(sample(dispatch, self._question(model, None)), confirm)
-                    yield model
-            if not self.suspects:
-                return
-
-    def _question(self, model: Model, max_states: int | None) -> Request:
-        suspects = self.suspects
-        stall = max((variant_of(v.trace.model).extra_stall for v in suspects if v.trace is not None), default=0)
-        sizes = size_overrides(self._widened.model)
-        with suppress(UsageError):
-            copy = copy_model(model, sizes=sizes, variant=replace(variant_of(model), extra_stall=stall))
-            model = model if timing_of(copy).too_long else copy
-        question = follow_up(self._request, model, [verdict.property for verdict in suspects], max_states)
-        if any(verdict.needs_wider_limits or verdict.widening > 1 for verdict in suspects):
-            question = question.with_question(wider=self._request.question.wider).with_tactics(
-                widening_seconds=self._request.tactics.widening_seconds
+        def retitled(found: Run) -> Run:
+            return replace(
+                found, model=with_clocks(found.model, None), parameters=shown_parameters(self._request.model)
             )
-        return question.with_question(is_follow_up=False).with_listener(on_progress=self._report)
 
-    def _take(self, found: Run, confirm: Confirm) -> None:
-        if found.interrupted:
-            self.result = decide(self.result, [CutShort(True)])
-        names = {verdict.property for verdict in self.suspects}
-        doubted = {verdict.property for verdict in self.suspects if not has_run(verdict)}
-        for verdict in found.with_traces:
-            if verdict.property in (names if has_run(verdict) else doubted):
-                self.accept_if_confirmed(verdict, confirm)
+        def search(request: Request) -> Run:
+            return retitled(self._check(request.about(model).revising_partial_results(retitled), self._engine))
 
-    @property
-    def lacks_failover(self) -> bool:
-        return self._widened.failover is not None and self.result.failover is None
+        return Rung(replace(WIDENED, explain=explain), search, replay=replay)
 
-    def confirm_failover(self, model: Model) -> None:
-        """Take the time without a leader from a copy whose runs are real, if widened durations give no upper bound."""
-        for proof in self._widened.verdicts:
-            if proof.failover is None or not self.result.verdict(proof.property).is_proof or self._stop() is not None:
-                continue
-            question = follow_up(self._request, model, [proof.property], budgets.FIXED_RATES_STATES[0])
-            with asking_all("fixed rates"):
-                real = self._check(question.with_question(is_follow_up=False), EXPLORER).failover
-            if real is not None and not real.is_upper_bound:
-                known = self.result.verdict(proof.property)
-                failover = real if real.time is None else replace(real, is_exact=False)
-                self.result = self.result.with_proof(replace(known, failover=failover))
+    def refuting(self, models: Iterable[Model], replay: Replay) -> Iterator[Rung]:
+        """Yield searches of copies with fixed rates. Each gets a short search before any gets a long one."""
+        rung = partial(Rung, FIXED_RATES, wants=self.is_suspect, replay=partial(self._unless_new_doubt, replay))
+        for max_states in budgets.FIXED_RATES_STATES if self.suspects else ():
+            limit = min(max_states, self._request.tactics.max_states or max_states)
+            self._unfinished = []
+            for model in models:
+                yield rung(partial(self._search, model, limit))
+                if self._was_too_large():
+                    self._unfinished.append(model)
+                    yield rung(partial(self._sample, model))
+                if not self.suspects:
+                    return
+            models = self._unfinished
+
+    def lacks_failover(self, verdict: Verdict) -> bool:
+        """Return whether widened durations have a time without a leader that is no upper bound."""
+        if not verdict.is_proof or verdict.failover is not None:
+            return False
+        return self.ladder.searches[0].verdict(verdict.property).failover is not None
+
+    def measuring(self, model: Model) -> Rung:
+        """Return the search for a lower bound on that time, in a copy whose runs are real."""
+        return Rung(FIXED_RATES, partial(self._search, model, _SHORT_SEARCH), self.lacks_failover)
+
+    def testing_vacuity(self, models: Iterable[Model]) -> Iterator[Rung]:
+        """Yield searches of copies whose runs are real, until these put each proved property to the test."""
+        if self._request.question.is_follow_up or not self.ladder.wanted(may_be_vacuous):
+            return
+        for model in models:
+            if (timely := self._without_stalls(model)) is not None:
+                yield Rung(_WITHOUT_STALLS, partial(self._search, timely, _SHORT_SEARCH), may_be_vacuous)
+            yield Rung(FIXED_RATES, partial(self._search, model, _SHORT_SEARCH), may_be_vacuous)
+            # Clocks that drift apart have even more states.
+            if not self.ladder.wanted(may_be_vacuous) or not self.ladder.searches[-1].is_complete:
+                return
+
+    def _without_stalls(self, model: Model) -> Model | None:
+        """Return a copy without stalls, if a short search would hardly end with them."""
+        figures = self.ladder.result.figures
+        if figures is not None and figures.states > _SHORT_SEARCH and model.parameters.get(SLOW_LINKS):
+            with suppress(UsageError, ModelMistake):
+                return copy_model(model, parameters={SLOW_LINKS: 0})
+        return None
+
+    def _was_too_large(self) -> bool:
+        found = self.ladder.searches[-1]
+        causes = {verdict.cause for verdict in found.verdicts if self.is_suspect(verdict)}
+        return not found.is_complete and not causes.isdisjoint([Cause.NOT_NEEDED, Cause.MEMORY])
+
+    def _unless_new_doubt(self, replay: Replay, verdict: Verdict) -> Verdict | None:
+        """A mere doubt would end the search for the violation that widened durations have."""
+        suspect = self.ladder.searches[0].verdict(verdict.property)
+        return replay(verdict) if has_run(verdict) or not has_run(suspect) else None
+
+    def _search(self, model: Model, max_states: int, request: Request) -> Run:
+        with asking_all("fixed rates"):
+            return self._check(self._with_limits_of_widened(model, max_states, request), EXPLORER)
+
+    def _sample(self, model: Model, request: Request) -> Run:
+        with asking_all("fixed rates"):
+            return sample(dispatch, self._with_limits_of_widened(model, None, request))
+
+    def _with_limits_of_widened(self, model: Model, max_states: int | None, request: Request) -> Request:
+        widened = self.ladder.searches[0]
+        suspects = [verdict for verdict in self.suspects if verdict.property in request.properties]
+        stall = max((variant_of(v.trace.model).extra_stall for v in suspects if v.trace is not None), default=0)
+        with suppress(UsageError):
+            variant = replace(variant_of(model), extra_stall=stall)
+            copy = copy_model(model, sizes=size_overrides(widened.model), variant=variant)
+            model = model if timing_of(copy).too_long else copy
+        limited = follow_up(request, model, request.properties, max_states)
+        if any(verdict.needs_wider_limits or verdict.widening > 1 for verdict in suspects):
+            limited = limited.with_question(wider=request.question.wider)
+            limited = limited.with_tactics(widening_seconds=request.tactics.widening_seconds)
+        return limited.with_question(is_follow_up=False).with_listener(on_progress=request.listener.on_progress)

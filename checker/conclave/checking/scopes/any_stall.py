@@ -3,14 +3,16 @@
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 
 from conclave.base.errors import ModelMistake
 from conclave.checking import budgets
 from conclave.checking.asking.follow_up import follow_up
+from conclave.checking.asking.ladder import Ladder, Rung
 from conclave.checking.asking.log import asking, logged
 from conclave.checking.asking.search import FoldedSearch, search
 from conclave.checking.engine import engines
-from conclave.checking.evidence import CutShort, Evidence, Ran, Widened
+from conclave.checking.evidence import CutShort, Evidence, Ran, Relation, StandIn, Widened
 from conclave.checking.questions import asks_about_rivals, starves_as_given
 from conclave.checking.time_method import time_method
 from conclave.checking.timing.assumptions import assumptions_on_links
@@ -25,30 +27,43 @@ from conclave.semantics.results.cutoffs import CutoffKind
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run, Verdict
 
+FOLDED_LINKS = StandIn(Relation.MORE_RUNS)
+
 
 def any_stall(request: Request, result: Run, kept: FoldedSearch, max_zones: int | None = None) -> Iterator[Evidence]:
     """Extend the proofs of ``result`` from its bounded stall to any. Search only if no search is ``kept``."""
     proofs = [verdict for verdict in result.verdicts if _names_only_stall(verdict)]
     if not proofs or result.interrupted or not _may_fold(request, result):
         return
+    ladder = Ladder(request, result)
+    rung = Rung(FOLDED_LINKS, partial(_search, result, kept, max_zones), _names_only_stall)
     if kept.result is None:
-        states = 0 if result.figures is None else result.figures.states
-        scaled_limit = max(budgets.FOLDED_ZONES_PER_STATE * states, budgets.MIN_FOLDED_ZONES)
-        limit = max_zones or min(scaled_limit, budgets.MAX_FOLDED_ZONES)
-        with suppress(ModelMistake), asking("any stall"):
-            variant = replace(variant_of(result.model), extra_stall=0, folds_links=True)
-            model = copy_model(result.model, variant=variant)
-            question = follow_up(request, model, [proof.property for proof in proofs], limit)
-            kept.result = search(_search_folded, question.with_tactics(may_fork=request.tactics.may_fork))
+        ladder.climb([rung])
+    elif _lets_time_pass(kept.result):
+        ladder.take(rung, kept.result)
 
-    folded = kept.result
-    if folded is not None and folded.interrupted:
+    if ladder.result.interrupted or (kept.result is not None and kept.result.interrupted):
         yield CutShort(is_interrupted=True)
-    if folded is None or folded.starvation is None:  # time may stop
-        return
-    wider = {verdict.property: verdict for verdict in folded.verdicts if verdict.is_proof}
-    yield from (Widened(_for_any_stall(result, one, wider[one.property]), 1) for one in proofs if one.property in wider)
-    yield Ran(replace(folded, unreached=result.unreached))
+    for proof in proofs:
+        if (wider := ladder.result.verdict(proof.property)) is not proof:
+            yield Widened(_for_any_stall(result, proof, wider), 1)
+    yield from (Ran(replace(folded, unreached=result.unreached)) for folded in ladder.searches)
+
+
+def _search(result: Run, kept: FoldedSearch, max_zones: int | None, request: Request) -> Run | None:
+    states = 0 if result.figures is None else result.figures.states
+    scaled_limit = max(budgets.FOLDED_ZONES_PER_STATE * states, budgets.MIN_FOLDED_ZONES)
+    limit = max_zones or min(scaled_limit, budgets.MAX_FOLDED_ZONES)
+    with suppress(ModelMistake), asking("any stall"):
+        variant = replace(variant_of(result.model), extra_stall=0, folds_links=True)
+        question = follow_up(request, copy_model(result.model, variant=variant), request.properties, limit)
+        kept.result = search(_search_folded, question.with_tactics(may_fork=request.tactics.may_fork))
+    return kept.result if kept.result is not None and _lets_time_pass(kept.result) else None
+
+
+def _lets_time_pass(folded: Run) -> bool:
+    """If time may stop, the folded links lack the runs that would follow."""
+    return folded.starvation is not None
 
 
 def _names_only_stall(verdict: Verdict) -> bool:
@@ -83,15 +98,7 @@ def _search_folded(request: Request, engine: str) -> Run:
 
 
 def _for_any_stall(result: Run, proof: Verdict, folded: Verdict) -> Verdict:
-    """The folded search only bounds the failover time. It is exact if a run with a bounded stall attains it."""
-    failover = proof.failover
-    if failover is not None and folded.failover is not None and failover.time not in (None, folded.failover.time):
-        if not failover.is_upper_bound:
-            failover = replace(failover, is_exact=False)
-        elif folded.failover.time is not None:
-            failover = replace(failover, time=folded.failover.time)
-        else:  # its upper bound is only about the shorter stalls
-            failover = None
+    """Return the proof with the scope of the folded search. It keeps what the other questions have assumed."""
     on_links = {one.kind: one for one in assumptions_on_links(result.model, has_any_stall=True)}
     return replace(
         proof,
@@ -99,6 +106,6 @@ def _for_any_stall(result: Run, proof: Verdict, folded: Verdict) -> Verdict:
         scope=folded.scope,
         extent=replace(folded.extent, limits=proof.limits),
         vacuous=folded.vacuous,
-        failover=failover,
+        failover=folded.failover,
         assumptions=tuple(on_links.get(one.kind, one) for one in proof.assumptions),
     )

@@ -4,15 +4,20 @@ A proof about all runs carries over to the real numbers, and a run counts once i
 doubles the limit of the gaps. What stays open, such as a claim that some run exists, gets the answer within a bound.
 """
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
 from conclave.checking import budgets
+from conclave.checking.asking.ladder import Ladder, Rung, may_be_vacuous
 from conclave.checking.asking.log import call_engine
 from conclave.checking.asking.spurious import SPURIOUS
+from conclave.checking.claims import evidence_of
+from conclave.checking.decision import carried, decide
+from conclave.checking.evidence import REPLAYED, Carries, Doubt, Relation, StandIn
 from conclave.checking.sizes.affordable import affordable, is_unaffordable
 from conclave.checking.sizes.growing_numbers import MAX_ROOM, WIDE_INT, GrowingNumbers, growing_numbers
 from conclave.checking.time_method import time_method
@@ -28,8 +33,6 @@ from conclave.language.data.sizes import INT_SIZE, size_overrides
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
-from conclave.language.properties import NO_MODEL_ERROR
-from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.gaps import Gaps
 from conclave.semantics.interpreter.number_slots import slot_values
 from conclave.semantics.requests.request import Request
@@ -38,9 +41,7 @@ from conclave.semantics.results.limits import ANY_SIZE
 from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Run, Stop, Verdict
-from conclave.semantics.traces.random_loops import repeats_ties
 from conclave.semantics.traces.replay import ReplayError, replay_in
-from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import describe_round, join_with_and
 
@@ -50,9 +51,21 @@ Sized = Callable[[Request, Callable[[Request], Run] | None], Run]
 _WITNESS_BOUNDS = (2, 8)
 """Most elections are over by then."""
 _DOUBLINGS = 2
+"""Each multiplies the states, and a run that is still spurious then mostly stays so."""
 _LONGEST_COUNT = 256
+"""A number that exceeds this is taken for a duration, and not for a count of nodes or attempts."""
 _REAL_BITS = (16, 12, 10)
+"""For the numbers of a replayed run. A message with several of them fits only with fewer bits."""
 _INEXACT = Stop(Cause.UNBOUNDED, "no violation with saturated gaps, but these may add runs", Safeguard.INEXACT_GAPS)
+
+SATURATED_GAPS = StandIn(
+    Relation.MORE_RUNS,
+    confirms=REPLAYED,
+    explain=lambda verdict, missing: _INEXACT if verdict.is_proof else SPURIOUS,
+    is_exact=lambda found: found.is_complete and not found.is_inexact,
+)
+"""The explorer replays each run with real numbers."""
+WITHIN_BOUND = StandIn(Relation.FEWER_RUNS, names_limit=True)
 
 
 class CannotSaturate(Exception):
@@ -65,87 +78,76 @@ def check_saturated(request: Request, sized: Sized) -> Run:
 
 
 class _Saturation:
-    """Each stage revises ``_result``. Those after the first have a limit on their states."""
+    """The rungs for one request."""
 
     _numbers: GrowingNumbers
 
     def __init__(self, request: Request, sized: Sized) -> None:
         self._request = request
         self._sized = sized
-        self._result = sized(request, self._search_with_room)
-        states = 0 if self._result.figures is None else self._result.figures.states
-        self._limited = request.with_tactics(
-            max_states=request.tactics.max_states or max(budgets.SATURATION_STATES, 4 * states)
-        )
+        self._ladder = Ladder(request)
+        self._gaps = SATURATED_GAPS
+        if request.question.is_follow_up:  # the first question has shown what is vacuous
+            self._gaps = replace(SATURATED_GAPS, confirms=REPLAYED | Carries.NON_VACUITY)
 
     def check(self) -> Run:
+        ladder = self._ladder
+        ladder.climb([Rung(self._gaps, self._search_gaps)])
         names = join_with_and(self._numbers.names)
         with suppress(CannotSaturate):
-            self._double_gaps()
-            self._ask_zones()
-        self._answer_within_bounds()
+            ladder.climb(self._sharper_gaps())
+        result = ladder.climb(self._bounds())
         note = DetailNote(f"{names}: searched for all values, by their order and the gaps between them")
-        return replace(self._result, notes=(*self._result.notes, note))
+        return decide(result, [Doubt(ladder.wanted(may_be_vacuous), ladder.stop or _INEXACT), note])
 
-    def _take(self, found: Run, names: Collection[str]) -> None:
-        result = self._result
-        verdicts = (found.verdict(v.property) if v.property in names else v for v in result.verdicts)
-        self._result = replace(result, verdicts=tuple(verdicts), interrupted=result.interrupted or found.interrupted)
-
-    def _ask_again(self, question: Request) -> Run:
-        found = self._sized(question, self._search_with_room)
-        self._take(found, [name for name in question.properties if found.verdict(name).is_final])
-        return found
-
-    def _double_gaps(self) -> None:
-        found = self._result
+    def _sharper_gaps(self) -> Iterator[Rung]:
         for _ in range(_DOUBLINGS):
-            if (spurious := _having(found, Safeguard.SPURIOUS_RUN)) and not found.interrupted:
-                model = with_gap_limit(found.model, 2 * gap_limit(found.model))
-                found = self._ask_again(_about(self._limited, model, spurious))
+            if any(map(_is_spurious, self._last_verdicts())):
+                yield Rung(self._gaps, self._search_doubled, _is_spurious)
+        if self._request.policy.prefers_zones is None and not time_method(self._request).is_by_zones:
+            yield Rung(self._gaps, self._search_zones, _is_inexact)
 
-    def _ask_zones(self) -> None:
-        inexact = _having(self._result, Safeguard.INEXACT_GAPS)
-        question = _about(self._limited, self._result.model, inexact).with_policy(prefers_zones=True)
-        may_change = self._request.policy.prefers_zones is None and not time_method(self._request).is_by_zones
-        if inexact and may_change and not self._result.interrupted and time_method(question).is_by_zones:
-            self._ask_again(question)
-
-    def _answer_within_bounds(self) -> None:
+    def _bounds(self) -> Iterator[Rung]:
         """Only a real run shows that a property is put to the test. In a copy, the model's own bounds do the rest."""
-        result = self._result
-        untested = []
-        if result.is_inexact and not self._request.question.is_follow_up:
-            tested = (v.property for v in result.verdicts if v.is_proof and not v.vacuous)
-            untested = [name for name in tested if name != NO_MODEL_ERROR.name]
         for bound in _WITNESS_BOUNDS:
-            if untested and not self._result.interrupted:
-                untested = _untested(self._bounded(self._limited, bound, untested), untested)
+            yield Rung(WITHIN_BOUND, partial(self._search_witnesses, bound), may_be_vacuous)
+        if not replaces_bounds(self._ladder.result.model):
+            search = partial(self._search_bounded, FIRST_BOUND)
+            yield Rung(WITHIN_BOUND, search, lambda one: _is_inexact(one) or one.may_be_vacuous, has_last_word=True)
+            yield Rung(WITHIN_BOUND, partial(search, may_hide_loop=True), _is_spurious, has_last_word=True)
 
-        if replaces_bounds(result.model) or self._result.interrupted:
-            verdicts = tuple(v.as_unknown(_INEXACT) if v.property in untested else v for v in result.verdicts)
-            self._result = replace(self._result, verdicts=verdicts)
-            return
+    def _last_verdicts(self) -> Iterator[Verdict]:
+        found = self._ladder.searches[-1]
+        return (carried(evidence_of(self._gaps.as_searched(found), self._request, one)) for one in found.verdicts)
 
-        inexact = _having(result, Safeguard.INEXACT_GAPS)
-        if inexact or untested:
-            found = self._bounded(self._request, FIRST_BOUND, inexact + untested)
-            self._take(found, inexact + _untested(found, untested))
-        spurious = _having(result, Safeguard.SPURIOUS_RUN)
-        if spurious and not self._result.interrupted:
-            self._take(self._bounded(self._request, FIRST_BOUND, spurious, may_hide_loop=True), spurious)
+    def _limited(self, request: Request, model: Model) -> Request:
+        first = self._ladder.result.figures
+        states = max(budgets.SATURATION_STATES, 0 if first is None else budgets.SATURATION_FACTOR * first.states)
+        return request.about(model).with_tactics(max_states=request.tactics.max_states or states)
 
-    def _bounded(self, request: Request, bound: int, properties: Collection[str], may_hide_loop: bool = False) -> Run:
+    def _search_gaps(self, request: Request) -> Run:
+        return self._sized(request, self._search_with_room)
+
+    def _search_doubled(self, request: Request) -> Run:
+        model = self._ladder.searches[-1].model
+        return self._search_gaps(self._limited(request, with_gap_limit(model, 2 * gap_limit(model))))
+
+    def _search_zones(self, request: Request) -> Run | None:
+        question = self._limited(request, self._ladder.result.model).with_policy(prefers_zones=True)
+        return self._search_gaps(question) if time_method(question).is_by_zones else None
+
+    def _search_witnesses(self, bound: int, request: Request) -> Run:
+        return self._search_bounded(bound, self._limited(request, request.model))
+
+    def _search_bounded(self, bound: int, request: Request, may_hide_loop: bool = False) -> Run:
         """Search within a bound. ``may_hide_loop``: a saturated run violates the properties, so a real one may."""
-        model = self._result.model
+        model = self._ladder.result.model
         bound = max(bound, *(numbers.anchor + 2 * numbers.increase for numbers in self._numbers.classes))
         variant = variant_of(model).with_bounds(dict.fromkeys(self._numbers.names, bound))
         variant = replace(variant, has_known_progress=not may_hide_loop)
         room = max(size_overrides(model)[INT_SIZE], 2 * bound)
         bounded = copy_model(model, sizes={INT_SIZE: room}, variant=variant)
-        found = self._sized(_about(request, bounded, properties).with_tactics(ends_growth=False), None)
-        self._take(found, ())
-        return found
+        return self._sized(request.about(bounded).with_tactics(ends_growth=False), None)
 
     def _search_with_room(self, request: Request) -> Run:
         numbers = growing_numbers(request)
@@ -178,7 +180,7 @@ class _Saturation:
 
 
 def _next_room(model: Model, room: int, ceiling: int) -> int:
-    """Another number that exceeds this much is a duration. Each step up to its ceiling would cost a search."""
+    """Jump to the ceiling of a duration, since each step up to it would cost a search."""
     if room >= _LONGEST_COUNT and ceiling > 4 * room:
         with suppress(CannotSaturate):  # a message has only so many bits
             _with_real_numbers(model, 1 << ceiling.bit_length())
@@ -186,16 +188,12 @@ def _next_room(model: Model, room: int, ceiling: int) -> int:
     return 4 * room
 
 
-def _untested(bounded: Run, names: Collection[str]) -> list[str]:
-    return [verdict.property for verdict in map(bounded.verdict, names) if verdict.vacuous or not verdict.is_proof]
+def _is_spurious(verdict: Verdict) -> bool:
+    return Safeguard.SPURIOUS_RUN in verdict.safeguards
 
 
-def _having(found: Run, safeguard: Safeguard) -> list[str]:
-    return [verdict.property for verdict in found.verdicts if safeguard in verdict.safeguards]
-
-
-def _about(request: Request, model: Model, names: Collection[str]) -> Request:
-    return request.about(model).for_properties(tuple(names)).withholding_verdicts()
+def _is_inexact(verdict: Verdict) -> bool:
+    return Safeguard.INEXACT_GAPS in verdict.safeguards
 
 
 def _with_real_numbers(model: Model, room: int) -> Model:
@@ -212,7 +210,7 @@ def _search(request: Request, numbers: GrowingNumbers) -> Run:
     gaps = request.tactics.gaps
 
     def for_real_numbers(found: Run) -> Run:
-        verdicts = tuple(_with_real_runs(_carried_over(request, numbers, verdict)) for verdict in found.verdicts)
+        verdicts = tuple(_with_real_runs(_unless_blurred(request, numbers, verdict)) for verdict in found.verdicts)
         if found.starvation is not None:
             stands = found.starvation.is_proof and not numbers.blurs_fairness
             found = replace(found, starvation=_with_real_runs(found.starvation) if stands else None)
@@ -232,25 +230,11 @@ def _search(request: Request, numbers: GrowingNumbers) -> Run:
     )
 
 
-def _carried_over(request: Request, numbers: GrowingNumbers, verdict: Verdict) -> Verdict:
-    """Withdraw a verdict that needs some run to exist. Zones have more paths than runs, and never rely on one."""
-    assert request.tactics.gaps is not None
-    for prop, formula in request.selection.temporal:
-        if prop.name != verdict.property or not verdict.is_final:
-            continue
-        has_ties = prop is not NO_STARVED_TIMEOUT and bool(
-            timing_of(request.model).random_timeouts(request.model.rules)
-        )
-        needs_run = is_ctl(formula) or prop.is_almost_sure
-        if not verdict.is_proof:
-            if request.tactics.gaps.has_choice and (
-                needs_run or (verdict.trace is not None and repeats_ties(verdict.trace))
-            ):
-                return verdict.as_unknown(SPURIOUS, keeps_trace=False)
-        elif (numbers.blurs_fairness and not is_ctl(formula)) or (
-            request.tactics.gaps.has_choice and (needs_run or has_ties) and verdict.extent.unit != "zone"
-        ):
-            return verdict.as_unknown(_INEXACT)
+def _unless_blurred(request: Request, numbers: GrowingNumbers, verdict: Verdict) -> Verdict:
+    """Withdraw a proof about fair runs if a fair run may become unfair by saturation."""
+    about_fair_runs = {prop.name for prop, formula in request.selection.temporal if not is_ctl(formula)}
+    if numbers.blurs_fairness and verdict.is_proof and verdict.property in about_fair_runs:
+        return verdict.as_unknown(_INEXACT)
     return verdict
 
 

@@ -5,6 +5,7 @@ from dataclasses import replace
 from functools import partial
 
 from conclave.base.errors import ModelFault
+from conclave.checking.claims import may_be_trivial
 from conclave.engines.search.exploration import Exploration
 from conclave.language.diagnostics.source_positions import (
     class_position,
@@ -33,7 +34,7 @@ def mark_if_trivial(exploration: Exploration, result: Run) -> Run:
     """Warn if the model has only one state, or if no node ever leads. Uniqueness then holds vacuously."""
     model = exploration.model
     search = exploration.search
-    if not exploration.is_complete or type(model).__module__.startswith("conclave."):
+    if not exploration.is_complete or not may_be_trivial(model):
         return result
 
     if search.states == 1:
@@ -52,7 +53,7 @@ def mark_empty_uniqueness(
     result: Run, properties: Sequence[Property], holds_nowhere: Callable[[_Condition], bool]
 ) -> Run:
     model = result.model
-    if not has_leaders(model) or type(model).__module__.startswith("conclave."):
+    if not has_leaders(model) or not may_be_trivial(model):
         return result
     is_asked = any(prop.function is election.uniqueness for prop in properties)
     has_terms = type(model).term_of is not Election.term_of and model.n > 1

@@ -189,6 +189,8 @@ def _missed_vacuity(difference: _Difference, verdict: Verdict) -> str | None:
     config = difference.configuration
     if not verdict.vacuous or difference.entry.topic is not Topic.VACUITY:
         return None
+    if verdict.may_be_vacuous and config.may_predate("0.13.0"):
+        return "versions before 0.13.0 missed this vacuity with clocks that drift"
     if verdict.property == "uniqueness" and not _may_have_had_no_leader(difference):
         return None
     if verdict.engine != EXPLORER and config.may_predate("0.8.0"):

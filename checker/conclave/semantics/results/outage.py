@@ -97,6 +97,12 @@ class Failover:
             return None
         return replace(self, is_exact=False, is_upper_bound=True, attained=None, trace=None, explanation="")
 
+    def as_lower_bound(self) -> Failover | None:
+        """Return what the time says about a model with more runs, if anything."""
+        if self.is_upper_bound:
+            return None
+        return self if self.time is None else replace(self, is_exact=False)
+
     @property
     def text(self) -> str:
         return Text(self.length, self.caveat)

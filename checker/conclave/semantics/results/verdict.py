@@ -179,6 +179,8 @@ class Verdict:
     """The lines of the source that decide the violation, grouped by the fact of the run that they explain."""
     brief_why: str | None = None
     """``why`` without what the deciding lines say. The texts that Python callers get have no other wordings."""
+    may_be_vacuous: bool = False
+    """Whether only runs of a stand-in are known to put the proved property to the test."""
 
     def __post_init__(self) -> None:
         cause = None
@@ -303,6 +305,7 @@ class Verdict:
             was_violated=self.outcome is Outcome.VIOLATED,
             preamble="",
             vacuous=None,
+            may_be_vacuous=False,
             is_met_initially=False,
             is_leaderless=False,
             certificate=None,

@@ -27,6 +27,7 @@ true of its scope, and an *unknown*, which the copy without bounds takes over. S
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
+from dataclasses import replace
 from functools import cached_property
 
 from conclave.base.deadline import OutOfTime, deadline_scope
@@ -37,6 +38,9 @@ from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.findings import ZoneFindings, in_scope
 from conclave.checking.adapters.explorer.zones.temporal import Conditions, ZoneRuns
 from conclave.checking.asking.background import Background
+from conclave.checking.claims import evidence_of
+from conclave.checking.decision import carried
+from conclave.checking.evidence import REPLAYED, Carries, Relation, StandIn
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.search.search import NoConcreteRun
 from conclave.engines.zones.audit import Visit
@@ -50,6 +54,9 @@ from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 from conclave.specs.election import uniqueness
+
+HULLS = StandIn(Relation.MORE_RUNS, confirms=REPLAYED | Carries.CTL | Carries.PROBABILITY | Carries.TIES)
+"""Zones report a dead end or a trap only if no path leaves it, and then no run does."""
 
 _NO_RUN = (Undecided, NoConcreteRun, ReplayError)
 
@@ -134,10 +141,10 @@ class HullFindings(ZoneFindings):
         if prop.name in self.verdicts:
             return
         with suppress(Undecided), self._limited():
-            verdict = decide()
-            if verdict.is_proof and not verdict.vacuous:
+            verdict = carried(evidence_of(HULLS, self._request, decide()))
+            if verdict.may_be_vacuous:
                 self._require_real_occasions(prop)
-            self.verdicts[prop.name] = verdict
+            self.verdicts[prop.name] = replace(verdict, may_be_vacuous=False)
 
     def _prepare_figure(self, runs: ZoneRuns, background: Background) -> None:
         """Keep the work in this process, where its budget counts it."""

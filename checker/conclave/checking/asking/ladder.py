@@ -1,0 +1,183 @@
+"""Asks one stand-in after the other about what is still open, and keeps what carries over from each.
+
+To add a search of a changed model, declare a ``StandIn`` (``evidence.py``) and yield a ``Rung`` for it. The ladder
+ends at the deadline or on Ctrl-C, keeps partial results, and lets the caller hear only what is true of the model.
+"""
+
+from collections.abc import Callable, Collection, Iterable
+from dataclasses import replace
+from functools import cached_property, partial
+from typing import NamedTuple
+
+from conclave.base.deadline import ENDINGS, Cause, Deadline, GaveUp, interruptible
+from conclave.checking.asking.findings import cut_short, report_finding
+from conclave.checking.asking.follow_up import GRACE_SECONDS, with_grace
+from conclave.checking.asking.unknown import out_of_time, ran_out_of_memory, stop_for_ending, stop_with_remedy
+from conclave.checking.claims import evidence_of
+from conclave.checking.decision import carried, carried_result, carries_of, decide
+from conclave.checking.evidence import Answer, Carries, CutShort, Doubt, Relation, StandIn
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+
+Replay = Callable[[Verdict], Verdict | None]
+"""Returns the verdict with a run of the model, if there is one like the given."""
+
+
+def is_open(verdict: Verdict) -> bool:
+    return not verdict.is_final and verdict.cause is not Cause.NOT_NEEDED
+
+
+def may_be_vacuous(verdict: Verdict) -> bool:
+    return verdict.may_be_vacuous
+
+
+class Rung(NamedTuple):
+    """One search of a stand-in.
+
+    search: gets the request for the model, with the wanted properties. It returns None if it has no result.
+    wants: chooses these properties by what is known of them. The first search gets all.
+    replay: if given, a run of the stand-in counts only after it.
+    has_last_word: its verdicts replace the open ones, even by another *unknown*.
+    """
+
+    stand_in: StandIn
+    search: Callable[[Request], Run | None]
+    wants: Callable[[Verdict], bool] = is_open
+    replay: Replay | None = None
+    has_last_word: bool = False
+
+
+class Ladder:
+    """Answers a request, or improves a ``known`` result. A generator of rungs may read what is known so far."""
+
+    def __init__(self, request: Request, known: Run | None = None) -> None:
+        self._request = request
+        self._known = known
+        self.searches: list[Run] = []
+        """The results of the stand-ins. They are not true of the model, and only guide the choice of the next."""
+
+    def climb(self, rungs: Iterable[Rung]) -> Run:
+        """Return what is known after these rungs. An ending is raised only if nothing is."""
+        try:
+            for rung in rungs:
+                names = self.wanted(rung.wants)
+                if self._known is None:
+                    self._search_first(rung)
+                elif names and self.stop is None:
+                    self._search_again(rung, names)
+                if names and self.stop is not None and self.wanted(rung.wants):
+                    self._end(rung, self.stop)
+                    break
+        except ENDINGS as ending:
+            if self._known is None:
+                raise
+            self._known = cut_short(self._request, self._known, ending)
+        return self.result
+
+    def take(self, rung: Rung, found: Run) -> None:
+        """Add what carries over from a search, which may have been made elsewhere."""
+        self.searches.append(found)
+        if self._known is None:
+            verdicts = [*found.verdicts]
+            self._known = self._for_model(rung, found)
+        else:
+            verdicts = [verdict for verdict in found.verdicts if self._is_heard(rung, verdict)]
+            self._add(rung, found, verdicts)
+        for verdict in verdicts:
+            if rung.replay is not None and verdict.trace is not None:
+                self._add_replayed(rung.replay, verdict)
+
+    @property
+    def result(self) -> Run:
+        assert self._known is not None
+        return self._known
+
+    @property
+    def stop(self) -> Stop | None:
+        """Why no further search may begin, if the time or the user has ended the work."""
+        if self._request.deadline.is_over:
+            return out_of_time(self._request.deadline)
+        if self._known is not None and self._known.interrupted:
+            return stop_with_remedy(Cause.INTERRUPT, "interrupted")
+        return None
+
+    @property
+    def has_model_error(self) -> bool:
+        return bool(self.wanted(lambda verdict: verdict.outcome is Outcome.MODEL_ERROR))
+
+    def wanted(self, wants: Callable[[Verdict], bool]) -> list[str]:
+        return [] if self._known is None else [verdict.property for verdict in self._known.verdicts if wants(verdict)]
+
+    def _search_first(self, rung: Rung) -> None:
+        question = self._reporting_what_carries(rung).revising_partial_results(partial(self._for_model, rung))
+        if (found := rung.search(question)) is not None:
+            self.take(rung, found)
+
+    def _search_again(self, rung: Rung, names: list[str]) -> None:
+        """The caller gets no partial result of this search, since that would lack what is known."""
+        question = self._reporting_what_carries(rung).for_properties(names).with_listener(on_partial_result=None)
+        try:
+            if (found := rung.search(question)) is not None:
+                self.take(rung, found)
+        except ENDINGS as ending:
+            self._end(rung, stop_for_ending(ending, self._request.deadline))
+            raise
+
+    def _reporting_what_carries(self, rung: Rung) -> Request:
+        request = self._request
+        if rung.stand_in.relation is Relation.SAME_RUNS:
+            return request
+
+        def report(verdict: Verdict) -> None:
+            if rung.replay is None and self._is_heard(rung, verdict):
+                report_finding(request, carried(evidence_of(rung.stand_in, request, verdict)))
+
+        def report_progress(progress: Progress) -> None:
+            has_real_runs = rung.replay is None and Carries.RUNS in carries_of(rung.stand_in)
+            request.report_progress(progress if has_real_runs else replace(progress, violated=()))
+
+        return request.with_listener(
+            on_verdict=request.listener.on_verdict and report,
+            on_progress=request.listener.on_progress and report_progress,
+            on_easier_answer=None,
+        )
+
+    def _is_heard(self, rung: Rung, verdict: Verdict) -> bool:
+        """A stand-in is made for its questions, but the same runs may also show a model error on the way."""
+        is_error = verdict.outcome is Outcome.MODEL_ERROR and rung.stand_in.relation is Relation.SAME_RUNS
+        return self._known is None or is_error or verdict.property in self.wanted(rung.wants)
+
+    def _for_model(self, rung: Rung, found: Run) -> Run:
+        stand_in = rung.stand_in.as_searched(found)
+        return carried_result(found, [evidence_of(stand_in, self._request, verdict) for verdict in found.verdicts])
+
+    def _add(self, rung: Rung, found: Run, verdicts: Collection[Verdict]) -> None:
+        stand_in = rung.stand_in.as_searched(found)
+        for verdict in verdicts:
+            if rung.replay is None or verdict.trace is None:
+                evidence = evidence_of(stand_in, self._request, verdict)
+                self._known = decide(self.result, [evidence._replace(has_last_word=rung.has_last_word)])
+        if found.interrupted or ran_out_of_memory(found):
+            self._known = decide(self.result, [CutShort(found.interrupted)])
+
+    def _add_replayed(self, replay: Replay, verdict: Verdict) -> None:
+        deadline = self._request.deadline
+        try:
+            with interruptible(self._after_ctrl_c if self.result.interrupted else with_grace(deadline)):
+                if (real := replay(verdict)) is not None:
+                    real = replace(real, is_shortest=False)  # another stand-in may have a shorter run
+                    self._known = decide(self.result, [Answer(real, Carries.RUNS | Carries.DOUBTS)])
+                    report_finding(self._request, real)
+        except GaveUp as ending:
+            self._known = cut_short(self._request, self.result, ending)
+
+    @cached_property
+    def _after_ctrl_c(self) -> Deadline:
+        """The time for replaying all runs that an interrupted search has found."""
+        return Deadline(GRACE_SECONDS)
+
+    def _end(self, rung: Rung, stop: Stop) -> None:
+        """Blame the ending for what this rung might have decided."""
+        names = self.wanted(lambda one: rung.wants(one) and not one.is_final and one.cause is not stop.cause)
+        self._known = decide(self.result, [Doubt(names, stop), CutShort(stop.cause is Cause.INTERRUPT)])

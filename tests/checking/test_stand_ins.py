@@ -1,0 +1,178 @@
+"""The whole table of what carries over: each relation with each kind of claim.
+
+Where a claim does not carry over, the cell has a model of which it is false, although it is true of the stand-in.
+"""
+
+from dataclasses import replace
+from functools import cache
+
+import pytest
+
+from conclave import AG, EF, Election, Param, Range, Var, invariant, leads_to, reachable, rule, temporal, timeout, when
+from conclave.base.deadline import Cause, Deadline
+from conclave.checking.asking.ladder import Ladder, Rung
+from conclave.checking.evidence import Relation, StandIn
+from conclave.checking.run_engine import run_engine
+from conclave.semantics.requests.request import Request
+
+pytestmark = pytest.mark.soundness
+
+MORE, FEWER, SAME = Relation.MORE_RUNS, Relation.FEWER_RUNS, Relation.SAME_RUNS
+
+
+class Doors(Election):
+    """The node picks one of the first ``doors``, and leads after as many ticks as the number of its door.
+
+    So a further door only adds runs. The third one is also a way from the second to the first.
+    """
+
+    n = Param(1)
+    doors = Param(1)
+    door = Var(Range(4))
+    leads = Var(bool)
+
+    @rule(number=Range(1, 4), by=None, prompt=True)
+    def pick(self, number):
+        when(self.door == 0 and number <= self.doors)
+        self.door = number
+
+    @timeout(after=lambda m: max(m.door, 1))
+    def lead(self):
+        when(self.door > 0 and not self.leads)
+        self.leads = True
+
+    @rule(fair=None)
+    def go_back(self):
+        when(self.leads and self.door > 1 and self.doors == 3)
+        self.door = 1
+
+    def is_leader(self, i):
+        return self.leads
+
+    def at_first(self):
+        return self.door == 1
+
+    def at_second(self):
+        return self.door == 2
+
+    def has_leader(self):
+        return self.leads
+
+    @invariant
+    def avoids_third(self):
+        return self.door != 3
+
+    @invariant
+    def avoids_second(self):
+        return self.door != 2
+
+    @reachable
+    def takes_second(self):
+        return self.door == 2
+
+    @reachable
+    def takes_third(self):
+        return self.door == 3
+
+    @temporal
+    def second_leads(self):
+        return leads_to(self.at_second, self.has_leader)
+
+    @temporal
+    def can_return(self):
+        return AG(EF(self.at_first))
+
+
+@cache
+def searched(doors):
+    return run_engine(Request(Doors(doors=doors), threads=1))
+
+
+def rung(relation, doors):
+    return Rung(StandIn(relation), lambda _: searched(doors), wants=lambda _: True)
+
+
+def has_sign(sign):
+    return lambda verdict: verdict.sign == sign and not verdict.may_be_vacuous
+
+
+def takes_at_most_2(verdict):
+    time = verdict.failover
+    return time is not None and time.time <= 2 and (time.is_exact or time.is_upper_bound)
+
+
+def takes_at_least_2(verdict):
+    time = verdict.failover
+    return time is not None and time.time >= 2 and not time.is_upper_bound
+
+
+TABLE = {
+    # The claim about two doors: its property, its test, and the relations by which it carries over.
+    "proof": ("avoids third", has_sign("✓"), {MORE, SAME}),
+    "no witness": ("takes third", has_sign("✗"), {MORE, SAME}),
+    "upper bound": ("recovery", takes_at_most_2, {MORE, SAME}),
+    "run": ("avoids second", has_sign("✗"), {FEWER, SAME}),
+    "witness": ("takes second", has_sign("✓"), {FEWER, SAME}),
+    "non-vacuity": ("second leads", has_sign("✓"), {FEWER, SAME}),
+    "lower bound": ("recovery", takes_at_least_2, {FEWER, SAME}),
+    "CTL": ("can return", has_sign("✗"), {SAME}),
+}
+DOORS_OF_MODEL = {MORE: 1, SAME: 2, FEWER: 3}
+
+
+def proof_without_facts(doors):
+    """Return a search that proves what holds, but says nothing of runs or times."""
+    result = searched(doors)
+    return Rung(StandIn(MORE), lambda _: replace(result, verdicts=[replace(v, failover=None) for v in result.verdicts]))
+
+
+def test_a_claim_carries_over_exactly_if_the_relation_makes_it_true():
+    assert DOORS_OF_MODEL.keys() == set(Relation)
+    for kind, (name, is_claimed, relations) in TABLE.items():
+        assert is_claimed(searched(2).verdict(name)), kind
+        for relation, doors in DOORS_OF_MODEL.items():
+            # Non-vacuity and times are claims about a proof, which fewer runs cannot supply.
+            is_about_proof = relation is FEWER and name in ("recovery", "second leads")
+            rungs = [*[proof_without_facts(doors)] * is_about_proof, rung(relation, 2)]
+            known = Ladder(Request(Doors(doors=doors))).climb(rungs).verdict(name)
+            truth = searched(doors).verdict(name)
+            assert is_claimed(known) == is_claimed(truth) == (relation in relations), (kind, relation)
+
+
+def test_a_ctl_proof_needs_the_same_runs():
+    assert [searched(doors).verdict("can return").sign for doors in (1, 2, 3)] == ["✓", "✗", "✓"]
+    for one in (rung(MORE, 3), rung(FEWER, 1)):
+        assert Ladder(Request(Doors(doors=2))).climb([one]).verdict("can return").sign == "?"
+
+
+def test_a_proof_for_more_runs_leaves_a_vacuous_one_vacuous():
+    ladder = Ladder(Request(Doors(doors=1)), searched(1))
+    assert ladder.climb([rung(MORE, 2)]).verdict("second leads").sign == "○"
+
+
+def test_the_caller_hears_only_of_real_runs():
+    for relation, expected in ((MORE, []), (FEWER, ["avoids second"])):
+        heard = []
+        request = Request(Doors(doors=2), properties=["avoids second"], on_verdict=heard.append)
+        Ladder(request).climb([Rung(StandIn(relation), run_engine)])
+        assert [verdict.property for verdict in heard] == expected
+
+
+@pytest.mark.parametrize("cause", [Cause.TIME, Cause.INTERRUPT])
+def test_an_ending_keeps_what_is_known_and_begins_no_search(cause):
+    deadline = Deadline()
+
+    def end(_):
+        deadline.is_cancelled = cause is Cause.TIME
+        raise KeyboardInterrupt
+
+    rungs = [rung(MORE, 2), Rung(StandIn(SAME), end), rung(SAME, 1)]
+    result = Ladder(Request(Doors(doors=1), deadline=deadline)).climb(rungs)
+    assert result.verdict("avoids third").sign == "✓"
+    assert result.verdict("avoids second").cause is cause
+    assert result.interrupted == (cause is Cause.INTERRUPT)
+
+
+def test_a_stand_in_needs_a_relation():
+    with pytest.raises(TypeError, match="relation"):
+        StandIn()
