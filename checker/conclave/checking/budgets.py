@@ -140,6 +140,8 @@ TIMED_RUNS_BYTES = 64 << 20
 
 # Trials of advice. With less, more advice comes untried, and guesses not at all.
 
+SUGGESTION_WORK = 1.0
+"""For the suggestions of one kind. Some continue a run from each of its steps, and a lasso may have hundreds."""
 TRIAL_WORK = 0.9
 TIMED_TRIAL_WORK = 1.8
 """For a model with durations, where an odd setting needs zones."""
@@ -161,6 +163,8 @@ It counts steps and not seconds, so that every machine shows the same counterexa
 """
 SHRINKING_WORK = 30.0
 """For all these searches. It matters for actors with slow steps, and for models that compile slowly."""
+TIMED_SHRINKING_WORK = 2.5
+"""The same for a model with durations, whose variants often have no end. A search without stalls mostly takes half."""
 
 # Proofs with real durations, by ``induction`` and ``pdr``.
 

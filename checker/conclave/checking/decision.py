@@ -34,6 +34,7 @@ from conclave.checking.evidence import (
     OfStandIn,
     Ran,
     Relation,
+    SimplerRun,
     SkippedNearTies,
     StandIn,
     Unreached,
@@ -114,6 +115,8 @@ def _with_evidence(result: Run, evidence: Evidence) -> Run:
 def _revised(verdict: Verdict, evidence: Evidence) -> Verdict:
     match evidence:
         case Answer(found) if found.property == verdict.property and carries_over(evidence) and not has_run(verdict):
+            return found
+        case SimplerRun(found) if found.property == verdict.property and found.outcome is verdict.outcome:
             return found
         case Doubt(names, stop, None) if verdict.property in names:
             return verdict.as_unknown(stop)

@@ -110,6 +110,12 @@ class RelatedModel(NamedTuple):
         return (Answer(verdict, self.carries) for verdict in found.verdicts)
 
 
+class SimplerRun(NamedTuple):
+    """A counterexample that replaces the one that its property has."""
+
+    verdict: Verdict
+
+
 class Doubt(NamedTuple):
     """A reason not to trust the verdicts on these properties. ``shown_by`` has a run that shows it."""
 
@@ -209,6 +215,7 @@ Evidence = (
     Answer
     | BoundedBy
     | Widened
+    | SimplerRun
     | Doubt
     | Guarded
     | Assumed

@@ -13,20 +13,29 @@ import sys
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 from types import TracebackType
 
-from conclave.base.deadline import check_deadlines
+from conclave.base.deadline import check_deadlines, deferring_first_ctrl_c
 from conclave.base.numerals import format_count, plural
+from conclave.base.work import unmetered
+from conclave.checking.asking.simplest import keeps_its_length, supersedes
 from conclave.command.choose_variables import with_choice
+from conclave.language.timeouts.waits import has_fine_ticks
 from conclave.semantics.requests.progress import Progress, ProgressCallback
-from conclave.semantics.results.verdict import Run, Verdict
+from conclave.semantics.results.engine_names import SIMULATE
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.variable_choice import ALL_VARIABLES, VariableChoice
 
 _QUIET_SECONDS = 1.0
 """Searches that end sooner show no progress."""
+_QUIET_CHECK_SECONDS = 3.0
+"""After this time they do, since a check may consist of many short searches."""
 
 _PLAIN_SECONDS = 10.0
 """Interval between two lines of progress if the output is not a terminal."""
+
+_GOES_ON = "The search goes on. Ctrl-C ends it, and loses nothing that it has found."
 
 _CLEAR_LINE = "\r\x1b[2K"
 """Moves the cursor to the start of the line, and erases the line."""
@@ -61,8 +70,28 @@ class ProgressDisplay:
     watch: ProgressCallback | None = None
 
     def __init__(self) -> None:
-        self.printed: list[str] = []
-        """The properties whose counterexamples were printed during the search."""
+        self.printed: dict[str, Verdict] = {}
+        """The counterexamples that were printed during the search, by property."""
+
+    def standing(self, result: Run) -> dict[str, Verdict]:
+        """Return the printed counterexamples for which ``result`` has no simpler one."""
+        pairs = ((one, self.printed[one.property]) for one in result.verdicts if one.property in self.printed)
+        return {shown.property: shown for final, shown in pairs if not supersedes(final, shown)}
+
+    def finished(self, result: Run) -> set[str]:
+        """Return the properties whose printed counterexamples need no further work."""
+        return {name for name, shown in self._reusable(result).items() if _may_search(shown)}
+
+    def with_printed(self, result: Run) -> Run:
+        """Let the final report and the files refer to the runs that the user has seen."""
+        shown = self._reusable(result)
+        return replace(result, verdicts=tuple(shown.get(one.property, one) for one in result.verdicts))
+
+    def _reusable(self, result: Run) -> dict[str, Verdict]:
+        """A shortest run stays in the result, and so does a verdict that the check has revised."""
+        violated = {name for name, final in result.violated.items() if not keeps_its_length(final)}
+        standing = self.standing(result).items()
+        return {name: shown for name, shown in standing if name in violated and shown.outcome is Outcome.VIOLATED}
 
     def on_verdict(self, verdict: Verdict) -> None:
         """Receive a verdict as soon as it is known."""
@@ -99,49 +128,68 @@ class _TerminalDisplay(ProgressDisplay):
         self, everything: bool, diagram: bool, choice: VariableChoice = ALL_VARIABLES, verbose: bool = False
     ) -> None:
         super().__init__()
+        self._started = time.perf_counter()
         self._verbose = verbose
         self._everything = everything
         self._diagram = diagram
         self._choice = choice
         self._line = StatusLine()
-        self._pending: list[Verdict] = []
+        self._pending: dict[str, Verdict] = {}
         self.watch = self._show
 
     def on_verdict(self, verdict: Verdict) -> None:
         # Printing waits for the next report of progress, so that a short search prints only its final report.
-        self._pending.append(verdict)
+        if verdict.trace is not None and not verdict.has_witness:
+            self._pending[verdict.property] = verdict
 
     def _show(self, progress: Progress) -> None:
-        if progress.seconds < _QUIET_SECONDS:
+        is_long_check = time.perf_counter() - self._started >= _QUIET_CHECK_SECONDS
+        if progress.seconds < _QUIET_SECONDS and not is_long_check:
             return
         if self._pending and sys.stdout.isatty():
             self._print_violations()
         self._line.show(progress_line(progress))
 
     def _print_violations(self) -> None:
-        """Print the first counterexample, or all with ``everything``. The rest appear in the final report."""
+        for verdict in filter(self._is_news, self._pending.values()):
+            self._print_violation(verdict)
+        self._pending = {}
+
+    def _is_news(self, verdict: Verdict) -> bool:
+        """The first counterexample is, and a simpler one to its property. The rest appear in the final report."""
+        if verdict.property in self.printed:
+            return supersedes(verdict, self.printed[verdict.property])
+        return self._everything or not self.printed
+
+    @unmetered()  # the budget of the search that reports its progress must not depend on the terminal
+    def _print_violation(self, verdict: Verdict) -> None:
         from conclave.checking.shrinking.simplification import simplify_traces
         from conclave.command.show import violations_text
-        from conclave.language.timeouts.waits import has_fine_ticks
-        from conclave.semantics.results.engine_names import SIMULATE
 
-        for verdict in self._pending:
-            if verdict.trace is not None and not verdict.has_witness and (self._everything or not self.printed):
-                self.end()
-                # Timed runs have tried fewer faults, and a search of such a model would hold the output back.
-                is_timed_run = verdict.engine == SIMULATE and has_fine_ticks(verdict.trace.model)
-                result = simplify_traces(Run(verdict.trace.model, "", {}, (verdict,)), may_search=not is_timed_run)
-                shown = with_choice(result, self._choice).verdicts
-                print(f"{violations_text(shown, self._everything, self._diagram, self._verbose)}\n", flush=True)
-                print("The search goes on; Ctrl-C ends it.\n", flush=True)
-                self.printed.append(verdict.property)
-                if result.interrupted:  # a search with fewer faults has caught what is meant for this one
-                    check_deadlines()
-                    raise KeyboardInterrupt
-        self._pending = []
+        assert verdict.trace is not None
+        self._line.show(f"{verdict.sign} {verdict.property}: preparing the counterexample")
+        result = simplify_traces(Run(verdict.trace.model, "", {}, (verdict,)), may_search=_may_search(verdict))
+        shown = with_choice(result, self._choice).verdicts
+        text = violations_text(shown, self._everything, self._diagram, self._verbose)
+        if verdict.property in self.printed:
+            text = f"A simpler run violates {verdict.property}, too.\n\n{text}"
+
+        with deferring_first_ctrl_c():
+            self.end()
+            print(f"{text}\n\n{_GOES_ON}\n", flush=True)
+            self.printed[verdict.property] = result.verdicts[0]
+        if result.interrupted:  # a search with fewer faults has caught what is meant for this one
+            check_deadlines()
+            raise KeyboardInterrupt
 
     def end(self) -> None:
         self._line.clear()
+
+
+def _may_search(verdict: Verdict) -> bool:
+    """Timed runs have tried fewer faults, and a search of such a model would hold the output back."""
+    assert verdict.trace is not None
+    return verdict.engine != SIMULATE or not has_fine_ticks(verdict.trace.model)
 
 
 @contextmanager

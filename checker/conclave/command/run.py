@@ -45,6 +45,7 @@ from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_or
 
 if TYPE_CHECKING:
+    from conclave.command.progress import ProgressDisplay
     from conclave.regression.suites.grid import Grid
 
 NAME = "run"
@@ -210,13 +211,14 @@ def _check(args: argparse.Namespace) -> int:
 
     result = unless_ended(partial(_with_hints, args, request), request, result)
     if any(verdict.trace is not None or verdict.failover for verdict in result.verdicts):
-        result = unless_ended(lambda found: _simplified(args, found, display.printed, deadline), request, result)
+        result = unless_ended(lambda found: _simplified(args, found, display, deadline), request, result)
+    result = display.with_printed(result)
     result = with_total_time(with_choice(result, choice), time.perf_counter() - args.started)
 
     PreviousCheck(args.last).report_changes({result.title: summarize(result)})
     try:
         with supervisor.supervising():
-            result = _print_with_advice(args, request, result, display.printed)
+            result = _print_with_advice(args, request, result, display.standing(result))
     finally:  # write the files even if the reader of the output has left
         write_run(args, result)
         if args.save:
@@ -255,17 +257,22 @@ def _with_hints(args: argparse.Namespace, request: Request, result: Run) -> Run:
 
 
 @activity("counterexamples")
-def _simplified(args: argparse.Namespace, result: Run, printed: Collection[str], deadline: Deadline) -> Run:
+def _simplified(args: argparse.Namespace, result: Run, display: "ProgressDisplay", deadline: Deadline) -> Run:
     """Simplify the counterexamples. Explaining one is slow, so only those that will be output are explained."""
     from conclave.checking.shrinking.simplification import simplify_traces
     from conclave.command.reports.output import output_formats
     from conclave.command.show import counterexamples
 
-    if args.all or args.json or any(getattr(args, output.name, None) for output in output_formats()):
-        return simplify_traces(result, None, deadline)
+    explain = None
+    if not (args.all or args.json or any(getattr(args, output.name, None) for output in output_formats())):
+        _, shown = counterexamples(result, everything=False, printed=display.standing(result))
+        explain = [*(verdict.property for verdict in shown), *display.printed]
 
-    _, shown = counterexamples(result, everything=False, printed=printed)
-    return simplify_traces(result, [verdict.property for verdict in shown], deadline)
+    finished = display.finished(result)
+    rest = replace(result, verdicts=tuple(one for one in result.verdicts if one.property not in finished))
+    rest = simplify_traces(rest, explain, deadline)
+    simplified = {verdict.property: verdict for verdict in rest.verdicts}
+    return replace(rest, verdicts=tuple(simplified.get(one.property, one) for one in result.verdicts))
 
 
 def _save(result: Run, file: str) -> None:

@@ -5,6 +5,7 @@ from contextlib import suppress
 
 from conclave.base.deadline import Cause, Deadline, OutOfTime, deadline_scope
 from conclave.base.errors import ConclaveError
+from conclave.base.work import Allowance, spending
 from conclave.checking import budgets
 from conclave.checking.advice import remarks, settings, terms, timing
 from conclave.checking.advice.suggestion import Suggestion
@@ -66,9 +67,11 @@ def _trials(request: Request, result: Run) -> Iterator[Trial]:
     failures = _failures(result)
     for suggest in (*(_FOR_OWN_RULES if is_editable else ()), *_FOR_ALL_SUBJECTS):
         made: list[tuple[Suggestion, Verdict]] = []
+        allowance = Allowance(budgets.SUGGESTION_WORK)
         for verdict in failures:
             assert verdict.trace is not None
-            with suppress(ConclaveError, OutOfTime):  # the model may fail off the counterexample
+            # The model may fail off the counterexample.
+            with suppress(ConclaveError, OutOfTime), spending(allowance) as deadline, deadline_scope(deadline):
                 made += [(suggestion, verdict) for suggestion in suggest(result, verdict, verdict.trace)]
         if made:
             first = made[0][0]

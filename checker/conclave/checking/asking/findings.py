@@ -2,12 +2,13 @@
 
 A *finding* is a verdict with a replayed run that no further question can take back. An engine passes it to
 ``Listener.on_verdict`` as soon as it is replayed, and a question of the plan to ``report_finding``. So a caller who
-listens there hears of each finding once, while the check goes on.
+listens there hears of each finding once, while the check goes on, and again only if a simpler run turns up.
 """
 
 from collections.abc import Callable
 
 from conclave.base.deadline import ENDINGS, Cause, GaveUp
+from conclave.checking.asking.simplest import supersedes
 from conclave.checking.asking.unknown import all_unknown, stop_for_ending
 from conclave.checking.decision import decide, has_run
 from conclave.checking.evidence import Answer, Carries, CutShort
@@ -27,7 +28,7 @@ class Findings:
         self.verdicts: dict[str, Verdict] = {}
 
     def _receive(self, verdict: Verdict) -> None:
-        if verdict.property in self.verdicts:
+        if not supersedes(verdict, self.verdicts.get(verdict.property)):
             return
         if is_finding(self._asked, verdict):
             self.verdicts[verdict.property] = verdict

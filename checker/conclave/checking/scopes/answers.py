@@ -10,6 +10,7 @@ from functools import partial
 
 from conclave.base.deadline import Cause
 from conclave.base.text import map_parts
+from conclave.checking.asking.simplest import supersedes
 from conclave.checking.asking.unknown import NO_STALLS, SMALLER, Remedies
 from conclave.checking.decision import has_run
 from conclave.checking.evidence import Answer, Carries, CoveredBy, Evidence, Weaker, Widened
@@ -40,8 +41,9 @@ class Answers:
 
     def add_run(self, verdict: Verdict) -> None:
         """Keep a verdict of the user's model, if it has a run that no further question can take back."""
-        if has_run(verdict) and verdict.overflow is None and not describe_starvation(verdict.trace):
-            self.runs.setdefault(verdict.property, verdict)
+        is_final = has_run(verdict) and verdict.overflow is None and not describe_starvation(verdict.trace)
+        if is_final and supersedes(verdict, self.runs.get(verdict.property)):
+            self.runs[verdict.property] = verdict
 
     def add(self, request: Request, scope: EasierScope, found: Run) -> None:
         for verdict in (verdict for verdict in found.verdicts if verdict.outcome is not Outcome.UNKNOWN):
@@ -69,7 +71,7 @@ class Answers:
             self.add_run(found)
 
     def include(self, other: "Answers") -> None:
-        self.runs = other.runs | self.runs
+        self.runs |= {name: run for name, run in other.runs.items() if supersedes(run, self.runs.get(name))}
         self.proofs |= other.proofs
         self.widest = self.widest if other.widest is None else other.widest
         for name, answers in other.weaker.items():

@@ -17,6 +17,7 @@ from conclave.checking.asking.findings import is_finding, report_finding
 from conclave.checking.asking.follow_up import Ask
 from conclave.checking.asking.log import asking
 from conclave.checking.asking.search import FoldedSearch
+from conclave.checking.asking.simplest import supersedes
 from conclave.checking.asking.supervisor import Supervisor, detached
 from conclave.checking.asking.unknown import (
     STOPPED_AT_VIOLATION,
@@ -24,7 +25,7 @@ from conclave.checking.asking.unknown import (
     stop_for_ending,
 )
 from conclave.checking.decision import decide
-from conclave.checking.evidence import Answer, Carries
+from conclave.checking.evidence import Answer, Carries, SimplerRun
 from conclave.checking.questions import longest_stall
 from conclave.checking.scopes.answers import Answers
 from conclave.checking.scopes.easier import FEWER_NODES, SHORTER_STALLS, SMALLER_SCOPES
@@ -88,7 +89,7 @@ class SideSearches:
             result = all_unknown(self._request, self._engine, stop_for_ending(ending, self._request.deadline))
 
         with deferring_first_ctrl_c():
-            result = self._with_side_answers(result)
+            result = self._with_simplest_runs(self._with_side_answers(result))
             for verdict in result.verdicts:
                 report_finding(self._request, verdict)
         return result
@@ -105,6 +106,11 @@ class SideSearches:
             return decide(result, self._side_runs)
         self._include_reports()
         return self._with_next_step(decide(result, [*self._found.evidence(result), *self._side_runs]))
+
+    def _with_simplest_runs(self, result: Run) -> Run:
+        runs = self._found.runs
+        pairs = ((runs[verdict.property], verdict) for verdict in result.verdicts if verdict.property in runs)
+        return decide(result, [SimplerRun(run) for run, verdict in pairs if supersedes(run, verdict)])
 
     def _include_reports(self) -> None:
         for report in reversed(self._reports().values()):
@@ -145,11 +151,11 @@ class SideSearches:
 
     def _on_progress(self, progress: Progress) -> None:
         """Do what is safe only here, where no compilation is under way."""
+        self._replay_violations()
         violated = (verdict.property for verdict, _ in self._side_runs if verdict.outcome is Outcome.VIOLATED)
         self._request.report_progress(replace(progress, violated=tuple(dict.fromkeys([*progress.violated, *violated]))))
         self._schedule(progress)
         self._supervisor.give_turns()
-        self._replay_violations()
 
     def _schedule(self, progress: Progress) -> None:
         situation = self._situation(progress)
@@ -237,6 +243,8 @@ class SideSearches:
         def show_and_test() -> bool:
             self._show_lines()
             self._replay_violations()
+            progress = Progress(self._request.title, seconds=self._supervisor.elapsed, activity=search.name)
+            self._request.report_progress(progress)
             return self._has_enough()
 
         if search in self._tasks and self._tasks[search].started is None:  # a new task may have all the memory
@@ -308,7 +316,7 @@ class SideSearches:
         for _, value in self._values():
             if isinstance(value, bytes) and value not in self._replayed:
                 violation = self._read(value)
-                if violation.property not in self._found.runs:
+                if supersedes(violation, self._found.runs.get(violation.property)):
                     self._side_runs.append(Answer(violation, Carries.RUNS))
                     self._keep(violation)
                 self._replayed.add(value)

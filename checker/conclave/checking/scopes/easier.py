@@ -18,7 +18,7 @@ from conclave.checking.scopes.sequence import EasierScope, fewer_nodes, is_withi
 from conclave.checking.scopes.side_search import CheckScope, Need, Report, SideSearch, Situation
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.verdict import Outcome, Run
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.results.weaker import describe_delays, describe_scope
 
 
@@ -84,7 +84,7 @@ SMALLER_SCOPES = SideSearch(
 )
 
 
-def _answer(request: Request, scopes: list[EasierScope], check: CheckScope) -> Iterator[Report]:
+def _answer(request: Request, scopes: list[EasierScope], check: CheckScope) -> Iterator[Report | Verdict]:
     from conclave.checking.asking.serialization import to_bytes
     from conclave.checking.scopes.any_stall import any_stall
 
@@ -92,13 +92,15 @@ def _answer(request: Request, scopes: list[EasierScope], check: CheckScope) -> I
     folded = FoldedSearch()
     too_large: list[EasierScope] = []
 
-    def report(scope: EasierScope, found: Run, line: str) -> Report:
+    def report(scope: EasierScope, found: Run, line: str) -> Iterator[Report | Verdict]:
+        known = answers.runs.copy()
         answers.add(request, scope, found)
+        yield from (run for name, run in answers.runs.items() if name in answers.refuted and run is not known.get(name))
         names = {verdict.property for verdict in found.verdicts}
         if any(verdict.outcome is Outcome.MODEL_ERROR for verdict in answers.runs.values()):
             names = set()  # that has to be fixed first
         data = to_bytes(answers), to_bytes(folded.result)
-        return Report(line, names - answers.answered, names - answers.settled, *data, answers.refuted)
+        yield Report(line, names - answers.answered, names - answers.settled, *data, answers.refuted)
 
     for scope in scopes:
         if any(is_within(other.changes, scope.changes) for other in too_large):
@@ -112,6 +114,6 @@ def _answer(request: Request, scopes: list[EasierScope], check: CheckScope) -> I
             if any(verdict.lacked_resources for verdict in found.verdicts):
                 too_large.append(scope)
             if line := describe_answers(title, found.verdicts):
-                yield report(scope, found, line)
+                yield from report(scope, found, line)
             if line and scope.stall is not None:
-                yield report(scope, decide(found, any_stall(request, found, folded, budgets.MAX_FOLDED_ZONES)), "")
+                yield from report(scope, decide(found, any_stall(request, found, folded, budgets.MAX_FOLDED_ZONES)), "")

@@ -12,11 +12,6 @@ from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.trace import Trace
 
 
-def keeps_its_length(verdict: Verdict) -> bool:
-    """Return whether the run is a shortest one, whose length suites record."""
-    return verdict.is_shortest and verdict.trace is not None and verdict.trace.loop_start is None
-
-
 def is_faultless(trace: Trace) -> bool:
     """Not every fault is a step: a run may begin with one, and those without a budget may be part of other steps."""
     model = trace.model

@@ -17,7 +17,8 @@ from conclave.base.deadline import Deadline, GaveUp, check_deadlines, deadline_s
 from conclave.base.errors import ConclaveError
 from conclave.base.text import Context, Phrase, Text, join_explanations, render
 from conclave.checking.asking.backstops import with_backstop_notes
-from conclave.checking.shrinking.diagnosis import Diagnosis, keeps_its_length
+from conclave.checking.asking.simplest import keeps_its_length
+from conclave.checking.shrinking.diagnosis import Diagnosis
 from conclave.engines.counterexamples.reordering import reorder_trace
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.data.sizes import size_overrides

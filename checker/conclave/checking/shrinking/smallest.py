@@ -3,7 +3,7 @@
 Deleting steps is cheap, but stays close to the given run. So ``shrink`` also searches variants of the model that
 allow fewer faults, and starts again from any counterexample that it finds there and can replay in the original. A run
 that is known to be a shortest one stays, since suites record its length; the ``Diagnosis`` then says which of its
-faults a longer run does without.
+faults a longer run does without. Only a run that avoids its stall replaces it (``asking/simplest.py``).
 """
 
 from collections import Counter
@@ -12,6 +12,7 @@ from dataclasses import replace
 from functools import partial
 
 from conclave.base.numerals import plural
+from conclave.checking.asking.simplest import has_stall, is_simpler, keeps_its_length
 from conclave.checking.beyond.bad_states import BadStateSearch
 from conclave.checking.budgets import SHRINKING_STEPS
 from conclave.checking.lifted.deletion import Candidate, Shrinker
@@ -19,10 +20,12 @@ from conclave.checking.lifted.stepper import OutOfWork, Stepper, Work
 from conclave.checking.saved.judging import NoViolation, judge
 from conclave.checking.saved.replaying import replay_saved
 from conclave.checking.saved.saved_run import save
-from conclave.checking.shrinking.diagnosis import Diagnosis, is_faultless, keeps_its_length
+from conclave.checking.shrinking.changes import Change
+from conclave.checking.shrinking.diagnosis import Diagnosis, is_faultless
 from conclave.checking.shrinking.fault_counts import count_faults, limited_to, lower_counts
 from conclave.checking.shrinking.timing_hints import describe_timing_faults
 from conclave.checking.shrinking.variant_search import VariantSearch
+from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.semantics.interpreter.growth import loop_key
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
@@ -41,9 +44,27 @@ def shrink(verdict: Verdict, search: VariantSearch) -> tuple[Verdict, Diagnosis]
         return verdict, Diagnosis()
 
     best = verdict if keeps_its_length(verdict) else _after_deletions(verdict)
-    best = _with_fewest_faults(best, search)
+    timely = _without_stall(best, search)
+    if timely is not None and is_simpler(timely, best):
+        verdict = replace(verdict, is_shortest=False)
+        best = timely
+    else:
+        best = _with_fewest_faults(best, search)
+
     shown, diagnosis = _compare(verdict, best)
+    if timely is not None and has_stall(best):
+        other = f"a run of {plural(len(_trace_of(timely)), 'step')} with more faults of other kinds"
+        return shown, replace(diagnosis, timing=f"No stall is needed: with {SLOW_LINKS}=0, {other} fails, too.")
     return shown, replace(diagnosis, timing=describe_timing_faults(best, search))
+
+
+def _without_stall(verdict: Verdict, search: VariantSearch) -> Verdict | None:
+    """Return a counterexample that avoids the stall of a verdict's run. It may have any of the other faults."""
+    if not has_stall(verdict) or verdict.outcome is not Outcome.VIOLATED:
+        return None
+    found = search.verdict(Change(((SLOW_LINKS, 0),)), verdict.property)
+    timely = None if found is None else _transferred(found, replace(verdict, is_shortest=False))
+    return None if timely is None or has_stall(timely) else _with_fewest_faults(_after_deletions(timely), search)
 
 
 def _compare(verdict: Verdict, best: Verdict) -> tuple[Verdict, Diagnosis]:
@@ -78,14 +99,14 @@ def _with_fewest_faults(verdict: Verdict, search: VariantSearch) -> Verdict:
             continue
         if found.outcome is Outcome.HOLDS and counts in lowered:
             holding += 1
-        elif (better := _transferred(found, verdict)) is not None:
+        elif (better := _transferred(found, verdict)) is not None and _has_fewer_faults(better, verdict):
             return _with_fewest_faults(better if keeps_its_length(better) else _after_deletions(better), search)
 
     return _after_deletions(verdict) if holding < len(lowered) and keeps_its_length(verdict) else verdict
 
 
 def _transferred(found: Verdict, original: Verdict) -> Verdict | None:
-    """Replay the counterexample of a variant in the original model, if it has fewer faults and fails there, too."""
+    """Replay the counterexample of a variant in the original model, if it fails there, too."""
     trace = _trace_of(original)
     if found.outcome is not original.outcome or found.trace is None:
         return None
@@ -100,8 +121,11 @@ def _transferred(found: Verdict, original: Verdict) -> Verdict | None:
         verdict = replace(found, trace=replayed.followed.trace)
     if verdict is None or verdict.outcome is not original.outcome:
         return None
-    has_fewer = count_faults(_trace_of(verdict)) < count_faults(trace)
-    return replace(verdict, is_shortest=keeps_its_length(original)) if has_fewer else None
+    return replace(verdict, is_shortest=keeps_its_length(original))
+
+
+def _has_fewer_faults(verdict: Verdict, other: Verdict) -> bool:
+    return count_faults(_trace_of(verdict)) < count_faults(_trace_of(other))
 
 
 def _after_deletions(verdict: Verdict) -> Verdict:

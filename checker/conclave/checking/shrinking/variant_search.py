@@ -11,6 +11,7 @@ from conclave.checking import budgets
 from conclave.checking.dispatch import dispatch
 from conclave.checking.shrinking.changes import Change
 from conclave.language.model import Model
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.memory_limit import default_memory
 from conclave.semantics.requests.request import Request
@@ -27,9 +28,11 @@ class VariantSearch:
     def __init__(self, model: Model, names: Sequence[str], seconds: float) -> None:
         self.model = model
         self.deadline = Deadline(seconds)
-        self._allowance = Allowance(budgets.SHRINKING_WORK, "the search for a simpler counterexample")
         self._names = names
         self._is_compiled = Traits.of(model).has_compiled_steps
+        is_timed = self._is_compiled and timing_of(model).has_durations
+        work = budgets.TIMED_SHRINKING_WORK if is_timed else budgets.SHRINKING_WORK
+        self._allowance = Allowance(work, "the search for a simpler counterexample")
         self._is_large = False
         self._results: dict[tuple[Change, str], Sequence[Verdict]] = {}
 

@@ -1,0 +1,43 @@
+"""Chooses among the counterexamples to one property: the one with the fewest faults leads.
+
+Of two runs with equally many, the one without a stall is simpler. A reader takes a run with a stall for the usual
+effect of a slow network, and would miss that the algorithm fails on a timely one, too.
+"""
+
+from conclave.checking.asking.fault_kinds import kind_of
+from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.traces.trace import Trace
+
+
+def is_simpler(verdict: Verdict, other: Verdict) -> bool:
+    """Return whether both verdicts have a counterexample, and the first has the simpler one."""
+    if verdict.trace is None or other.trace is None:
+        return False
+    return verdict.outcome is other.outcome is Outcome.VIOLATED and _rank(verdict.trace) < _rank(other.trace)
+
+
+def supersedes(verdict: Verdict, known: Verdict | None) -> bool:
+    """Return whether a verdict with a run replaces the known one. A shortest run gives way only to avoid a stall."""
+    if known is None:
+        return True
+    return is_simpler(verdict, known) and (not keeps_its_length(known) or (has_stall(known) and not has_stall(verdict)))
+
+
+def keeps_its_length(verdict: Verdict) -> bool:
+    """Return whether the run is a shortest one, whose length suites record."""
+    return verdict.is_shortest and verdict.trace is not None and verdict.trace.loop_start is None
+
+
+def has_stall(verdict: Verdict) -> bool:
+    return verdict.trace is not None and SLOW_LINKS in _faults(verdict.trace)
+
+
+def _rank(trace: Trace) -> tuple[bool, int, int]:
+    faults = _faults(trace)
+    has_endless_faults = trace.loop_start is not None and bool(_faults(trace, trace.loop_start))
+    return has_endless_faults, len(faults), faults.count(SLOW_LINKS)
+
+
+def _faults(trace: Trace, start: int = 0) -> list[str]:
+    return [kind_of(trace.model, step.rule) for step in trace.steps[start:] if step.is_fault_of_environment]
