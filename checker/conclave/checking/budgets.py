@@ -181,6 +181,12 @@ SECONDS_ALONE = 2.0
 """Most checks have ended by then. A worker that is forked later keeps a copy of all states found until then."""
 SECONDS_BEFORE_RUNS_ON_ONE_CORE = 10.0
 """The first timed runs take about a fifth of this time, which the search then lacks."""
+SECONDS_BEFORE_GOALS = 4.0
+"""A search up to the first leader mostly takes a second, which delays two other searches on two cores by half of it."""
+GOAL_PERIOD_SECONDS = 5.0
+"""If it is not urgent, it runs for one second in so many. That costs a search on the same core a tenth."""
+CORES_FOR_ALL_SEARCHES = 4
+"""The user's question, shorter stalls, timed runs and the search up to the first leader then have one each."""
 ENOUGH_SECONDS = 30.0
 """After this time, a ◐ for a stall that outlasts the longest timeout ends the check."""
 ZONE_SECONDS_WITH_VIOLATION = 75.0

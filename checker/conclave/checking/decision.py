@@ -37,6 +37,7 @@ from conclave.checking.evidence import (
     SimplerRun,
     SkippedNearTies,
     StandIn,
+    Unasked,
     Unreached,
     Vacuous,
     Weaker,
@@ -94,6 +95,8 @@ def _with_evidence(result: Run, evidence: Evidence) -> Run:
             own = {verdict.property: verdict for verdict in result.verdicts}
             verdicts = tuple(own[verdict.property] for verdict in found.verdicts if verdict.property in own)
             return replace(found, verdicts=verdicts, interrupted=result.interrupted)
+        case Unasked(name):
+            return replace(result, verdicts=tuple(verdict for verdict in result.verdicts if verdict.property != name))
         case Ran(found):
             kept = (note for note in result.notes if not isinstance(note, NeverEnabledNote))
             notes = (*kept, *(note for note in found.notes if isinstance(note, NeverEnabledNote)))

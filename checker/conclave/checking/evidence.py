@@ -141,6 +141,12 @@ class Vacuous(NamedTuple):
     reason: str
 
 
+class Unasked(NamedTuple):
+    """No search has decided this property in passing, and the user has not asked for it."""
+
+    name: str
+
+
 class Weaker(NamedTuple):
     """What easier scopes say of an unknown. The ``reason`` names one of them."""
 
@@ -221,6 +227,7 @@ Evidence = (
     | Assumed
     | SkippedNearTies
     | Vacuous
+    | Unasked
     | Weaker
     | CoveredBy
     | HoldsToHorizon

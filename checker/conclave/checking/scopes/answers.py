@@ -38,6 +38,8 @@ class Answers:
     proofs: dict[str, Verdict] = field(default_factory=dict)
     weaker: dict[str, list[WeakerAnswer]] = field(default_factory=dict)
     widest: Run | None = None
+    of_goals: dict[str, Verdict] = field(default_factory=dict)
+    """The proofs of ``until_goal.py``, which are about the user's own scope."""
 
     def add_run(self, verdict: Verdict) -> None:
         """Keep a verdict of the user's model, if it has a run that no further question can take back."""

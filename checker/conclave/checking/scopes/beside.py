@@ -31,6 +31,7 @@ from conclave.checking.scopes.answers import Answers
 from conclave.checking.scopes.easier import FEWER_NODES, SHORTER_STALLS, SMALLER_SCOPES
 from conclave.checking.scopes.random_runs import RANDOM_RUNS
 from conclave.checking.scopes.side_search import Need, Report, SideSearch, Situation
+from conclave.checking.scopes.until_goal import ALL_UNTIL_GOAL, SOME_UNTIL_GOAL, proofs_of_goals
 from conclave.checking.time_method import time_method
 from conclave.language.data.variant import copy_model
 from conclave.language.timeouts.parameters import LONGEST_STALL
@@ -45,7 +46,7 @@ from conclave.semantics.results.weaker import describe_delays
 if TYPE_CHECKING:
     from conclave.checking.asking.task import Task
 
-SIDE_SEARCHES = [SHORTER_STALLS, RANDOM_RUNS, FEWER_NODES, SMALLER_SCOPES]
+SIDE_SEARCHES = [SHORTER_STALLS, RANDOM_RUNS, ALL_UNTIL_GOAL, SOME_UNTIL_GOAL, FEWER_NODES, SMALLER_SCOPES]
 """The more valuable come first."""
 
 Plan = Callable[[Request, Ask, FoldedSearch], Run]
@@ -90,6 +91,7 @@ class SideSearches:
 
         with deferring_first_ctrl_c():
             result = self._with_simplest_runs(self._with_side_answers(result))
+            result = self._with_next_step(self._with_goals(result))
             for verdict in result.verdicts:
                 report_finding(self._request, verdict)
         return result
@@ -105,7 +107,15 @@ class SideSearches:
         if not result.lacked_resources and not result.interrupted and not lacked_room:
             return decide(result, self._side_runs)
         self._include_reports()
-        return self._with_next_step(decide(result, [*self._found.evidence(result), *self._side_runs]))
+        return decide(result, [*self._found.evidence(result), *self._side_runs])
+
+    def _with_goals(self, result: Run) -> Run:
+        """A proof that the user has seen stands, whatever the user's question has met after the goal."""
+        for search, report in self._reports().items():
+            if search in (ALL_UNTIL_GOAL, SOME_UNTIL_GOAL):
+                proofs = self._read(report.answers).of_goals
+                result = decide(result, proofs_of_goals(self._request, result, proofs, self._found.proofs))
+        return result
 
     def _with_simplest_runs(self, result: Run) -> Run:
         runs = self._found.runs
@@ -181,15 +191,16 @@ class SideSearches:
             self._refuted_at = self._supervisor.elapsed
         if (stop := self._reason_to_stop()) is not None:
             self._stop = stop
-            self._attempt.abandon(stop.reason if stop is _ANSWERED else "the check has a violation")
+            has_violation = stop is not _ANSWERED and self._refuted_at is not None
+            self._attempt.abandon("the check has a violation" if has_violation else _ANSWERED.reason)
 
     def _reason_to_stop(self) -> Stop | None:
         if not self._may_end_early:
             return None
         if self._has_enough():
             return _ANSWERED
-        refuted = self._refuted_beside()
-        is_all_decided = refuted and self._request.selection.names <= {*refuted, *self._found.runs}
+        decided = self._refuted_beside().union(*(report.proved for report in self._reports().values()))
+        is_all_decided = decided and self._request.selection.names <= {*decided, *self._found.runs}
         if is_all_decided and time_method(self._request).is_by_zones:
             return ALL_DECIDED
         return STOPPED_AT_VIOLATION if self._is_violation_enough() else None

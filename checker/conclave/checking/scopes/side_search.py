@@ -21,6 +21,7 @@ class Report(NamedTuple):
     unanswered, unsettled: the properties that are not among the ``answered``, or the ``settled``.
     folded: the search with folded links, if there was one.
     refuted: the properties for which the search has a counterexample in the user's model.
+    proved: those that it has proved as widely as the user's question would.
     """
 
     line: str
@@ -29,6 +30,7 @@ class Report(NamedTuple):
     answers: bytes
     folded: bytes
     refuted: Collection[str] = ()
+    proved: Collection[str] = ()
 
 
 class Situation(NamedTuple):

@@ -62,6 +62,8 @@ def random_walk(search: ZoneSearch, model: Model, seed: int) -> list[Visit]:
     # A walk ends if obsolete messages need more room or hold a counter back, or if a gap has another width.
     with suppress(FullLink, NoConcreteRun, Undecided):
         for _ in range(walk.length):
+            if walk.is_at_goal:
+                break
             spend(TIMED_EVENT)  # for the automaton, beside the concrete run
             walk.advance()
     return walk.visits
@@ -100,6 +102,11 @@ class _Walk:
         self._evaluator = cache(evaluator)
         self.visits: list[Visit] = []
 
+    @property
+    def is_at_goal(self) -> bool:
+        """Whether the automaton ends the run here."""
+        return bool(self._evaluator(self._space.automaton.is_at_goal)(self._stored())[0])
+
     def advance(self) -> None:
         """Take one random step or delay in both the model and the automaton, and compare them."""
         run = self._run
@@ -125,7 +132,7 @@ class _Walk:
 
     def _wait(self, ticks: int) -> None:
         """Let some ticks pass, and cross the cuts on the way."""
-        while ticks:
+        while ticks and not self.is_at_goal:
             passed = min([ticks, *self._ticks_to_cuts().values()])
             self._require(passed > 0, "the timers count down")
             self._delay(passed)
@@ -264,7 +271,9 @@ class _Walk:
                     self._require(False, f"{cell.name} has this value")
 
         predicates = [one for one in (*system.predicates, *system.later_predicates) if one.name != TIME_LIMIT]
-        for predicate in self._random.sample(predicates, min(len(predicates), 2)):
+        if not self.is_at_goal:  # a goal that is wrongly true would hide all that follows
+            predicates = self._random.sample(predicates, min(len(predicates), 2))
+        for predicate in predicates:
             value, fails = self._evaluator(predicate.value, predicate.error)(cells)
             if predicate.python is not None and not fails:
                 actual = bool(run.interpreter.evaluate(predicate.python, run.state))

@@ -15,12 +15,15 @@ from conclave.engines.zones.clocks import Clocks, Slot
 from conclave.engines.zones.kernels_matrix import UNBOUNDED
 from conclave.language.classes.bound_rules import Expiry, Rule
 from conclave.language.faults.partial_sends import last_sent_variables, network_cut_by
+from conclave.language.formulas.formula import Formula
+from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.expansion import DUE
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers, has_phases
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.transitions.expr import Expr
+from conclave.semantics.transitions.state_formulas import StateFormulas
 from conclave.semantics.transitions.system import Instance, LabelBlock, TransitionSystem
 
 if TYPE_CHECKING:
@@ -82,9 +85,10 @@ class Automaton:
     ``control`` is the compiled control copy. ``system`` has an instance for each move, whose index is its label.
 
     is_folded: a stall has no clock, and may last for any time; see ``folding.py``.
+    goal: a resolved state formula. The locations that satisfy it have no moves, and ``is_at_goal`` tells them.
     """
 
-    def __init__(self, control: TransitionSystem, is_folded: bool = False) -> None:
+    def __init__(self, control: TransitionSystem, is_folded: bool = False, goal: Formula | None = None) -> None:
         terms = self._terms = control.terms
         self.phases: Phases | None = None
         if has_phases(control.model):
@@ -111,6 +115,11 @@ class Automaton:
         self._add_leaving()
         if has_drifting_timers(control.model):
             self.moves = [self._after_delay(move) if move.kind is Kind.CROSSING else move for move in self.moves]
+
+        self.is_at_goal = terms.false
+        if goal is not None:
+            self.is_at_goal = StateFormulas(control, terms).value(to_nnf(goal, positive=True))
+            self.moves = [self._before_goal(move) for move in self.moves]
 
         instances = (
             replace(m.instance, label=k, sends=terms.int(self._signature(m))) for k, m in enumerate(self.moves)
@@ -146,6 +155,13 @@ class Automaton:
         """Return the kind of a move and the place of its message. The proof of symmetry compares them as ``sends``."""
         place = move.block.arguments[2].value if self.is_unsent(move) and self.is_unordered(move) else move.block.place
         return int(move.kind.value + len(Kind) * place)
+
+    def _before_goal(self, move: Move) -> Move:
+        """Return a move that is neither enabled nor an error at the goal."""
+        terms = self._terms
+        step = move.instance
+        guard, error = (terms.and_(part, terms.not_(self.is_at_goal)) for part in (step.guard, step.error))
+        return move._replace(instance=replace(step, guard=guard, error=error))
 
     def _add_leaving(self) -> None:
         """Add the move that forgets the messages of the last step, as a tick does, and let time wait for it."""

@@ -9,9 +9,9 @@ from conclave.semantics.transitions.system import Predicate, TransitionSystem
 class StateFormulas:
     """Compiles state formulas, and collects the ``predicates`` that they use."""
 
-    def __init__(self, system: TransitionSystem) -> None:
+    def __init__(self, system: TransitionSystem, terms: Terms | None = None) -> None:
         self.system = system
-        self.terms = Terms()
+        self.terms = Terms() if terms is None else terms
         self.predicates: dict[Atom, Predicate] = {}
 
     def value(self, formula: Nnf) -> Expr:

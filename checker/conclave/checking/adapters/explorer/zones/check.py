@@ -30,6 +30,7 @@ from conclave.checking.hints.lints import reading_notes
 from conclave.checking.sizes.growth_text import most_varied
 from conclave.checking.tick_features import TickFeature, with_tick_features
 from conclave.checking.time_method import Fallback, time_method
+from conclave.checking.verdicts.goals import final_goal
 from conclave.checking.verdicts.states import inapplicable_properties, never_enabled_notes
 from conclave.checking.verdicts.trivial_models import mark_empty_uniqueness
 from conclave.engines.search.exploration import compile_for_search
@@ -233,7 +234,7 @@ class _ZoneCheck:
         if has_phases(control.model):
             compile_questions(control, temporal)
         with interruptible(request.deadline):
-            self._automaton = Automaton(control, self.is_folded)
+            self._automaton = Automaton(control, self.is_folded, final_goal(request))
         self._conditions = Conditions(self._automaton.control, temporal)
         self._left_out = inapplicable_properties(self._states, control)
         self._started = request.deadline.elapsed

@@ -75,8 +75,7 @@ class Conditions(StateFormulas):
     """What the formulas ask of a location. A symmetry may permute the members of each of the ``sets``."""
 
     def __init__(self, system: TransitionSystem, temporal: Sequence[tuple[TemporalProperty, Formula]]) -> None:
-        super().__init__(system)
-        self.terms = system.terms
+        super().__init__(system, system.terms)
         self.sets: list[list[Expr]] = []
         self.names_nodes = False
         """Whether a formula asks for a step with certain arguments, which a symmetry would not preserve."""
