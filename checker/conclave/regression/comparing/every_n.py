@@ -45,4 +45,4 @@ def _prove(request: Request, only: Sequence[str], options: Mapping[str, Any], en
             result = run_engine(request.with_options(options), EVERY_N)
         except ModelMistake as mistake:  # it cannot be translated
             return all_unknown(request, EVERY_N, Stop(Cause.INCONCLUSIVE, mistake.problem))
-        return simplify_traces(with_empty_proofs_marked(request, result, EVERY_N))
+        return simplify_traces(with_empty_proofs_marked(request, result, EVERY_N), deadline=request.deadline)

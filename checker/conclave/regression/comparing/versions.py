@@ -327,7 +327,7 @@ class _Comparison:
 
     def _check(self, request: Request, entered: EnterTree, engine: str = AUTO) -> Run:
         with entered():
-            result = simplify_traces(run_engine(request, engine))
+            result = simplify_traces(run_engine(request, engine), deadline=self._deadline)
         self._deadline.is_interrupted |= result.interrupted
         return result
 
