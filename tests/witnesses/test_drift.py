@@ -7,12 +7,15 @@ from conclave import (
     Election,
     Instant,
     Map,
+    Network,
     Optional,
     Param,
     Timer,
     Var,
     always,
+    check,
     invariant,
+    receive,
     rule,
     step,
     temporal,
@@ -183,3 +186,23 @@ class SharedStamp(Election):
 
 def test_an_instant_ages_on_the_clock_that_it_was_read_from():
     assert [marks(SharedStamp, "uniqueness", drift_rate="10%", wait=wait) for wait in (1095, 1105)] == ["✗", "✓"]
+
+
+def test_an_unknown_with_drifting_timers_names_what_zones_cannot_search():
+    class Selective(Grant):
+        latency = Param(10)
+        net = Network(Election.Node, carries=bool)
+
+        @timeout(after=100)
+        def greet(self):
+            when(not self.has_begun)
+            self.has_begun = True
+            self.net.send(0, 1, True)
+            self.net.send(0, 1, False)
+
+        @receive(net)
+        def take(self, i, sender, message):
+            when(message)
+
+    run = check(Selective, properties=["uniqueness"], drift_rate="1%", order="any", slow_links=2, threads=1)
+    assert "test it with if instead of when" in run.verdict("uniqueness").reason

@@ -120,8 +120,9 @@ def _final_stop(problem: Undecided, fallback: Fallback) -> Stop | None:
             return Stop(Cause.INCONCLUSIVE, str(problem))
         case _, Fallback.NONE_FOR_INSTANTS:
             return Stop(Cause.UNSUPPORTED, problem.without_ticks())
-        case UnsupportedTime(), Fallback.NONE_FOR_DRIFTING_TIMERS:
-            return Stop(Cause.UNSUPPORTED, f"{problem}, and {NO_DRIFTING_TICKS}; or {problem.remedy}")
+        case _, Fallback.NONE_FOR_DRIFTING_TIMERS:
+            remedy = f"; or {problem.remedy}" if problem.remedy else ""
+            return Stop(Cause.UNSUPPORTED, f"{problem}, and {NO_DRIFTING_TICKS}{remedy}")
     return None
 
 
