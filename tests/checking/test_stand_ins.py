@@ -8,7 +8,27 @@ from functools import cache
 
 import pytest
 
-from conclave import AG, EF, Election, Param, Range, Var, invariant, leads_to, reachable, rule, temporal, timeout, when
+from conclave import (
+    AG,
+    EF,
+    Election,
+    Map,
+    Network,
+    Param,
+    Range,
+    Uniform,
+    Var,
+    invariant,
+    leads_to,
+    reachable,
+    receive,
+    restart_timer,
+    rule,
+    temporal,
+    timeout,
+    when,
+    with_probability_1,
+)
 from conclave.base.deadline import Cause, Deadline
 from conclave.checking.asking.ladder import Ladder, Rung
 from conclave.checking.evidence import Relation, StandIn
@@ -143,6 +163,77 @@ def test_a_ctl_proof_needs_the_same_runs():
     assert [searched(doors).verdict("can return").sign for doors in (1, 2, 3)] == ["✓", "✗", "✓"]
     for one in (rung(MORE, 3), rung(FEWER, 1)):
         assert Ladder(Request(Doors(doors=2))).climb([one]).verdict("can return").sign == "?"
+
+
+class Coin(Election):
+    """The node tosses a coin until it leads. Luck adds the runs in which it does."""
+
+    n = Param(1)
+    has_luck = Param(False)
+    claims = with_probability_1("termination")
+    is_odd = Var(bool)
+    leads = Var(bool)
+
+    @rule(face=Uniform(Range(2)), by=None)
+    def toss(self, face):
+        when(not self.leads)
+        self.is_odd = not self.is_odd
+        self.leads = face == 1 and self.has_luck
+
+    def is_leader(self, i):
+        return self.leads
+
+
+class SplitVotes(Election):
+    """Two candidates at once both withdraw. Luck adds longer timeouts, by which chance can part them."""
+
+    n = Param(2)
+    latency = Param(1)
+    slow_links = Param(0)
+    has_luck = Param(False)
+    stands = Map(Election.Node, bool)
+    leads = Map(Election.Node, bool)
+    net = Network(Election.Node, carries=bool)
+
+    @timeout(i=Election.Node, after=lambda m, i: (3, 8 if m.has_luck else 3), random=True)
+    def stand(self, i):
+        when(not self.stands[i] and not self.leads[0] and not self.leads[1])
+        self.stands[i] = True
+        self.net.send(i, 1 - i, True)
+
+    @receive(net)
+    def vote(self, i, sender, message):
+        self.leads[sender] = self.stands[sender] and not self.stands[i]
+        for j in self.Node:
+            self.stands[j] = False
+            restart_timer(self.stand, j)
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+
+def carried_sign(relation, found, request):
+    (name,) = request.properties
+    return Ladder(request).climb([Rung(StandIn(relation), lambda _: found)]).verdict(name).sign
+
+
+def with_and_without_luck(election):
+    models = election(has_luck=True), election()
+    return [Request(model, properties=["termination"], threads=1).with_policy(prefers_zones=False) for model in models]
+
+
+def test_a_claim_with_probability_1_needs_the_same_runs():
+    lucky, unlucky = with_and_without_luck(Coin)
+    proof, trap = run_engine(lucky), run_engine(unlucky)
+    assert [carried_sign(SAME, proof, lucky), carried_sign(SAME, trap, unlucky)] == ["✓", "✗"]
+    assert [carried_sign(MORE, proof, unlucky), carried_sign(FEWER, trap, lucky)] == ["?", "?"]
+
+
+def test_a_claim_that_ties_stop_needs_the_same_runs():
+    lucky, unlucky = with_and_without_luck(SplitVotes)
+    proof, loop = run_engine(lucky), run_engine(unlucky)
+    assert [carried_sign(SAME, proof, lucky), carried_sign(SAME, loop, unlucky)] == ["✓", "✗"]
+    assert [carried_sign(MORE, proof, unlucky), carried_sign(FEWER, proof, lucky)] == ["?", "?"]
 
 
 def test_a_proof_for_more_runs_leaves_a_vacuous_one_vacuous():

@@ -14,15 +14,19 @@ from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 from conclave.specs.election import uniqueness
 
 
-def evidence_of(stand_in: StandIn, request: Request, verdict: Verdict) -> OfStandIn:
-    """Return a verdict of a stand-in with its claims. An open one has those that *holds* would have."""
+def evidence_of(stand_in: StandIn, request: Request, verdict: Verdict, searched: Model | None = None) -> OfStandIn:
+    """Return a verdict of a stand-in with its claims. An open one has those that *holds* would have.
+
+    searched: the model of the stand-in, if it is a copy. Its timeouts may tie although those of the request cannot.
+    """
+    model = request.model if searched is None else searched
     claims = _of_outcome(verdict)
     for prop in request.selection.states:
         if prop.name == verdict.property:
-            claims |= _of_state_property(request.model, prop, verdict)
+            claims |= _of_state_property(model, prop, verdict)
     for temporal, formula in request.selection.temporal:
         if temporal.name == verdict.property and temporal is not NO_STARVED_TIMEOUT:
-            claims |= _of_formula(request.model, temporal, formula, verdict)
+            claims |= _of_formula(model, temporal, formula, verdict)
     if not verdict.is_proof or verdict.vacuous:
         claims &= ~Carries.NON_VACUITY
     return OfStandIn(stand_in, verdict, claims)
@@ -61,6 +65,6 @@ def _of_formula(model: Model, prop: TemporalProperty, formula: Formula, verdict:
 
 
 def _depends_on_ties(model: Model, verdict: Verdict) -> bool:
-    if verdict.trace is not None:
+    if verdict.trace is not None and verdict.is_final:
         return repeats_ties(verdict.trace)
     return bool(timing_of(model).random_timeouts(model.rules))

@@ -45,6 +45,7 @@ from conclave.checking.evidence import (
 )
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.covering import withdraw_uncovered
+from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.limits import Limit
 from conclave.semantics.results.missing_run import stop_for_missing_run
 from conclave.semantics.results.notes import NeverEnabledNote
@@ -219,15 +220,19 @@ def _with_stand_in(known: Verdict, evidence: OfStandIn) -> Verdict:
 def _with_real_runs(proof: Verdict, real: Verdict, stand_in: StandIn) -> Verdict:
     """Add to a proof what only real runs show: whether they put it to the test, and how long they lack a leader."""
     if proof.narrower is not None:
-        proof = replace(proof, narrower=_with_real_runs(proof.narrower, real, stand_in))
+        proof = replace(proof, narrower=_with_real_runs(proof.narrower, real.narrower or real, stand_in))
     if proof.failover is None and proof.engine == real.engine:
-        proof = replace(proof, failover=_carried_time(real.failover, carries_of(stand_in)))
+        carries = carries_of(replace(stand_in, names_limit=False))  # the proof does not name that limit
+        proof = replace(proof, failover=_carried_time(real.failover, carries))
     if not proof.may_be_vacuous or real.may_be_vacuous:
         return proof
     if not real.vacuous or stand_in.relation is Relation.SAME_RUNS:
         return replace(proof, vacuous=real.vacuous, is_leaderless=real.is_leaderless, may_be_vacuous=bool(real.vacuous))
     if stand_in.scope:
-        return replace(proof, vacuous=f"{real.vacuous}, {stand_in.scope}", is_leaderless=real.is_leaderless)
+        reason = f"{real.vacuous}, {stand_in.scope}"
+        if own_limits := [cutoff for cutoff in real.bounded_by if cutoff not in proof.bounded_by]:
+            reason += f", {describe_cutoffs(own_limits)}"
+        return replace(proof, vacuous=reason, is_leaderless=real.is_leaderless)
     return proof
 
 

@@ -191,7 +191,11 @@ def _widen(check: Check, run_check: Ask) -> None:
     check.result = _decided(check, any_stall(check.request, check.result, check.folded))
     with asking("a silent link"):
         start_silent_link(check)
+    vacuous = [verdict.property for verdict in check.result.verdicts if verdict.vacuous]
     check.result = _decided(check, wider_limits(check, run_check))
+    # A folded proof counts once a real run puts the property to the test, which may take a longer stall.
+    if check.folded.result is not None and not all(check.result.verdict(name).vacuous for name in vacuous):
+        check.result = _decided(check, any_stall(check.request, check.result, check.folded))
     with asking("a silent link"):
         check.result = _decided(check, silent_link(check))
 

@@ -32,6 +32,11 @@ def may_be_vacuous(verdict: Verdict) -> bool:
     return verdict.may_be_vacuous
 
 
+def seems_vacuous(verdict: Verdict) -> bool:
+    """Return whether a proof is vacuous in the real runs that have been searched, but not in those of its stand-in."""
+    return verdict.may_be_vacuous and bool(verdict.vacuous)
+
+
 class Rung(NamedTuple):
     """One search of a stand-in.
 
@@ -150,13 +155,14 @@ class Ladder:
 
     def _for_model(self, rung: Rung, found: Run) -> Run:
         stand_in = rung.stand_in.as_searched(found)
-        return carried_result(found, [evidence_of(stand_in, self._request, verdict) for verdict in found.verdicts])
+        evidence = [evidence_of(stand_in, self._request, verdict, found.model) for verdict in found.verdicts]
+        return carried_result(found, evidence)
 
     def _add(self, rung: Rung, found: Run, verdicts: Collection[Verdict]) -> None:
         stand_in = rung.stand_in.as_searched(found)
         for verdict in verdicts:
             if rung.replay is None or verdict.trace is None:
-                evidence = evidence_of(stand_in, self._request, verdict)
+                evidence = evidence_of(stand_in, self._request, verdict, found.model)
                 self._known = decide(self.result, [evidence._replace(has_last_word=rung.has_last_word)])
         if found.interrupted or ran_out_of_memory(found):
             self._known = decide(self.result, [CutShort(found.interrupted)])

@@ -1,6 +1,6 @@
 """Checks a model with ``drift`` and long durations by zones, and leaves to ticks what these do not decide."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from fractions import Fraction
 from functools import partial
 from itertools import islice
@@ -11,7 +11,7 @@ from conclave.base.exact import as_fraction
 from conclave.base.thresholds import threshold
 from conclave.checking import budgets
 from conclave.checking.asking.follow_up import Ask
-from conclave.checking.asking.ladder import Rung, is_open
+from conclave.checking.asking.ladder import Rung, is_open, seems_vacuous
 from conclave.checking.drift.candidates import lateness
 from conclave.checking.drift.retiming import with_drift_steps
 from conclave.checking.drift.searches import DriftSearches, with_clocks
@@ -26,7 +26,7 @@ from conclave.language.timers import bound_timers
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.outage import TIME_LIMIT
-from conclave.semantics.results.verdict import Run, Stop, Verdict
+from conclave.semantics.results.verdict import Run, Stop
 from conclave.semantics.traces.trace import Trace
 
 _TICKS = StandIn(Relation.SAME_RUNS)
@@ -78,10 +78,10 @@ def check_with_budget(request: Request, engine: str, check: Ask) -> Run:
             return by_ticks
 
     searches = DriftSearches(request, engine, check)
-    return searches.climb(_rungs(request, searches, partial(_search_ticks, engine, check)))
+    return searches.climb(_rungs(request, searches, engine, check))
 
 
-def _rungs(request: Request, searches: DriftSearches, search_ticks: Callable[[Request], Run]) -> Iterator[Rung]:
+def _rungs(request: Request, searches: DriftSearches, engine: str, check: Ask) -> Iterator[Rung]:
     model = request.model
     retime = partial(with_drift_steps, model)
     yield searches.widened(with_clocks(model, _WIDENED), _BORDER, retime)
@@ -96,15 +96,12 @@ def _rungs(request: Request, searches: DriftSearches, search_ticks: Callable[[Re
 
     # Any other rate may spend more than the drift.
     exact = with_clocks(model, _EXACT)
-    yield searches.measuring(exact)
-    yield from searches.testing_vacuity([exact])
+    yield searches.measuring(exact, retime)
+    yield from searches.testing_vacuity([exact], retime)
     if not searches.ladder.has_model_error:
-        yield Rung(_TICKS, search_ticks, _needs_ticks)
-
-
-def _needs_ticks(verdict: Verdict) -> bool:
-    is_vacuous_without_drift = verdict.may_be_vacuous and bool(verdict.vacuous)
-    return is_open(verdict) or is_vacuous_without_drift
+        yield Rung(_TICKS, partial(_search_ticks, engine, check))
+    if not searches.ladder.has_model_error:  # a proof is not worth a search that may never end
+        yield Rung(_TICKS, partial(_search_limited_ticks, check), seems_vacuous)
 
 
 def _with_fixed_rates(model: Model, suspect: Trace) -> Iterator[Model]:
@@ -123,6 +120,10 @@ def _with_fixed_rates(model: Model, suspect: Trace) -> Iterator[Model]:
 def _search_ticks(engine: str, check: Ask, request: Request) -> Run:
     if max(timing_of(request.model).waits.values()) <= _FEW_TICKS:
         return check(request, engine)
+    return _search_limited_ticks(check, request)
+
+
+def _search_limited_ticks(check: Ask, request: Request) -> Run:
     return check(_limited(request, budgets.TICK_STATES), EXPLORER)
 
 

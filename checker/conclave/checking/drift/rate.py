@@ -63,8 +63,9 @@ def _rungs(request: Request, engine: str, searches: DriftSearches) -> Iterator[R
         yield from searches.refuting(_with_fixed_rates(model, suspects[0].trace), _if_real)
     if searches.ladder.wanted(searches.lacks_failover):
         rates = _choice(model).with_parts(1) if model.parameters[RESOLUTION] else _choice(model).readable()
-        yield searches.measuring(with_clocks(model, ClockSetting(rates.of(clocks_of(model), clocks_of(model)))))
-    yield from searches.testing_vacuity(_with_fixed_rates(model, None))
+        all_slow = ClockSetting(rates.of(clocks_of(model), clocks_of(model)))
+        yield searches.measuring(with_clocks(model, all_slow), _if_real)
+    yield from searches.testing_vacuity(_with_fixed_rates(model, None), _if_real)
 
 
 def _rungs_with_timers(request: Request, engine: str, searches: DriftSearches) -> Iterator[Rung]:
@@ -79,8 +80,8 @@ def _rungs_with_timers(request: Request, engine: str, searches: DriftSearches) -
 
     yield searches.widened(with_clocks(model, ClockSetting()), _border(model))
     yield from searches.refuting(_with_extreme_rates(model), _if_real)
-    yield searches.measuring(_with_exact_clocks(model))
-    yield from searches.testing_vacuity(_with_extreme_rates(model))
+    yield searches.measuring(_with_exact_clocks(model), _if_real)
+    yield from searches.testing_vacuity(_with_extreme_rates(model), _if_real)
 
 
 def _border(widened: Model) -> Stop:

@@ -1,4 +1,8 @@
-"""The stand-ins for a model whose clocks drift, as rungs of a ladder (``asking/ladder.py``)."""
+"""The stand-ins for a model whose clocks drift, as rungs of a ladder (``asking/ladder.py``).
+
+Widened durations come first, and prove. Copies with fixed rates then supply what needs a real run: a counterexample,
+a lower bound on the time without a leader, or a run that puts a proved property to the test.
+"""
 
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
@@ -9,7 +13,7 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking import budgets
 from conclave.checking.asking.follow_up import Ask, follow_up
-from conclave.checking.asking.ladder import Ladder, Replay, Rung, may_be_vacuous
+from conclave.checking.asking.ladder import Ladder, Replay, Rung, may_be_vacuous, seems_vacuous
 from conclave.checking.asking.log import asking_all
 from conclave.checking.asking.search import sample
 from conclave.checking.decision import decide, has_run
@@ -132,18 +136,23 @@ class DriftSearches:
             return False
         return self.ladder.searches[0].verdict(verdict.property).failover is not None
 
-    def measuring(self, model: Model) -> Rung:
+    def measuring(self, model: Model, replay: Replay) -> Rung:
         """Return the search for a lower bound on that time, in a copy whose runs are real."""
-        return Rung(FIXED_RATES, partial(self._search, model, _SHORT_SEARCH), self.lacks_failover)
+        search = partial(self._search, model, _SHORT_SEARCH)
+        return Rung(FIXED_RATES, search, self.lacks_failover, partial(_unless_doubt, replay))
 
-    def testing_vacuity(self, models: Iterable[Model]) -> Iterator[Rung]:
+    def testing_vacuity(self, models: Iterable[Model], replay: Replay) -> Iterator[Rung]:
         """Yield searches of copies whose runs are real, until these put each proved property to the test."""
         if self._request.question.is_follow_up or not self.ladder.wanted(may_be_vacuous):
             return
-        for model in models:
+        rung = partial(Rung, wants=may_be_vacuous, replay=partial(_unless_doubt, replay))
+        for number, model in enumerate(models):
             if (timely := self._without_stalls(model)) is not None:
-                yield Rung(_WITHOUT_STALLS, partial(self._search, timely, _SHORT_SEARCH), may_be_vacuous)
-            yield Rung(FIXED_RATES, partial(self._search, model, _SHORT_SEARCH), may_be_vacuous)
+                yield rung(_WITHOUT_STALLS, partial(self._search, timely, _SHORT_SEARCH))
+            yield rung(FIXED_RATES, partial(self._search, model, _SHORT_SEARCH))
+            # The proof may cover wider limits. Each search of these takes the whole work for widening.
+            if number == 0 and self.ladder.searches[-1].bounded:
+                yield rung(FIXED_RATES, partial(self._search_wider, model), wants=seems_vacuous)
             # Clocks that drift apart have even more states.
             if not self.ladder.wanted(may_be_vacuous) or not self.ladder.searches[-1].is_complete:
                 return
@@ -170,6 +179,11 @@ class DriftSearches:
         with asking_all("fixed rates"):
             return self._check(self._with_limits_of_widened(model, max_states, request), EXPLORER)
 
+    def _search_wider(self, model: Model, request: Request) -> Run:
+        limited = self._with_limits_of_widened(model, _SHORT_SEARCH, request)
+        with asking_all("fixed rates"):
+            return self._check(_with_widening_of(request, limited), EXPLORER)
+
     def _sample(self, model: Model, request: Request) -> Run:
         with asking_all("fixed rates"):
             return sample(dispatch, self._with_limits_of_widened(model, None, request))
@@ -184,6 +198,15 @@ class DriftSearches:
             model = model if timing_of(copy).too_long else copy
         limited = follow_up(request, model, request.properties, max_states)
         if any(verdict.needs_wider_limits or verdict.widening > 1 for verdict in suspects):
-            limited = limited.with_question(wider=request.question.wider)
-            limited = limited.with_tactics(widening_seconds=request.tactics.widening_seconds)
+            limited = _with_widening_of(request, limited)
         return limited.with_question(is_follow_up=False).with_listener(on_progress=request.listener.on_progress)
+
+
+def _with_widening_of(request: Request, limited: Request) -> Request:
+    widened = limited.with_question(wider=request.question.wider)
+    return widened.with_tactics(widening_seconds=request.tactics.widening_seconds)
+
+
+def _unless_doubt(replay: Replay, verdict: Verdict) -> Verdict | None:
+    """Only a real run overturns a proof."""
+    return replay(verdict) if has_run(verdict) else None
