@@ -129,12 +129,16 @@ FAIR_LOOP_STEPS = 60_000
 
 TIMED_RUN_STEPS = 2_000_000
 """For the runs that jump from deadline to deadline: 10 s with three nodes, and up to a minute with five."""
+TIMED_STEPS_WITH_LASSOS = 6_000_000
+"""Likewise, with a temporal property. Lassos get two thirds, and are faster, since they meet fewer new locations."""
 FIRST_TIMED_RUN_STEPS = 300_000
-"""Beside a search, the rest waits for ``ENOUGH_SECONDS``. Most bugs of drafts show in a tenth of these."""
+"""Beside a search, the rest follows in rounds. Most bugs of drafts show in a tenth of these."""
 TIMED_STEPS_AFTER_VIOLATION = 30_000
 """The other invariants mostly fail in similar runs, or not at all."""
 TIMED_SHRINKING_STEPS = 30_000
 """For each violation. The user sees it only afterwards."""
+LASSO_SHRINKING_STEPS = 200_000
+"""Each attempt runs until its loop closes, but mostly through locations that are known."""
 TIMED_RUNS_BYTES = 64 << 20
 """For their locations. Half of it holds the longest run of five nodes."""
 
@@ -181,6 +185,8 @@ SECONDS_ALONE = 2.0
 """Most checks have ended by then. A worker that is forked later keeps a copy of all states found until then."""
 SECONDS_BEFORE_RUNS_ON_ONE_CORE = 10.0
 """The first timed runs take about a fifth of this time, which the search then lacks."""
+SECONDS_PER_ROUND_OF_RUNS = 5.0
+"""The later timed runs thus take about a quarter of one core."""
 SECONDS_BEFORE_GOALS = 4.0
 """A search up to the first leader mostly takes a second, which delays two other searches on two cores by half of it."""
 GOAL_PERIOD_SECONDS = 5.0

@@ -37,6 +37,7 @@ from conclave.checking.evidence import (
     SimplerRun,
     SkippedNearTies,
     StandIn,
+    Tried,
     Unasked,
     Unreached,
     Vacuous,
@@ -142,6 +143,8 @@ def _revised(verdict: Verdict, evidence: Evidence) -> Verdict:
             return replace(verdict, vacuous=verdict.vacuous or reason)
         case Weaker(verdict.property, answers, reason) if verdict.outcome is Outcome.UNKNOWN:
             return replace(verdict, weaker=answers, reason=reason)
+        case Tried(verdict.property, trial) if verdict.outcome is Outcome.UNKNOWN:
+            return replace(verdict, tried=(*verdict.tried, trial))
         case LookedBeyond(proved=proved) if verdict.property in proved and verdict.is_proof:
             return verdict.as_proved_beyond()
         case Figure(failover) if verdict.failover is not None:

@@ -17,7 +17,7 @@ from conclave.semantics.results.cutoffs import Cutoff
 from conclave.semantics.results.limits import Limit
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Run, Stop, Verdict
-from conclave.semantics.results.weaker import WeakerAnswer
+from conclave.semantics.results.weaker import Trial, WeakerAnswer
 
 if TYPE_CHECKING:
     from conclave.semantics.results.outage import Failover
@@ -155,6 +155,13 @@ class Weaker(NamedTuple):
     reason: str
 
 
+class Tried(NamedTuple):
+    """What has failed to refute an unknown."""
+
+    name: str
+    trial: Trial
+
+
 class CoveredBy(NamedTuple):
     """The proofs come from the check of an easier scope, so the figures and notes do, too."""
 
@@ -229,6 +236,7 @@ Evidence = (
     | Vacuous
     | Unasked
     | Weaker
+    | Tried
     | CoveredBy
     | HoldsToHorizon
     | LookedBeyond

@@ -142,6 +142,8 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
         data["reason"] = verdict.reason
     if verdict.weaker:
         data["weaker"] = [answer._asdict() for answer in verdict.weaker]
+    if verdict.tried:
+        data["tried"] = [{"kind": trial.kind.name.lower(), "count": trial.amount} for trial in verdict.tried]
     if verdict.failed_proof is not None:
         data["failed_proof"] = _failed_proof_as_dict(verdict.failed_proof)
     if verdict.beyond:

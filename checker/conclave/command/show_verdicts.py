@@ -66,7 +66,7 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
         if verdict.outcome is Outcome.UNKNOWN:
             unknown.setdefault(verdict.reason, []).append(verdict.property)
     below = {reason: names for reason, names in unknown.items() if len(names) > 1 or len(reason) > _MAX_REASON}
-    below |= {v.reason: unknown[v.reason] for v in verdicts if v.weaker or v.property in open_minor}
+    below |= {v.reason: unknown[v.reason] for v in verdicts if v.weaker or v.tried or v.property in open_minor}
 
     # That the model is empty comes first, since it makes the verdicts meaningless.
     lines = [warning_text(w) for w in result.warnings if w.kind == EMPTY_MODEL]
@@ -74,6 +74,8 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
         status = colorize(verdict.outcome.value, verdict.outcome)
         if verdict.weaker:
             status += f"; {describe_weaker(verdict.weaker, describe_delays(result.model))}"
+        for trial in verdict.tried:
+            status += f"; {trial}"
         if verdict.reason not in below or verdict.outcome is not Outcome.UNKNOWN:
             status = Text(status, _proof_text(verdict, verbose) if verdict.is_proof else _finding_text(verdict))
         if is_shipped(result):

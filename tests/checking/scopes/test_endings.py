@@ -101,7 +101,7 @@ def test_a_run_that_refutes_all_that_was_asked_ends_the_check(check):
     [(2, 3, None, True), (1, 3, None, False), (1, 11, None, True), (1, 3, 5, True)],
 )
 def test_timed_runs_leave_the_only_core_to_a_short_search(cores, elapsed, limit, begin):
-    situation = Situation(elapsed, limit, Progress(""), (), (), has_violation=False, cores=cores)
+    situation = Situation(elapsed, limit, Progress(""), (), {}, has_violation=False, cores=cores)
     assert (RANDOM_RUNS.need(situation) is Need.NOW) == begin
 
 

@@ -13,7 +13,7 @@ from conclave.base.text import map_parts
 from conclave.checking.asking.simplest import supersedes
 from conclave.checking.asking.unknown import NO_STALLS, SMALLER, Remedies
 from conclave.checking.decision import has_run
-from conclave.checking.evidence import Answer, Carries, CoveredBy, Evidence, Weaker, Widened
+from conclave.checking.evidence import Answer, Carries, CoveredBy, Evidence, Tried, Weaker, Widened
 from conclave.checking.scopes.sequence import EasierScope, is_within
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
@@ -38,6 +38,7 @@ class Answers:
     proofs: dict[str, Verdict] = field(default_factory=dict)
     weaker: dict[str, list[WeakerAnswer]] = field(default_factory=dict)
     widest: Run | None = None
+    tried: list[Tried] = field(default_factory=list)
     of_goals: dict[str, Verdict] = field(default_factory=dict)
     """The proofs of ``until_goal.py``, which are about the user's own scope."""
 
@@ -75,6 +76,7 @@ class Answers:
     def include(self, other: "Answers") -> None:
         self.runs |= {name: run for name, run in other.runs.items() if supersedes(run, self.runs.get(name))}
         self.proofs |= other.proofs
+        self.tried += other.tried
         self.widest = self.widest if other.widest is None else other.widest
         for name, answers in other.weaker.items():
             self.weaker[name] = [*answers, *self.weaker.get(name, ())]
@@ -108,6 +110,7 @@ class Answers:
             strongest = tuple(one for k, one in enumerate(answers) if _is_strongest(one, answers[:k], answers))
             reason = verdict.reason if tried is None else map_parts(partial(_with_tried_remedy, tried), verdict.reason)
             yield Weaker(verdict.property, strongest, reason)
+        yield from self.tried
 
     def _best_remedy(self, model: Model, unknown: set[str]) -> WeakerAnswer | None:
         """Return the answer to recommend: if possible, a violation of an unknown property.

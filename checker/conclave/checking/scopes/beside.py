@@ -5,6 +5,7 @@ To add one, describe it as a ``SideSearch`` and put it into the list. The superv
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import partial
@@ -178,8 +179,8 @@ class SideSearches:
                 self._tasks[search].set_paused(need is Need.NONE)
 
     def _situation(self, progress: Progress | None) -> Situation:
-        reporting = {search.name for search in self._reports()}
-        silent = {search.name for search in self._searches} - reporting
+        reporting = Counter(search.name for search, value in self._values() if isinstance(value, Report))
+        silent = {search.name for search in self._searches} - reporting.keys()
         time_limit = self._request.deadline.seconds
         has_violation = bool(self._found.refuted)
         supervisor = self._supervisor

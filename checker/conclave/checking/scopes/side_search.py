@@ -1,6 +1,6 @@
 """What a search beside the user's question consists of. ``beside.py`` lists these searches, and runs them."""
 
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Mapping
 from enum import Enum, auto
 from math import inf
 from typing import NamedTuple
@@ -37,14 +37,14 @@ class Situation(NamedTuple):
     """How a check stands.
 
     progress: that of the user's question; None once it has ended without a verdict, but with time to spare.
-    silent, reporting: the names of the side searches that apply and have no report yet, or have one.
+    silent: the names of the side searches that apply and have no report yet. reporting: how many each other one has.
     """
 
     elapsed: float
     time_limit: float | None
     progress: Progress | None
     silent: Collection[str]
-    reporting: Collection[str]
+    reporting: Mapping[str, int]
     has_violation: bool
     cores: int
 

@@ -1,23 +1,27 @@
-"""Turns the random runs of ``engines/zones/runs.py`` into verdicts on invariants and model errors.
+"""Turns the random runs of ``engines/zones/runs.py`` into verdicts on invariants, LTL formulas and model errors.
 
+Runs that end in a loop (``timed_lassos.py``) take turns with those that stay random to their end.
 The runs choose their own open sizes. An overflow ends one run, and a size grows only if that happens to many.
 """
 
 import time
-from collections import Counter
-from collections.abc import Iterator
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from math import inf
 from random import Random
-
-import numpy as np
 
 from conclave.base.deadline import REPORT_SECONDS, check_deadlines
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import format_count
 from conclave.checking import budgets
 from conclave.checking.asking.log import logged
+from conclave.checking.claims import evidence_of
+from conclave.checking.decision import carried, has_run
+from conclave.checking.evidence import Carries, Relation, StandIn
+from conclave.checking.scopes.timed_lassos import LassoJudge, formulas_for_runs, refutable_claims, with_saturated_gaps
 from conclave.checking.sizes.sampling import with_room_for_nodes
+from conclave.checking.sizes.saturation import CannotSaturate
 from conclave.checking.sizes.sizing import MAX_CAPACITY, reject_open_iteration
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.engines.search.exploration import compile_for_search
@@ -25,6 +29,8 @@ from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.following import run_of
 from conclave.engines.zones.kernels_runs import MODEL_ERROR
+from conclave.engines.zones.lassos import LassoWalker, TimedLasso
+from conclave.engines.zones.run_formulas import compile_atoms
 from conclave.engines.zones.runs import Find, TimedWalker
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.data.counters import with_dead_counters_of
@@ -42,6 +48,7 @@ from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder
+from conclave.semantics.results.weaker import Trial, TrialKind
 from conclave.semantics.traces.pumping import MAX_VALUE
 from conclave.semantics.traces.trace import Trace
 
@@ -54,6 +61,17 @@ _MIN_OVERFLOWS = 4
 _RUNS_PER_OVERFLOW = 8
 """Rarer overflows are not worth a compilation."""
 _MAX_ENLARGEMENTS = 4
+_OPEN_RUNS_BEFORE_GAPS = 3
+"""Gaps cost two compilations, and most models close every loop without them. A growing loop may be rare, though."""
+_LASSO_WEIGHT = 2
+"""Lassos get so many steps for each of the other runs, since they mostly check the invariants, too."""
+_LASSO_WEIGHT_ALONE = 8
+"""Once no invariant is open, the other runs only find sizes and model errors."""
+_EVENTS_PER_REPLAYED_STEP = 4_000
+"""A replayed step costs about 1 000 events, so rare overflows get a fifth of the time."""
+
+TIMED_RUNS = StandIn(Relation.FEWER_RUNS, confirms=Carries.PROBABILITY)
+"""The replay rejects a loop that repeats a random draw, if the claim is one with probability 1."""
 
 
 class TimedRuns:
@@ -68,10 +86,18 @@ class TimedRuns:
         self._request = request
         self._random = Random(request.option(SEED))
         self._invariants = [p for p in request.selection.states if p.scope is Scope.ALWAYS and p.name != TIME_LIMIT]
-        self.checked = {prop.name for prop in (NO_MODEL_ERROR, *self._invariants)}
+        self._claims = refutable_claims(request)
+        self.default_steps = budgets.TIMED_STEPS_WITH_LASSOS if self._claims else budgets.TIMED_RUN_STEPS
+        self.passed = defaultdict[str, Counter[TrialKind]](Counter)
+        """By property, the runs that have checked it in vain. Each counts once, under its rarest fault."""
         self._decided: set[str] = set()
         self._enlargements = 0
-        self._steps_left = inf
+        self._overflow_steps = 0
+        """Of the failing runs that were replayed. As long as the runs go on, these were no model errors."""
+        self._plain_work = 0
+        self._lasso_work = 0
+        self._last_work = inf
+        """Where a violation lets the runs end."""
         self._seconds = 0.0
         self._reported_at = time.perf_counter()
 
@@ -80,41 +106,72 @@ class TimedRuns:
         """The steps per second of processor time, without compilation, shrinking and replay."""
         return round(self.steps / self._seconds) if self._seconds else 0
 
+    @property
+    def is_finished(self) -> bool:
+        is_open = self._wanted or self._wanted_claims or self._request.selection.errors
+        return not is_open or self._work >= self._last_work
+
+    @property
+    def _seeks_lassos(self) -> bool:
+        return bool(self._wanted_claims)
+
+    def trials(self) -> dict[str, Trial]:
+        """Return for each property the runs with a stall; without any, those with a fault; without any, all."""
+        kinds = {name: next(filter(counts.get, TrialKind)) for name, counts in self.passed.items()}
+        return {name: Trial(kind, self.passed[name][kind]) for name, kind in kinds.items()}
+
     def verdicts(self, runs: float = inf, steps: float = inf) -> Iterator[Verdict]:
         """Yield what so many runs or steps decide. A violation shortens the steps, and a model error ends them."""
-        self._steps_left = steps
-        while (verdict := self._logged_verdict(runs)) is not None:
+        end = self._work + steps
+        while (verdict := self._logged_verdict(runs, end)) is not None:
             self._decided.add(verdict.property)
-            yield verdict
             if verdict.outcome is Outcome.MODEL_ERROR:
+                self._last_work = self._work
+            elif verdict.outcome is Outcome.VIOLATED and (steps < inf or not (self._wanted or self._seeks_lassos)):
+                self._last_work = min(self._last_work, self._work + self._steps_after(verdict))
+            yield verdict
+            if self.is_finished:
                 return
-            if verdict.outcome is Outcome.VIOLATED and (steps < inf or not self._wanted):
-                self._steps_left = min(self._steps_left, budgets.TIMED_STEPS_AFTER_VIOLATION)
 
-    def _logged_verdict(self, runs: float) -> Verdict | None:
+    def _steps_after(self, violation: Verdict) -> float:
+        """A violated invariant says little about liveness."""
+        if not self._seeks_lassos:
+            return budgets.TIMED_STEPS_AFTER_VIOLATION
+        is_invariant = any(prop.name == violation.property for prop in self._invariants)
+        return inf if is_invariant else budgets.FIRST_TIMED_RUN_STEPS
+
+    def _logged_verdict(self, runs: float, end: float) -> Verdict | None:
         """Return the next verdict, and give its search a row in ``--plan``."""
         before = self.steps
         verdict = None
         with logged("timed runs", self._request.model) as entry:
             try:
-                verdict = self._next_verdict(runs)
+                verdict = self._next_verdict(runs, end)
             finally:
                 entry.states = self.steps - before
                 entry.unit = "step"
                 entry.answer = "no violation" if verdict is None else f"1 {verdict.sign}"
         return verdict
 
-    def _next_verdict(self, runs: float) -> Verdict | None:
-        while self.runs < runs and self._steps_left > 0 and (self._wanted or self._request.selection.errors):
+    def _next_verdict(self, runs: float, end: float) -> Verdict | None:
+        while self.runs < runs and self._work < end and not self.is_finished:
             if not self.runs:
                 self._compile_first()
-            find = self._walk()
-            if find is None:
-                continue
-            verdict = self._model_error(find) if find.violated == MODEL_ERROR else self._violation(find)
-            if verdict is not None:
+            weight = _LASSO_WEIGHT if self._wanted else _LASSO_WEIGHT_ALONE
+            is_lasso = self._seeks_lassos and self._lasso_work < weight * self._plain_work
+            verdict = self._take_lasso() if is_lasso else self._take_plain_run()
+            if verdict is not None and has_run(carried(evidence_of(TIMED_RUNS, self._request, verdict))):
                 return verdict
         return None
+
+    @property
+    def _work(self) -> int:
+        """The events of all runs, without those of shrinking."""
+        return self._plain_work + self._lasso_work
+
+    @property
+    def _wanted_claims(self) -> int:
+        return sum(1 << k for k, (prop, _) in enumerate(self._claims) if prop.name not in self._decided)
 
     @property
     def _wanted(self) -> int:
@@ -135,37 +192,115 @@ class TimedRuns:
 
     def _compile(self, model: Model) -> None:
         request = self._request
-        control = compile_for_search(request.about(control_copy(model)), self._invariants)
-        memory = min(request.memory, budgets.TIMED_RUNS_BYTES)
-        self._walker = TimedWalker(Automaton(control), memory, self.max_steps, self._random, self._on_pause)
+        self._walker = self._new_walker(request.about(model))
+        control = self._walker.space.automaton.control
         self._model = with_dead_counters_of(control.model, model)
-        self._decided.update(inapplicable_properties(self._invariants, control))
-        self._rules = np.array([move.block.rule for move in self._walker.space.automaton.moves])
+        self._sized = model
 
         extent = Extent(Method.RANDOM_RUNS, steps=self.max_steps, details=(f"seed {request.option(SEED)}",))
         self._builder = VerdictBuilder(SIMULATE, self._model, extent, finds_shortest=False)
-        self._first_run = self.runs
+        self._judge = LassoJudge(request, self._walker, self._model, self._builder)
+        self._plain_runs = 0
+        self._open_runs = 0
         self._ends = Counter[int]()
+        self._suspects = Counter[int]()
 
-    def _walk(self) -> Find | None:
-        """Take a run and count it. Return its find, if that is worth a replay."""
+    def _new_walker(self, request: Request) -> LassoWalker:
+        control = compile_for_search(request.about(control_copy(request.model)), self._invariants)
+        formulas = formulas_for_runs(control.model, self._claims)
+        compile_atoms(control, formulas)  # they decide which phases a timer has
+        self._decided.update(inapplicable_properties(self._invariants, control))
+        memory = min(request.memory, budgets.TIMED_RUNS_BYTES)
+        return LassoWalker(Automaton(control), memory, self.max_steps, self._random, self._on_pause, formulas)
+
+    def _saturate(self) -> None:
+        """Let the lassos go on with saturated gaps, if the model has such numbers."""
+        with suppress(CannotSaturate, ModelMistake, Undecided):
+            request = with_saturated_gaps(self._request.about(self._sized))
+            assert request.tactics.gaps is not None
+            self._judge = self._judge._replace(walker=self._new_walker(request), model=request.tactics.gaps.real)
+
+    def _take_plain_run(self) -> Verdict | None:
         walker = self._walker
         started = time.thread_time()
         before = walker.work
         find = walker.walk(self._wanted)
-        self._steps_left -= walker.work - before
-        for rule, count in zip(walker.space.system.rules, np.bincount(self._rules[walker.labels]), strict=False):
-            self.taken[rule.name] += int(count)
+        self._plain_runs += 1
+        self._plain_work += walker.work - before
+        self._count_run(walker, started)
+        return self._of_states(find)
+
+    def _take_lasso(self) -> Verdict | None:
+        walker = self._judge.walker
+        checks_states = walker is self._walker
+        started = time.thread_time()
+        before = walker.work
+        found = walker.walk_to_loop(self._wanted if checks_states else 0)
+        self._lasso_work += walker.work - before
+        self._count_run(walker, started)
+        if isinstance(found, TimedLasso):
+            if checks_states:
+                self._of_states(None)
+            return self._of_lasso(found)
+
+        verdict = None
+        if checks_states and (found is None or found.violated != MODEL_ERROR):
+            verdict = self._of_states(found)
+        elif checks_states and found is not None and self._can_afford(found):
+            verdict = self._model_error(found)  # it is no reason to enlarge, since a growing loop overflows any size
+        if verdict is None:
+            self._open_runs += 1
+            if self._open_runs == _OPEN_RUNS_BEFORE_GAPS:
+                self._saturate()
+        return verdict
+
+    def _count_run(self, walker: TimedWalker, started: float) -> None:
+        self.taken.update(walker.steps_by_rule())
         self._seconds += time.thread_time() - started
         self.runs += 1
         self.steps += walker.labels.size
+
+    def _count_pass(self, walker: TimedWalker, names: Iterable[str]) -> None:
+        kind = TrialKind.RUNS_WITH_FAULT if walker.faults else TrialKind.RUNS_WITHOUT_FAULT
+        for name in names:
+            self.passed[name][TrialKind.RUNS_WITH_STALL if walker.stalls else kind] += 1
+
+    def _of_states(self, find: Find | None) -> Verdict | None:
+        """Return what the last run decides about invariants and model errors."""
         if find is None:
+            self._count_pass(self._walker, (prop.name for prop in (NO_MODEL_ERROR, *self._invariants)))
             return None
 
         # A replay costs as much as a hundred runs, so an end that has given no verdict is tried ever more rarely.
         find = find._replace(violated=find.violated & -find.violated)
         self._ends[find.violated] += 1
-        return find if self._ends[find.violated].bit_count() == 1 else None
+        if self._ends[find.violated].bit_count() != 1:
+            return None
+        if find.violated != MODEL_ERROR:
+            return self._violation(find)
+        is_worthwhile = not self._overflow_steps or self._fails_often or self._can_afford(find)
+        return self._model_error(find) if is_worthwhile else None
+
+    def _can_afford(self, failure: Find) -> bool:
+        return (self._overflow_steps + failure.steps) * _EVENTS_PER_REPLAYED_STEP <= self._work
+
+    @property
+    def _fails_often(self) -> bool:
+        return self._ends[MODEL_ERROR] >= max(_MIN_OVERFLOWS, self._plain_runs / _RUNS_PER_OVERFLOW)
+
+    def _of_lasso(self, lasso: TimedLasso) -> Verdict | None:
+        judge = self._judge
+        violated = lasso.run.violated
+        self._count_pass(judge.walker, (prop.name for k, (prop, _) in enumerate(self._claims) if not violated >> k & 1))
+        for k, claim in enumerate(self._claims):
+            if bit := violated & self._wanted_claims & 1 << k:
+                # Once the interpreter has rejected a lasso, it sees ever fewer, and sees them before any shrinking.
+                self._suspects[bit] += 1
+                count = self._suspects[bit]
+                is_promising = count == 1 or (count.bit_count() == 1 and judge.confirmed(lasso, claim) is not None)
+                if is_promising and (verdict := judge.violation(lasso, bit, claim)) is not None:
+                    return verdict
+        return None
 
     def _violation(self, find: Find) -> Verdict | None:
         trace = self._replay(self._walker.shrink(find, budgets.TIMED_SHRINKING_STEPS))
@@ -178,6 +313,7 @@ class TimedRuns:
 
     def _model_error(self, find: Find) -> Verdict | None:
         """Return the verdict for a failing step, unless it only needs a larger open size."""
+        self._overflow_steps += find.steps
         trace = self._replay(find)
         if trace is None:
             return None
@@ -202,12 +338,11 @@ class TimedRuns:
         return next(map(run.trace, failing), None)
 
     def _enlarge_if_frequent(self, overflow: Overflow) -> None:
-        is_frequent = self._ends[MODEL_ERROR] >= max(_MIN_OVERFLOWS, (self.runs - self._first_run) / _RUNS_PER_OVERFLOW)
         size = overflow.size
         roomy = min(3 * overflow.needed, MAX_CAPACITY) if size.keyword else min(4 * overflow.needed, MAX_VALUE)
         if size.name in self._model.networks and not self._model.networks[size.name].keeps_order:
             roomy = min(roomy, overflow.needed - 1 + _UNORDERED_PLACES)
-        if not is_frequent or roomy < overflow.needed or self._enlargements == _MAX_ENLARGEMENTS:
+        if not self._fails_often or roomy < overflow.needed or self._enlargements == _MAX_ENLARGEMENTS:
             return
         self._enlargements += 1
         for value in (roomy, overflow.needed):

@@ -163,7 +163,7 @@ class _Saturation:
             model = copy_model(request.model, sizes={INT_SIZE: room}, variant=variant)
             if room > max(WIDE_INT, sizes.get(INT_SIZE, 0)):  # the analysis must be as wide
                 return self._search_with_room(request.about(model))
-            gaps = Gaps(_with_real_numbers(model, room), numbers.classes, limit)
+            gaps = Gaps(with_real_numbers(model, room), numbers.classes, limit)
             with suppress(NoConcreteRun, ReplayError):  # the real numbers do not have a model error of the search
                 question = request.about(model).with_tactics(gaps=gaps)
                 counts_far = numbers.has_other_counter and room > WIDE_INT
@@ -183,7 +183,7 @@ def _next_room(model: Model, room: int, ceiling: int) -> int:
     """Jump to the ceiling of a duration, since each step up to it would cost a search."""
     if room >= _LONGEST_COUNT and ceiling > 4 * room:
         with suppress(CannotSaturate):  # a message has only so many bits
-            _with_real_numbers(model, 1 << ceiling.bit_length())
+            with_real_numbers(model, 1 << ceiling.bit_length())
             return 1 << ceiling.bit_length()
     return 4 * room
 
@@ -196,7 +196,7 @@ def _is_inexact(verdict: Verdict) -> bool:
     return Safeguard.INEXACT_GAPS in verdict.safeguards
 
 
-def _with_real_numbers(model: Model, room: int) -> Model:
+def with_real_numbers(model: Model, room: int) -> Model:
     for bits in _REAL_BITS:
         with suppress(ModelMistake):  # a message has only so many bits
             size = max(1 << bits, 2 * room)
@@ -210,15 +210,15 @@ def _search(request: Request, numbers: GrowingNumbers) -> Run:
     gaps = request.tactics.gaps
 
     def for_real_numbers(found: Run) -> Run:
-        verdicts = tuple(_with_real_runs(_unless_blurred(request, numbers, verdict)) for verdict in found.verdicts)
+        verdicts = tuple(with_real_runs(_unless_blurred(request, numbers, verdict)) for verdict in found.verdicts)
         if found.starvation is not None:
             stands = found.starvation.is_proof and not numbers.blurs_fairness
-            found = replace(found, starvation=_with_real_runs(found.starvation) if stands else None)
+            found = replace(found, starvation=with_real_runs(found.starvation) if stands else None)
         return replace(found, model=request.model, verdicts=verdicts, is_inexact=bool(gaps.has_choice))
 
     def report(verdict: Verdict) -> None:
         if request.listener.on_verdict is not None and verdict.is_final:
-            request.listener.on_verdict(_with_real_runs(verdict))
+            request.listener.on_verdict(with_real_runs(verdict))
 
     def report_partial(found: Run) -> None:
         if request.listener.on_partial_result is not None:
@@ -238,7 +238,7 @@ def _unless_blurred(request: Request, numbers: GrowingNumbers, verdict: Verdict)
     return verdict
 
 
-def _with_real_runs(verdict: Verdict) -> Verdict:
+def with_real_runs(verdict: Verdict) -> Verdict:
     if verdict.failover is not None and verdict.failover.trace is not None:
         verdict = replace(verdict, failover=replace(verdict.failover, trace=_in_own_model(verdict.failover.trace)))
     if verdict.trace is None or verdict.overflow is not None:

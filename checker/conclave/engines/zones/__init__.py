@@ -36,6 +36,7 @@ The files:
   ``ways_out.py`` proves that their loops are no dead ends.
 * A stall of any length: ``folding.py`` says how links fold, and ``kernels_folding.py`` does it.
 * Random runs with a single valuation, which only refute: ``kernels_runs.py`` takes them, and ``runs.py`` shrinks them.
+  ``kernels_lassos.py`` and ``lassos.py`` do so for runs with a loop, on which ``run_formulas.py`` evaluates LTL.
 * Liveness: ``graph.py`` has a path for each run, but also cycles that no run follows. ``loops.py`` tells them apart.
 * Runs: ``schedule.py`` gives delays to a path, and ``following.py`` has the Python take it (``concrete.py``).
   ``audit.py`` goes the other way, and finds random runs of the Python in the zones.

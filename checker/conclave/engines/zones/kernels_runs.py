@@ -32,9 +32,9 @@ TO_ERROR = 2
 MODEL_ERROR = 1 << 62
 """Among the bits of the predicates, it stands for a step that fails."""
 
-_NEVER = 1 << 50
+NEVER = 1 << 50
 _LATENESS_BITS = 10
-_LATEST = 1 << _LATENESS_BITS
+LATEST = 1 << _LATENESS_BITS
 
 
 class TimedRun(Struct):
@@ -68,7 +68,9 @@ class TimedRun(Struct):
     now: int
     steps: int  # as a trace counts them, with the waits
     faults: int
+    stalls: int  # which count as faults, too
     found: Word
+    goes_on: int
 
     length: int  # of the following, which have an entry for each event
     delays: Longs
@@ -99,8 +101,8 @@ def draw_lateness(run: TimedRun, role: int) -> int:
     if role == RECEIPT:
         slowness = run.slowness
     if slowness == 2 and draw_below(run, 3) == 0:
-        return draw_below(run, _LATEST)
-    return _LATEST if draw_below(run, 4) < slowness else 0
+        return draw_below(run, LATEST)
+    return LATEST if draw_below(run, 4) < slowness else 0
 
 
 @inline
@@ -138,13 +140,20 @@ def allowed_delay(run: TimedRun, label: int, wish: int, longest: int) -> int:
 
 
 @inline
+def delay_for_lateness(run: TimedRun, role: int, clock: int, lateness: int) -> int:
+    shortest = run.location.l_bound[clock] * int(role == EXPIRY)
+    age = shortest + ((run.location.invariant[clock] - shortest) * lateness >> _LATENESS_BITS)
+    return max(age - run.valuation[clock], 0)
+
+
+@inline
 def wish_of_fault(run: TimedRun, plan: int) -> int:
     """Return the delay until a fault. Since it hesitates, it also strikes in the middle of an exchange."""
     if run.planned[plan] < 0:
         time = draw_time(run)
-        run.planned[plan] = _NEVER if draw_below(run, 4) == 0 else time
+        run.planned[plan] = NEVER if draw_below(run, 4) == 0 else time
     if run.faults >= run.max_faults or draw_below(run, run.hesitation) != 0:
-        return _NEVER
+        return NEVER
     return max(run.planned[plan] - run.now, 0)
 
 
@@ -153,12 +162,12 @@ def wish_of(run: TimedRun, label: int) -> int:
     """Return the delay after which the plan of the run takes a move."""
     role = run.role[label]
     if role == IDLING or run.leads[label] == TO_HORIZON:
-        return _NEVER
+        return NEVER
     if role == FAULT:
         return wish_of_fault(run, run.plan[label])
     held = run.planned[run.plan[label]] - run.now
     if role == STALL:
-        return 0 if held > 0 and run.faults < run.max_faults else _NEVER
+        return 0 if held > 0 and run.faults < run.max_faults else NEVER
     if held > 0:
         return held
 
@@ -173,9 +182,7 @@ def wish_of(run: TimedRun, label: int) -> int:
         return location.invariant[clock] - run.valuation[clock]
     if run.lateness[clock] < 0:
         run.lateness[clock] = draw_lateness(run, role)
-    shortest = location.l_bound[clock] * int(role == EXPIRY)
-    age = shortest + ((location.invariant[clock] - shortest) * run.lateness[clock] >> _LATENESS_BITS)
-    return max(age - run.valuation[clock], 0)
+    return delay_for_lateness(run, role, clock, run.lateness[clock])
 
 
 @kernel
@@ -184,9 +191,11 @@ def choose_move(run: TimedRun) -> int:
     location = run.location
     longest = longest_delay(run)
     chosen = -1
-    best = _NEVER
+    best = NEVER
     for successor in range(location.fanout):
         label = location.labels[successor]
+        if successor > 0 and label == location.labels[successor - 1]:
+            continue  # another width of a saturated gap, which a script could not name
         wish = wish_of(run, label)
         # A step comes before its wish only if a deadline forces it, and a fault never does.
         if wish > longest and (run.role[label] >= FAULT or longest == UNBOUNDED):
@@ -228,44 +237,47 @@ def enter_location(run: TimedRun, location: Location) -> bool:
 
 
 @kernel
-def take_move(run: TimedRun, successor: int, delay: int) -> bool:
-    """Wait, and take a move. Return whether the run can go on."""
+def take_move(run: TimedRun, successor: int, delay: int) -> None:
+    """Wait, and take a move."""
+    run.goes_on = 0
     label = run.location.labels[successor]
     role = run.role[label]
     run.steps += int(delay > 0) + int(role != RIPENING)
     if run.steps > run.max_steps or run.leads[label] == TO_HORIZON:
-        return False
+        return
 
     event = run.length
     run.length += 1
     run.now += delay
     run.faults += int(role == FAULT) + int(role == STALL)
+    run.stalls += int(role == STALL)
     run.delays[event] = delay
     run.labels[event] = label
     run.edges[event] = 0
     if run.leads[label] == TO_ERROR:
         run.found = Word(MODEL_ERROR)
-        return False
+        return
 
     edge = Edge(edge_of(run.space, run.location, successor, 0))
     run.edges[event] = int(edge)
     carry_clocks(run, edge, run.valuation, delay, 0)
     carry_clocks(run, edge, run.lateness, 0, -1)
-    return enter_location(run, edge.target)
+    run.goes_on = int(enter_location(run, edge.target))
 
 
 @kernel
-def begin_run(run: TimedRun, start: Location, valuation: Longs) -> bool:
-    """Put a run at its start, and return whether it can take a step."""
+def begin_run(run: TimedRun, start: Location, valuation: Longs) -> None:
+    """Put a run at its start."""
     run.now = 0
     run.steps = 0
     run.faults = 0
+    run.stalls = 0
     run.length = 0
     run.found = Word(0)
     for clock in range(start.clocks):
         run.valuation[clock] = valuation[clock]
         run.lateness[clock] = -1
-    return enter_location(run, start)
+    run.goes_on = int(enter_location(run, start))
 
 
 @kernel
@@ -275,7 +287,7 @@ def begins_hold(run: TimedRun, label: int) -> bool:
     if not may_hold or draw_below(run, 2 + (run.hesitation >> 2)) != 0:
         return False
     early_end = run.now + draw_below(run, run.longest_stall + 1)
-    run.planned[run.plan[label]] = early_end if draw_below(run, 4) == 0 else _NEVER
+    run.planned[run.plan[label]] = early_end if draw_below(run, 4) == 0 else NEVER
     run.next_hold = draw_time(run)
     return True
 
@@ -283,16 +295,16 @@ def begins_hold(run: TimedRun, label: int) -> bool:
 @export
 def take_timed_run(run: TimedRun, start: Location, valuation: Longs) -> int:
     """Plan a random run and take it. Return the number of its events."""
-    goes_on = begin_run(run, start, valuation)
+    begin_run(run, start, valuation)
     for plan in range(run.plans):
         run.planned[plan] = -1
     aftermath = 3 * run.durations[run.duration_count - 1]
-    run.end = _NEVER if draw_below(run, 32) == 0 else aftermath
+    run.end = NEVER if draw_below(run, 32) == 0 else aftermath
     run.next_hold = draw_time(run)
     run.slowness = draw_below(run, 5)
     run.hesitation = 1 << draw_below(run, 8)
 
-    while goes_on and run.now <= run.end:
+    while run.goes_on != 0 and run.now <= run.end:
         successor = choose_move(run)
         if successor < 0 and run.hesitation > 1:  # only faults may be left
             run.hesitation = 1
@@ -302,7 +314,7 @@ def take_timed_run(run: TimedRun, start: Location, valuation: Longs) -> int:
         label = run.location.labels[successor]
         if begins_hold(run, label):
             continue
-        goes_on = take_move(run, successor, run.delays[run.length])
+        take_move(run, successor, run.delays[run.length])
         if run.role[label] == STALL:
             run.end = max(run.end, run.now + run.longest_stall + (aftermath >> 1))
         else:
@@ -318,15 +330,15 @@ def follow_script(run: TimedRun, start: Location, valuation: Longs, script: Long
 
     Return the number of the events taken.
     """
-    goes_on = begin_run(run, start, valuation)
+    begin_run(run, start, valuation)
     for event in range(events):
-        if not goes_on:
+        if run.goes_on == 0:
             break
         label = script[2 * event + 1]
         for successor in range(run.location.fanout):
             if run.location.labels[successor] == label:
                 delay = allowed_delay(run, label, script[2 * event], longest_delay(run))
                 if delay >= 0:
-                    goes_on = take_move(run, successor, delay)
+                    take_move(run, successor, delay)
                 break
     return run.length

@@ -24,7 +24,11 @@ from conclave.engines.zones.symmetry import identity
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.timeouts.waits import longest_waits
 from conclave.semantics.native.compiled import compile_native
+from conclave.semantics.results.scope_text import belongs_to_environment
 
+REPAIR_PLAN = 0
+"""The plan of the steps that end a fault and have no deadline."""
+_REPAIRS = object()
 _LEADS = {Kind.CUT_OFF: kernels_runs.TO_HORIZON, Kind.ERROR: kernels_runs.TO_ERROR}
 _EVENTS_PER_CALL = 20
 """A run costs at least as much as so many events, so that empty runs use up a budget, too."""
@@ -43,6 +47,11 @@ class Find(NamedTuple):
     script: Int64Array
     faults: int
     steps: int
+
+    @property
+    def cost(self) -> tuple[int, int]:
+        """What shrinking reduces."""
+        return self.faults, self.steps
 
 
 class _LocationCache(ZoneSpace):
@@ -68,6 +77,7 @@ class TimedWalker:
         self._random = random
         self._on_pause = on_pause
 
+        self._rules = np.array([move.block.rule for move in automaton.moves])
         tables = _move_tables(automaton)
         timing = automaton.timing
         durations = sorted({*longest_waits(automaton.system.model)}) or [max(timing.latency, 1)]
@@ -90,6 +100,20 @@ class TimedWalker:
     def labels(self) -> Int64Array:
         """The moves of the last run."""
         return self._arrays["labels"][: self._run.length]
+
+    @property
+    def faults(self) -> int:
+        """How many faults have struck in the last run, with its stalls."""
+        return self._run.faults
+
+    @property
+    def stalls(self) -> int:
+        return self._run.stalls
+
+    def steps_by_rule(self) -> dict[str, int]:
+        """Count the moves of the last run."""
+        counts = np.bincount(self._rules[self.labels]).tolist()
+        return {rule.name: count for rule, count in zip(self.space.system.rules, counts, strict=False)}
 
     def walk(self, wanted: int) -> Find | None:
         """Take a random run, until it violates one of the ``wanted`` predicates or a step fails."""
@@ -127,11 +151,16 @@ class TimedWalker:
         return find
 
     def _walk(self, wanted: int, max_steps: int, max_faults: int) -> Find | None:
+        start = self._plan_run(wanted, max_steps, max_faults)
+        self.space.kernels.take_timed_run(self._run, *self._starts[start])
+        return self._finish(start)
+
+    def _plan_run(self, wanted: int, max_steps: int, max_faults: int) -> int:
+        """Set the limits and the seed of a random run, and return the index of its initial state."""
         self._prepare()
         start = self._random.randrange(len(self._starts))
         self._run.set(wanted=wanted, max_steps=max_steps, max_faults=max_faults, random=self._random.getrandbits(64))
-        self.space.kernels.take_timed_run(self._run, *self._starts[start])
-        return self._finish(start)
+        return start
 
     def _follow(self, find: Find, script: Int64Array) -> Find | None:
         self._prepare()
@@ -149,10 +178,12 @@ class TimedWalker:
         """Count the work of the last run, and return what it has found."""
         run = self._run
         self.work += max(run.length, _EVENTS_PER_CALL)
-        if not run.found:
-            return None
+        return self._last_run(run.found, start) if run.found else None
+
+    def _last_run(self, violated: int, start: int) -> Find:
+        run = self._run
         script = np.column_stack([self._arrays["delays"][: run.length], self.labels])
-        return Find(run.found, start, script, run.faults, run.steps)
+        return Find(violated, start, script, run.faults, run.steps)
 
     def _find_starts(self) -> list[tuple[int, Int64Array]]:
         return [(start, first_valuation(self.space, start)) for start in initial_locations(self.space).tolist()]
@@ -161,13 +192,13 @@ class TimedWalker:
 def _simpler(find: Find, other: Find | None) -> Find:
     if other is None or other.violated != find.violated:
         return find
-    return min(find, other, key=lambda one: (one.faults, one.steps))
+    return min(find, other, key=lambda one: one.cost)
 
 
 def _move_tables(automaton: Automaton) -> dict[str, Int64Array]:
     """Return the fields of ``TimedRun`` that describe the moves."""
     slots = {slot: number for number, slot in enumerate(automaton.clocks.slots)}
-    plans: dict[Hashable, int] = {}
+    plans: dict[Hashable, int] = {_REPAIRS: REPAIR_PLAN}
     roles = [_role_of(automaton, move) for move in automaton.moves]
     return {
         "role": np.array([role for role, _, _ in roles]),
@@ -204,4 +235,4 @@ def _role_of(automaton: Automaton, move: Move) -> tuple[int, Slot | None, Hashab
             return kernels_runs.EXPIRY, move.bounds[0].slot, None
     if move.is_fault:
         return kernels_runs.FAULT, None, move.rule.name
-    return kernels_runs.PLAIN, None, None
+    return kernels_runs.PLAIN, None, _REPAIRS if belongs_to_environment(move.rule) else None

@@ -48,7 +48,7 @@ if TYPE_CHECKING:
     from conclave.semantics.results.failed_proof import FailedProof
     from conclave.semantics.results.outage import Failover, Outage
     from conclave.semantics.results.probabilistic_results import Chances
-    from conclave.semantics.results.weaker import WeakerAnswer
+    from conclave.semantics.results.weaker import Trial, WeakerAnswer
 
 
 class Outcome(Enum):
@@ -162,6 +162,8 @@ class Verdict:
     """Whether a second proof covers the runs beyond the horizon."""
     weaker: tuple[WeakerAnswer, ...] = ()
     """If time or memory ran out, the strongest answers with fewer nodes or faults."""
+    tried: tuple[Trial, ...] = ()
+    """What has failed to refute an unknown property."""
     skips_near_ties: bool = False
     """Whether a proof takes timers that miss a tie by less than a tick for tied."""
     bounded_by: tuple[Cutoff, ...] = ()

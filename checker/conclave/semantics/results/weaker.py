@@ -1,9 +1,11 @@
-"""What a check says of easier scopes, which have shorter stalls, or fewer nodes or faults."""
+"""What accompanies an *unknown*: the answers with shorter stalls, or fewer nodes or faults, and what was tried."""
 
 from collections.abc import Mapping, Sequence
+from enum import Enum
 from typing import NamedTuple
 
 from conclave.base.exact import Time
+from conclave.base.numerals import plural
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import LONGEST_STALL, SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
@@ -21,6 +23,25 @@ class WeakerAnswer(NamedTuple):
     @property
     def assignments(self) -> str:
         return _assignments(self.parameters)
+
+
+class TrialKind(Enum):
+    """What a ``Trial`` counts. Each value has the noun, and the words around its count."""
+
+    RUNS_WITH_STALL = "run", "in {} with a stall"
+    RUNS_WITH_FAULT = "run", "in {} with a fault"
+    RUNS_WITHOUT_FAULT = "run", "in {} without a fault"
+
+
+class Trial(NamedTuple):
+    """A search of some runs of the user's own scope that has found no violation. It proves nothing."""
+
+    kind: TrialKind
+    amount: int
+
+    def __str__(self) -> str:
+        noun, words = self.kind.value
+        return f"no violation {words.format(plural(self.amount, noun))}"
 
 
 def describe_delays(model: Model) -> str:

@@ -1,7 +1,7 @@
 """Joins two kinds of random runs for a model with long durations.
 
-Timed runs jump from deadline to deadline, and check the invariants. Runs of single ticks seldom get far, but check the
-other properties, too.
+Timed runs jump from deadline to deadline, and check invariants and LTL formulas. Runs of single ticks seldom get far,
+but check the other properties, too.
 """
 
 from collections.abc import Callable, Iterator
@@ -13,11 +13,10 @@ from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import format_count, plural
 from conclave.base.text import Text
-from conclave.checking import budgets
 from conclave.checking.adapters.simulate.simulation import never_taken
 from conclave.checking.asking.unknown import all_unknown, stopped_by
 from conclave.checking.decision import decide
-from conclave.checking.evidence import Answer, Carries
+from conclave.checking.evidence import Answer, Carries, Tried
 from conclave.checking.scopes.timed_runs import TimedRuns
 from conclave.checking.time_method import Fallback, method_of_timed_runs
 from conclave.semantics.requests.request import Request
@@ -44,13 +43,14 @@ def simulate_with_durations(request: Request, with_ticks: Callable[[Request], Ru
             result = all_unknown(request, SIMULATE, stopped_by(problem, request.deadline))
 
     if result is None and lacks_ticks:
-        reason = "with an Instant, random runs can only refute invariants: use the default engine for more"
+        reason = "with an Instant, random runs can only refute invariants and LTL formulas: use the default engine"
         result = all_unknown(request, SIMULATE, Stop(Cause.INCONCLUSIVE, reason))
     if result is None:
         result = with_ticks(_rest(request, found))
     result = decide(result, (Answer(verdict, Carries.RUNS) for verdict in found.values()))
     if not runs.runs:
         return result
+    result = decide(result, (Tried(name, trial) for name, trial in runs.trials().items()))
     verdicts = (_with_count(verdict, runs) for verdict in result.verdicts)
     return replace(result, verdicts=tuple(verdicts), notes=tuple(_notes(result, runs)))
 
@@ -58,7 +58,7 @@ def simulate_with_durations(request: Request, with_ticks: Callable[[Request], Ru
 def _take_runs(request: Request, runs: TimedRuns, found: dict[str, Verdict]) -> None:
     remaining = request.deadline.remaining
     count = request.option(RUNS)
-    steps = budgets.TIMED_RUN_STEPS if count is None and remaining is None else inf
+    steps = runs.default_steps if count is None and remaining is None else inf
     share = Deadline(None if remaining is None else _TIME_SHARE * remaining)
     with interruptible(request.deadline), interruptible(share):
         for verdict in runs.verdicts(inf if count is None else count, steps):
@@ -80,9 +80,10 @@ def _rest(request: Request, found: dict[str, Verdict]) -> Request:
 
 
 def _with_count(verdict: Verdict, runs: TimedRuns) -> Verdict:
-    if verdict.outcome is not Outcome.UNKNOWN or verdict.property not in runs.checked:
+    if verdict.outcome is not Outcome.UNKNOWN or verdict.property not in runs.passed:
         return verdict
-    count = f" in {plural(runs.runs, 'timed run')} of up to {plural(runs.max_steps, 'step')}"
+    passed = runs.passed[verdict.property].total()
+    count = f" in {plural(passed, 'timed run')} of up to {plural(runs.max_steps, 'step')}"
     return replace(verdict, reason=Text(verdict.reason, "; nothing found", count))
 
 
