@@ -35,6 +35,7 @@ from conclave.semantics.traces.trace import Trace
 
 _JUDGING_WORK = 30
 """The work of judging a run against a formula, for each of its states."""
+_NO_STALL = Change(((SLOW_LINKS, 0),))
 
 
 def shrink(verdict: Verdict, search: VariantSearch) -> tuple[Verdict, Diagnosis]:
@@ -62,9 +63,14 @@ def _without_stall(verdict: Verdict, search: VariantSearch) -> Verdict | None:
     """Return a counterexample that avoids the stall of a verdict's run. It may have any of the other faults."""
     if not has_stall(verdict) or verdict.outcome is not Outcome.VIOLATED:
         return None
-    found = search.verdict(Change(((SLOW_LINKS, 0),)), verdict.property)
+    found = search.verdict(_NO_STALL, verdict.property)
     timely = None if found is None else _transferred(found, replace(verdict, is_shortest=False))
     return None if timely is None or has_stall(timely) else _with_fewest_faults(_after_deletions(timely), search)
+
+
+def _needs_stall(verdict: Verdict, search: VariantSearch) -> bool:
+    found = search.verdict(_NO_STALL, verdict.property) if has_stall(verdict) else None
+    return found is not None and found.outcome is Outcome.HOLDS
 
 
 def _compare(verdict: Verdict, best: Verdict) -> tuple[Verdict, Diagnosis]:
@@ -90,6 +96,8 @@ def _with_fewest_faults(verdict: Verdict, search: VariantSearch) -> Verdict:
     trace = _trace_of(verdict)
     holding = 0
     lowered = lower_counts(trace)
+    if _needs_stall(verdict, search):
+        lowered = [counts for counts in lowered if counts[SLOW_LINKS]]
     for counts in (*lowered, Counter[str]()):  # The search without faults may fit if the others do not.
         if holding == len(lowered):
             break
