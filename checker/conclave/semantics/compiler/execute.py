@@ -57,9 +57,17 @@ class LoopJumps:
 
 
 def execute_function(
-    evaluator: Evaluator, callee: Any, arguments: Sequence[Any], keywords: dict[str, Any], position: Position | None
+    evaluator: Evaluator,
+    callee: Any,
+    arguments: Sequence[Any],
+    keywords: dict[str, Any],
+    position: Position | None,
+    statements: int | None = None,
 ) -> Any:
-    """Inline a Python function or a ``Closure`` at the call site ``position``, and return its result."""
+    """Inline a Python function or a ``Closure`` at the call site ``position``, and return its result.
+
+    ``statements``: if given, the function returns after so many statements of its body.
+    """
     is_inner = isinstance(callee, Closure)
     function = callee.function if is_inner else lower(callee)
     if function.refusals and evaluator.mistakes is None:
@@ -77,7 +85,7 @@ def execute_function(
     try:
         writes = evaluator.context.writes
         with nullcontext() if len(evaluator.call_stack) > 1 else deep_stack():
-            result = Executor(evaluator, frame).result()
+            result = Executor(evaluator, frame).result(function.body[:statements])
 
         if evaluator.mistakes is not None and function.refusals:
             return NOTHING  # the result is unknown, and must not cause further mistakes
@@ -105,13 +113,13 @@ class Executor:
         self.ended = 0
         """The number of paths that have ended in this function, by a return or a failure."""
 
-    def result(self) -> Any:
+    def result(self, body: Block) -> Any:
         """Execute the body, and merge the values returned on all paths."""
         context = self.context
         frame = self.frame
         path = context.path
 
-        self.block(frame.function.body)
+        self.block(body)
         # A path that reaches the end of the body returns None.
         if context.path is not self.terms.false:
             self.returns.append((context.path, NONE, frame.names))

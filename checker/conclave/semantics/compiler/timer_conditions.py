@@ -2,6 +2,7 @@
 
 A guard may stand anywhere in a timeout or its helpers. So the whole method is executed in a context of its own, of
 which only the condition is kept. Most steps leave most timers alone, and reuse the condition of the state before.
+After any other step, the method is executed as far as the guards of that first execution went.
 """
 
 from collections.abc import Callable
@@ -12,6 +13,7 @@ from typing import Any, NamedTuple
 
 from conclave.base.errors import Disabled
 from conclave.base.exact import as_fraction
+from conclave.language.steps import Argument
 from conclave.language.timeouts.clock import NO_DURATION, UNSTRETCHED, RuleTimer, Stretch
 from conclave.language.timeouts.parameters import start_window
 from conclave.language.timeouts.timing import Timing
@@ -24,7 +26,9 @@ from conclave.semantics.compiler.iteration import to_list
 from conclave.semantics.compiler.kinds import is_none, is_sequence
 from conclave.semantics.compiler.symbolic_values import Opaque, SelfReference, Static, Value
 from conclave.semantics.compiler.typed_values import as_rule_value, constant, integer
+from conclave.semantics.frontend.core import Block
 from conclave.semantics.frontend.lowering import lower
+from conclave.semantics.transitions.execution_log import Reached
 from conclave.semantics.transitions.expr import Expr, Terms, cells_in
 
 _Question = Callable[[RuleTimer, Context], Expr]
@@ -47,6 +51,13 @@ def passes_guards(context: Context) -> Expr:
     return terms.or_(context.enabled, *failures)
 
 
+def _guarding_statements(body: Block, context: Context) -> int | None:
+    """Return after how many statements of an executed body no guard disables the step; None if it takes all."""
+    entries = (entry for entry in context.log if isinstance(entry, Reached))
+    unguarded = {entry.node for entry in entries if entry.enabled is context.enabled}
+    return next((k for k, statement in enumerate(body) if statement in unguarded), None)
+
+
 class TimerConditions:
     """Each method adds the constants on which its result relies to those of ``step``."""
 
@@ -54,6 +65,8 @@ class TimerConditions:
         self._clock = clock
         self._evaluator = evaluator
         self._answers: dict[tuple[_Question, RuleTimer], _Answer] = {}
+        self._guarding: dict[tuple[RuleTimer, tuple[Argument, ...]], int | None] = {}
+        """The statements that decide whether a timer runs. Each count relies on the same constants as its answer."""
         self.duration_logs: dict[RuleTimer, StepLog] = {}
 
     def runs_before(self, timer: RuleTimer, step: Context) -> Expr:
@@ -96,15 +109,18 @@ class TimerConditions:
         for arguments in timer.draws:
             evaluator = self._beside(state, writable=True)
             values = [constant(terms, argument.type, argument.value) for argument in arguments]
+            statements = self._guarding[timer, arguments] if state.changes else None
             with suppress(Disabled):
                 if rule.actor is not None:
                     evaluator.context.guard(is_up(evaluator, values[rule.actor]))
                 passed = [as_rule_value(terms, value) for value in values]
-                execute_function(evaluator, rule.function, [SelfReference(), *passed], {}, rule.position)
-                if start_window(evaluator.model):
+                execute_function(evaluator, rule.function, [SelfReference(), *passed], {}, rule.position, statements)
+                if statements is None and start_window(evaluator.model):
                     from conclave.semantics.compiler.late_starts import check_late_starts
 
                     check_late_starts(evaluator, rule, passed)
+            if not state.changes:
+                self._guarding[timer, arguments] = _guarding_statements(lower(rule.function).body, evaluator.context)
             conditions.append(passes_guards(evaluator.context))
         return terms.or_(*conditions)
 
