@@ -456,9 +456,8 @@ def _can_empty_working_link(model: Any) -> bool:
     restarts = model.parameters.get("restarts") or any(rule.name.startswith("restart") for rule in crash_rules(model))
     if restarts or {"heal", "reconnect_party"} & active_repairs(model):
         return True
-    return any(
-        name in names_in_user_code(cls) or is_mentioned(cls, name) for name in ("drop", "disconnect", "break_link")
-    )
+    names = names_in_user_code(cls)
+    return any(name in names or is_mentioned(cls, name) for name in ("drop", "disconnect", "break_link"))
 
 
 def _for_each_link(model: Any, network: str, typ: Type) -> HiddenVariable:

@@ -38,7 +38,6 @@ from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
 from conclave.language.timers import START_OF_RUN
 from conclave.semantics.interpreter.growth import loop_key
-from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.traces.trace import Trace
 
 MAX_VALUE = 1 << 24
@@ -162,8 +161,12 @@ def constants_of(model: Model, rules: Sequence[Rule]) -> set[int]:
 
 class _PumpSearch:
     def __init__(self, model: Model) -> None:
+        from conclave.semantics.interpreter.remembering import RememberingInterpreter
+
         self._model = model
-        self._interpreter = Interpreter(model)
+        self._interpreter = RememberingInterpreter(model)
+        self._usages: dict[tuple[str, Plain], _Usage] = {}
+        """By variable and value. A step changes few variables, and many loops pass through the same states."""
         self._rules = {rule.name: rule for rule in model.rules}
         self._steps_left = _STEP_BUDGET
         self._result = PumpingResult()
@@ -352,8 +355,15 @@ class _PumpSearch:
     def _usage(self, state: State) -> _Usage:
         """Return how much of each open size each part of a state uses."""
         used: _Usage = {}
-        for (name, typ), value in zip(self._model.variables.items(), state, strict=True):
-            for part, number in _size_usage(typ, value, name):
+        for name, value in zip(self._model.variables, state, strict=True):
+            used |= self._variable_usage(name, value)
+        return used
+
+    def _variable_usage(self, name: str, value: Plain) -> _Usage:
+        used = self._usages.get((name, value))
+        if used is None:
+            used = self._usages[name, value] = {}
+            for part, number in _size_usage(self._model.variables[name], value, name):
                 used[part] = max(number, used.get(part, 0))
         return used
 
