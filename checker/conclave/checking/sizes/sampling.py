@@ -104,7 +104,7 @@ def _timed_messages(model: Model, ticks: int) -> Iterator[tuple[int, Message]]:
     now = 0
     for _ in range(_TIMED_RUN_LENGTH):
         check_deadlines()
-        steps = map(partial(prolonged, interpreter, state), interpreter.steps(state, rules))
+        steps = map(partial(prolonged, interpreter, state, rules=rules), interpreter.steps(state, rules))
         outcomes = map(partial(interpreter.perform, state), steps)
         outcome = next(filter(None, outcomes), None)
         if outcome is None or outcome.state is None or now > ticks:

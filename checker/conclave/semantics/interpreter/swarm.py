@@ -4,7 +4,7 @@ Each run draws its own weights for the rules (swarm testing). Uniform choices wo
 would be delivered as fast as they are sent.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Set
 from random import Random
 
 from conclave.language.model import State
@@ -21,11 +21,7 @@ def run_without_faults(
     interpreter: Interpreter, start: State, random: Random
 ) -> Iterator[tuple[State, StepOutcome | None]]:
     faults = {rule.name for rule in interpreter.model.rules if rule.kind is RuleKind.FAULT}
-
-    def perform(state: State, step: Step) -> StepOutcome | None:
-        return None if step.rule in faults else interpreter.perform(state, step)
-
-    return random_run(interpreter, start, random, perform)
+    return random_run(interpreter, start, random, interpreter.perform, excluded=faults)
 
 
 def random_run(
@@ -34,9 +30,14 @@ def random_run(
     random: Random,
     perform: Callable[[State, Step], StepOutcome | None],
     may_wait: bool = True,
+    excluded: Set[str] = frozenset(),
 ) -> Iterator[tuple[State, StepOutcome | None]]:
-    """Yield each state with the step taken from it, until no step is enabled or one fails. ``perform`` tries a step."""
+    """Yield each state with the step taken from it, until no step is enabled or one fails. ``perform`` tries a step.
+
+    ``excluded``: the rules that the run neither takes nor waits for.
+    """
     rules = interpreter.model.rules
+    awaited = [rule for rule in rules if rule.name not in excluded]
     weights = {rule.name: 10 ** random.uniform(-_WEIGHT_DECADES, _WEIGHT_DECADES) for rule in rules}
 
     def attempts(state: State) -> Iterator[StepOutcome | None]:
@@ -44,7 +45,8 @@ def random_run(
         for rule in sorted(rules, key=lambda rule: random.expovariate(weights[rule.name])):
             steps = list(interpreter.steps(state, [rule]))
             for step in random.sample(steps, len(steps)):
-                yield perform(state, prolonged(interpreter, state, step, random) if may_wait else step)
+                if rule.name not in excluded:
+                    yield perform(state, prolonged(interpreter, state, step, random, awaited) if may_wait else step)
 
     while True:
         outcome = next(filter(None, attempts(state)), None)

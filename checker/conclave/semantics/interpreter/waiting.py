@@ -1,9 +1,9 @@
 """How long runs in the interpreter wait, so that they cost by their events and not by their ticks."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from random import Random
 
-from conclave.language.model import State
+from conclave.language.model import Rule, State
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import indices_of
@@ -13,8 +13,13 @@ from conclave.language.timers import START_OF_RUN
 from conclave.semantics.interpreter.interpreter import Interpreter
 
 
-def ticks_to_wait(interpreter: Interpreter, state: State, random: Random | None = None) -> int:
-    """Return the ticks until the enabled steps may change; with ``random``, perhaps others up to the next deadline."""
+def ticks_to_wait(
+    interpreter: Interpreter, state: State, random: Random | None = None, rules: Sequence[Rule] = ()
+) -> int:
+    """Return the ticks until the enabled steps may change; with ``random``, perhaps others up to the next deadline.
+
+    ``rules``: those whose steps count. The default is all.
+    """
     # Clocks advance even if nothing is due.
     latest = interpreter.next_deadline(state) or timing_of(interpreter.model).waits.get(START_OF_RUN, 1)
     changes = [latest]
@@ -23,17 +28,19 @@ def ticks_to_wait(interpreter: Interpreter, state: State, random: Random | None 
         running = filter(now.runs, interpreter.clocked.clock.timers.values())
         changes += (now.duration(timer).shortest - now.waited(timer) for timer in running)
     if has_phases(interpreter.model):
-        changes.append(interpreter.stretches.until_change(state, interpreter.model.rules) or latest)
+        changes.append(interpreter.stretches.until_change(state, rules or interpreter.model.rules) or latest)
     soonest = min(ticks for ticks in changes if ticks > 0)
     return soonest if random is None else random.choice((soonest, soonest, latest, random.randint(1, latest)))
 
 
-def prolonged(interpreter: Interpreter, state: State, step: Step, random: Random | None = None) -> Step:
+def prolonged(
+    interpreter: Interpreter, state: State, step: Step, random: Random | None = None, rules: Sequence[Rule] = ()
+) -> Step:
     """Return a wait in place of a fine tick, and any other step as it is."""
     model = interpreter.model
     if step.arguments or not has_fine_ticks(model) or step.rule != tick_of(model).name:
         return step
-    return wait(model, ticks_to_wait(interpreter, state, random))
+    return wait(model, ticks_to_wait(interpreter, state, random, rules))
 
 
 def possible_ticks(interpreter: Interpreter, state: State, ticks: int) -> int:
