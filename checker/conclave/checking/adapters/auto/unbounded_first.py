@@ -79,7 +79,7 @@ class UnboundedFirst:
         quiet = request.withholding_verdicts().with_listener(on_progress=self._watch_copy)
         question = quiet.with_tactics(budget=self._budget)
         with suppress(ModelMistake), self._unbounded_search, asking("without bounds"):
-            if (model := unbounded_copy(request)) is not None:
+            if (model := unbounded_copy(_with_first_capacities(request))) is not None:
                 self._take_unbounded(self._search(question.about(model)))
 
     def _take_unbounded(self, found: Run) -> None:
@@ -97,6 +97,17 @@ class UnboundedFirst:
         if progress.violated and not progress.is_between_milestones:
             self._unbounded_search.abandon("a violation needs the bounded model")
         self._request.report_progress(progress)
+
+
+def _with_first_capacities(request: Request) -> Request:
+    """Give zones their capacities early, so that one compiled copy serves both analyses of its numbers."""
+    from conclave.checking.sizes.sizing import with_guessed_sizes
+    from conclave.semantics.traces.widened_model import has_within
+
+    if time_method(request).is_by_zones and has_within(request.model):
+        with suppress(ModelMistake):  # a message has only so many bits
+            return request.about(with_guessed_sizes(request, request.model))
+    return request
 
 
 def _stands_for_model(found: Run) -> bool:
