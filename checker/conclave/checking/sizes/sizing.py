@@ -18,6 +18,7 @@ from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.base.work import is_metered
 from conclave.checking import budgets
+from conclave.checking.asking.attempt import Attempt
 from conclave.checking.asking.findings import report_finding
 from conclave.checking.asking.log import call_engine
 from conclave.checking.asking.unknown import all_unknown, stop_with_remedy
@@ -470,11 +471,45 @@ class _SizeSearch:
     def _search(self, model: Model, probe: Request | None = None) -> Run:
         report = None if self._request.listener.on_verdict is None else self._report
         request = (probe or self._request).about(model).with_tactics(finds_sizes=False).with_listener(on_verdict=report)
-        result = call_engine(request, self._engine) if self._call is None else self._call(request)
+        # A search with a budget may end before its overflow.
+        may_restart = _may_guess(request) and request.tactics.max_states is None and not is_metered()
+        result = self._ask_with_restarts(request) if may_restart and self._engine == EXPLORER else self._ask(request)
         self._violated |= result.violated | {v.property: v for v in result.verdicts if v.has_witness}
         for verdict in result.verdicts:
             report_finding(request, verdict)
         return result
+
+    def _ask(self, request: Request, on_overflow: Callable[[Trace], None] | None = None) -> Run:
+        request = request.with_listener(on_overflow=on_overflow)
+        return call_engine(request, self._engine) if self._call is None else self._call(request)
+
+    def _ask_with_restarts(self, request: Request) -> Run:
+        """Search, and begin again with more room as soon as a random run needs it."""
+        attempt = Attempt()
+        sizes: dict[str, int] = {}
+
+        def restart(trace: Trace) -> None:
+            overflow = trace.fault
+            assert isinstance(overflow, Overflow)
+            if (room := self._room_for(trace, overflow)) is not None:
+                self._minimum[overflow.size] = overflow.needed
+                sizes[overflow.size.name] = room
+                attempt.abandon(f"{overflow.size.name} is too small for a timed run")
+
+        with attempt:
+            return self._ask(request, restart)
+        with suppress(ModelMistake):  # the larger types may not compile
+            return self._ask_with_restarts(request.about(resized(request.model, sizes)))
+        return self._ask(request)
+
+    def _room_for(self, trace: Trace, overflow: Overflow) -> int | None:
+        """Return a larger capacity for a random run, or None if none suffices: a small one shows that sooner."""
+        if overflow.needed > MAX_CAPACITY:
+            return None
+        if not self._is_first_backlog(trace, overflow) and find_pump(trace, overflow).pump is not None:
+            return None
+        needed = overflow.needed + overflow.needed // 2  # random runs rarely meet the worst case
+        return min(_round_up(trace.model, overflow.size, needed), MAX_CAPACITY)
 
     def _report(self, verdict: Verdict) -> None:
         assert self._request.listener.on_verdict is not None

@@ -23,7 +23,7 @@ from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.symmetry import identity
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.timeouts.waits import longest_waits
-from conclave.semantics.native.compiled import compile_native
+from conclave.semantics.native.compiled import NativeSystem, compile_native
 from conclave.semantics.results.scope_text import belongs_to_environment
 
 REPAIR_PLAN = 0
@@ -66,9 +66,15 @@ class TimedWalker:
     """Compiles an automaton, and takes its runs in ``memory`` bytes. It calls ``on_pause`` before each run."""
 
     def __init__(
-        self, automaton: Automaton, memory: int, max_steps: int, random: Random, on_pause: Callable[[], None]
+        self,
+        automaton: Automaton,
+        memory: int,
+        max_steps: int,
+        random: Random,
+        on_pause: Callable[[], None],
+        native: NativeSystem | None = None,
     ) -> None:
-        native = compile_native(automaton.system, optimized=False)
+        native = native or compile_native(automaton.system, optimized=False)
         self.space = _LocationCache(automaton, native, memory, [identity(automaton)])
         self.work = 0
         """The events of all runs, with those of shrinking."""

@@ -18,6 +18,7 @@ from conclave.semantics.results.verdict import Run, Verdict
 
 if TYPE_CHECKING:
     from conclave.semantics.interpreter.gaps import Gaps
+    from conclave.semantics.traces.trace import Trace
 
 
 @dataclass(frozen=True)
@@ -164,6 +165,8 @@ class Listener:
     """Receives the verdicts of a finished phase, which stand even if the time ends in a later one."""
     on_easier_answer: Callable[[str], None] | None = None
     """Receives a line for each easier scope that has an answer while the check goes on."""
+    on_overflow: "Callable[[Trace], None] | None" = None
+    """Receives a random run that exceeds an open capacity, before a long search has got that far."""
 
 
 SILENCE = Listener()
@@ -174,6 +177,7 @@ class ListenerFields(TypedDict, total=False):
     on_verdict: Callable[[Verdict], None] | None
     on_partial_result: Callable[[Run], None] | None
     on_easier_answer: Callable[[str], None] | None
+    on_overflow: "Callable[[Trace], None] | None"
 
 
 class RequestFields(QuestionFields, PolicyFields, TacticsFields, ListenerFields, total=False):

@@ -247,6 +247,7 @@ class _ZoneCheck:
         self._renamings: list[Renamed] | None = None
         self._ignored: list[IgnoredMessages] | None = None
         self._native: NativeSystem | None = None
+        self._has_tried_capacities = False
         with interruptible(request.deadline):
             self._reduce()
             self._begin({})
@@ -337,12 +338,26 @@ class _ZoneCheck:
             if is_many and not self._search.has_failed and self._add_reduction():
                 self._begin(exact.verdicts)
                 return self._explore()
+            if is_many and not self._search.has_failed and not self._search.is_finished:
+                self._predict_overflow()
             if request.tactics.max_states is not None and self._search.fields.stored > request.tactics.max_states:
                 return Stop(Cause.NOT_NEEDED, f"the search reached its limit after {self._count}")
         if self._search.has_failed:
             return self._fail(exact.failing_run())
         exact.decide(self._walks, self._background)
         return None
+
+    def _predict_overflow(self) -> None:
+        """Try once whether timed runs exceed a capacity. The listener may then abandon the search."""
+        request = self._request
+        report = request.listener.on_overflow
+        if report is None or self._has_tried_capacities or self.is_folded:
+            return
+        from conclave.checking.adapters.explorer.zones.overflows import overflowing_run
+
+        self._has_tried_capacities = True
+        if (trace := overflowing_run(self._space, self._model, request.memory)) is not None:
+            report(trace)
 
     def _slices(self) -> Iterator[None]:
         """Advance the exact search to its end or a model error, and give the hulls their turns. Yield now and then."""
