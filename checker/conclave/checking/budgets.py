@@ -187,8 +187,10 @@ SECONDS_BEFORE_RUNS_ON_ONE_CORE = 10.0
 """The first timed runs take about a fifth of this time, which the search then lacks."""
 SECONDS_PER_ROUND_OF_RUNS = 5.0
 """The later timed runs thus take about a quarter of one core."""
-SECONDS_BEFORE_GOALS = 4.0
-"""A search up to the first leader mostly takes a second, which delays two other searches on two cores by half of it."""
+SECONDS_BEFORE_GOALS = 3.0
+"""A search up to the first leader mostly takes under a second, and delays the others on two cores by half of that."""
+URGENT_GOAL_SECONDS = 20.0
+"""Until then it runs without a break for its first answer. Beside three other searches, that gives it about 8 s."""
 GOAL_PERIOD_SECONDS = 5.0
 """If it is not urgent, it runs for one second in so many. That costs a search on the same core a tenth."""
 CORES_FOR_ALL_SEARCHES = 4

@@ -53,9 +53,9 @@ def _need_for_some(situation: Situation) -> Need:
     if situation.progress is None or situation.cores >= budgets.CORES_FOR_ALL_SEARCHES:
         return _need_for_all(situation)
     elapsed = situation.elapsed
-    if elapsed < budgets.SECONDS_BEFORE_GOALS:
-        return Need.SOON if elapsed > budgets.SECONDS_ALONE else Need.NOT_YET
-    is_urgent = _NAME in situation.silent and elapsed < budgets.SECONDS_WITHOUT_ANSWER and situation.cores > 1
+    if elapsed <= budgets.SECONDS_BEFORE_GOALS:
+        return Need.NOT_YET
+    is_urgent = _NAME in situation.silent and elapsed < budgets.URGENT_GOAL_SECONDS and situation.cores > 1
     has_turn = (elapsed - budgets.SECONDS_BEFORE_GOALS) % budgets.GOAL_PERIOD_SECONDS < 1
     return Need.NOW if is_urgent or has_turn else Need.NONE
 
