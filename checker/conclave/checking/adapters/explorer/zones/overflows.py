@@ -7,6 +7,7 @@ from contextlib import suppress
 from random import Random
 
 from conclave.base.deadline import check_deadlines
+from conclave.base.thresholds import threshold
 from conclave.checking import budgets
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.search.search import NoConcreteRun
@@ -32,7 +33,8 @@ def overflowing_run(space: ZoneSpace, model: Model, memory: int) -> Trace | None
     memory = min(memory, budgets.TIMED_RUNS_BYTES)
     walker = TimedWalker(space.automaton, memory, TIMED_STEPS, Random(0), check_deadlines, space.native)
     failures = []
-    while walker.work < _EVENTS:
+    events = threshold(_EVENTS, low=2000)
+    while walker.work < events:
         if (find := walker.walk(0)) is not None:
             failures.append(find)
     if not failures:
