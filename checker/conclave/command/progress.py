@@ -19,11 +19,9 @@ from types import TracebackType
 from conclave.base.deadline import check_deadlines, deferring_first_ctrl_c
 from conclave.base.numerals import format_count, plural
 from conclave.base.work import unmetered
-from conclave.checking.asking.simplest import keeps_its_length, supersedes
+from conclave.checking.asking.simplest import is_timed_run, keeps_its_length, supersedes
 from conclave.command.choose_variables import with_choice
-from conclave.language.timeouts.waits import has_fine_ticks
 from conclave.semantics.requests.progress import Progress, ProgressCallback
-from conclave.semantics.results.engine_names import SIMULATE
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.variable_choice import ALL_VARIABLES, VariableChoice
 
@@ -80,7 +78,7 @@ class ProgressDisplay:
 
     def finished(self, result: Run) -> set[str]:
         """Return the properties whose printed counterexamples need no further work."""
-        return {name for name, shown in self._reusable(result).items() if _may_search(shown)}
+        return {name for name, shown in self._reusable(result).items() if not is_timed_run(shown)}
 
     def with_printed(self, result: Run) -> Run:
         """Let the final report and the files refer to the runs that the user has seen."""
@@ -168,7 +166,7 @@ class _TerminalDisplay(ProgressDisplay):
 
         assert verdict.trace is not None
         self._line.show(f"{verdict.sign} {verdict.property}: preparing the counterexample")
-        result = simplify_traces(Run(verdict.trace.model, "", {}, (verdict,)), may_search=_may_search(verdict))
+        result = simplify_traces(Run(verdict.trace.model, "", {}, (verdict,)), may_search=not is_timed_run(verdict))
         shown = with_choice(result, self._choice).verdicts
         text = violations_text(shown, self._everything, self._diagram, self._verbose)
         if verdict.property in self.printed:
@@ -184,12 +182,6 @@ class _TerminalDisplay(ProgressDisplay):
 
     def end(self) -> None:
         self._line.clear()
-
-
-def _may_search(verdict: Verdict) -> bool:
-    """Timed runs have tried fewer faults, and a search of such a model would hold the output back."""
-    assert verdict.trace is not None
-    return verdict.engine != SIMULATE or not has_fine_ticks(verdict.trace.model)
 
 
 @contextmanager

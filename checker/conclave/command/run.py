@@ -23,6 +23,7 @@ from conclave.base.stopwatch import activity, recording_activities
 from conclave.base.text import Context, Phrase, Text
 from conclave.checking.asking.findings import unless_ended
 from conclave.checking.asking.log import recording
+from conclave.checking.asking.simplest import is_timed_run
 from conclave.checking.engine import engines, with_total_time
 from conclave.checking.run_engine import run_engine
 from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
@@ -269,6 +270,8 @@ def _simplified(args: argparse.Namespace, result: Run, display: "ProgressDisplay
         explain = [*(verdict.property for verdict in shown), *display.printed]
 
     finished = display.finished(result)
+    if explain is not None and not args.save:
+        finished |= {one.property for one in result.verdicts if is_timed_run(one) and one.property not in explain}
     rest = replace(result, verdicts=tuple(one for one in result.verdicts if one.property not in finished))
     rest = simplify_traces(rest, explain, deadline)
     simplified = {verdict.property: verdict for verdict in rest.verdicts}

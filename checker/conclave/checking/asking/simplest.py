@@ -6,6 +6,8 @@ effect of a slow network, and would miss that the algorithm fails on a timely on
 
 from conclave.checking.asking.fault_kinds import kind_of
 from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.language.timeouts.waits import has_fine_ticks
+from conclave.semantics.results.engine_names import SIMULATE
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.trace import Trace
 
@@ -27,6 +29,11 @@ def supersedes(verdict: Verdict, known: Verdict | None) -> bool:
 def keeps_its_length(verdict: Verdict) -> bool:
     """Return whether the run is a shortest one, whose length suites record."""
     return verdict.is_shortest and verdict.trace is not None and verdict.trace.loop_start is None
+
+
+def is_timed_run(verdict: Verdict) -> bool:
+    """Return whether timed runs have found the run. They have shrunk it, and further shrinking takes seconds."""
+    return verdict.engine == SIMULATE and verdict.trace is not None and has_fine_ticks(verdict.trace.model)
 
 
 def has_stall(verdict: Verdict) -> bool:

@@ -75,8 +75,13 @@ def _simplify_traces(result: Run, explain: Collection[str] | None, deadline: Dea
 
     if others := result.in_other_instances:  # a formula about single nodes fits one number of nodes
         alone = (replace(result, model=others.get(v.property, result.model), verdicts=(v,)) for v in result.verdicts)
-        simplified = (simplify_traces(run, explain, deadline, may_search) for run in alone)
-        return replace(result, verdicts=tuple(run.verdicts[0] for run in simplified))
+        verdicts: list[Verdict] = []
+        interrupted = result.interrupted
+        for run in alone:
+            simplified = simplify_traces(replace(run, interrupted=interrupted), explain, deadline, may_search)
+            verdicts += simplified.verdicts
+            interrupted = simplified.interrupted
+        return replace(result, verdicts=tuple(verdicts), interrupted=interrupted)
 
     result, diagnoses = _shrink_all(result, explain, deadline, may_search)
     return _Presentation(result, diagnoses, explain, deadline).prepare()
