@@ -92,6 +92,7 @@ class TimedRuns:
         """By property, the runs that have checked it in vain. Each counts once, under its rarest fault."""
         self._decided: set[str] = set()
         self._enlargements = 0
+        self._is_saturated = False
         self._overflow_steps = 0
         """Of the failing runs that were replayed. As long as the runs go on, these were no model errors."""
         self._plain_work = 0
@@ -199,7 +200,8 @@ class TimedRuns:
 
         extent = Extent(Method.RANDOM_RUNS, steps=self.max_steps, details=(f"seed {request.option(SEED)}",))
         self._builder = VerdictBuilder(SIMULATE, self._model, extent, finds_shortest=False)
-        self._judge = LassoJudge(request, self._walker, self._model, self._builder)
+        if not self._is_saturated:  # else the lassos get the new sizes only if their loops stay open, too
+            self._judge = LassoJudge(request, self._walker, self._model, self._builder)
         self._plain_runs = 0
         self._open_runs = 0
         self._ends = Counter[int]()
@@ -219,6 +221,7 @@ class TimedRuns:
             request = with_saturated_gaps(self._request.about(self._sized))
             assert request.tactics.gaps is not None
             self._judge = self._judge._replace(walker=self._new_walker(request), model=request.tactics.gaps.real)
+            self._is_saturated = True
 
     def _take_plain_run(self) -> Verdict | None:
         walker = self._walker
@@ -232,7 +235,7 @@ class TimedRuns:
 
     def _take_lasso(self) -> Verdict | None:
         walker = self._judge.walker
-        checks_states = walker is self._walker
+        checks_states = not self._is_saturated
         started = time.thread_time()
         before = walker.work
         found = walker.walk_to_loop(self._wanted if checks_states else 0)

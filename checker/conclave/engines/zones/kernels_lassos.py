@@ -43,6 +43,11 @@ MAX_WAITS = 600
 _PATIENCE = 24
 """A fault waits for so many events until it is enabled. That is a round of messages among five nodes."""
 
+# A policy is a seed, whose lowest bits also say:
+_SPEED = 3  # messages are fast with 0 or 1, slow with 2, and mixed with 3
+_HAS_INNER_DURATIONS = 4  # some timers expire between the ends of their ranges
+_OMITS_SINGLY = 8  # each move draws by itself whether it is left out
+
 
 class LassoRun(Struct):
     """What a run needs in order to become a lasso. ``LassoWalker`` fills in the tables."""
@@ -51,7 +56,7 @@ class LassoRun(Struct):
     latency: int
     variables: Words  # by word of a state: the bits of the model's own variables
     is_tie: Bytes  # by label
-    is_optional: Bytes  # by label: whether it has no fairness
+    omissions: Longs  # by label: how many of eight policies leave out this move, if it has no clock
     fault_plans: Longs  # one for each rule of a fault
     fault_rules: int
     repair_plan: int
@@ -230,9 +235,9 @@ def fixed_lateness(lasso: LassoRun, role: int, slot: int) -> int:
         return LATEST
     choice = fixed_choice(lasso, ~slot)
     if role == EXPIRY:
-        is_between = lasso.policy & 4 != 0 and choice & 4 != 0
+        is_between = lasso.policy & _HAS_INNER_DURATIONS != 0 and choice & 4 != 0
         return (LATEST >> 2) * (choice & 3) if is_between else LATEST * (choice & 1)
-    speed = int(lasso.policy & 3)  # messages are fast in two of four policies, slow in one, and mixed in one
+    speed = int(lasso.policy & _SPEED)
     return LATEST * (choice & 1 if speed == 3 else speed >> 1)
 
 
@@ -246,7 +251,7 @@ def fixed_wish(lasso: LassoRun, label: int) -> int:
     if role >= FAULT and role != RIPENING:
         return NEVER
     if role == PLAIN:
-        is_skipped = lasso.is_optional[label] != 0 and (lasso.policy & 8 != 0 or fixed_choice(lasso, label) & 1 != 0)
+        is_skipped = fixed_choice(lasso, label * int(lasso.policy & _OMITS_SINGLY != 0)) & 7 < lasso.omissions[label]
         return NEVER if is_skipped or lasso.taken_at[label] == run.now else 0
 
     location = run.location

@@ -14,7 +14,10 @@ from conclave.engines.zones.run_formulas import RunFormulas
 from conclave.engines.zones.runs import REPAIR_PLAN, Find, TimedWalker
 from conclave.engines.zones.schedule import Schedule
 from conclave.language.formulas.formula import Formula
+from conclave.language.rules import Fairness
 
+_OMISSIONS = {Fairness.NONE: 5, Fairness.WEAK: 1, Fairness.STRONG: 0}
+"""Of eight policies. A loop without a weakly fair step is fair only if it disables that step, which is rare."""
 _MAX_STRIKES = 6
 """Of stalls, and of other faults, in one run. It matters if the model allows any number."""
 
@@ -56,7 +59,7 @@ class LassoWalker(TimedWalker):
         self._tables = {
             "variables": np.array(self._variable_bits(), np.uint64),
             "is_tie": self.space.labels_of(lambda move: bool(move.rule.expiry and move.rule.expiry.is_tie)),
-            "is_optional": self.space.labels_of(lambda move: not move.rule.is_fair),
+            "omissions": np.array([_OMISSIONS[move.rule.fairness] for move in automaton.moves]),
             "fault_plans": fault_plans,
             "seen": np.zeros(NOVELTY_BUCKETS, np.uint64),
             "taken_at": self._taken_at,
