@@ -15,6 +15,7 @@ from conclave.checking.time_method import time_method
 from conclave.language.data.variant import copy_model
 from conclave.regression.comparing.mutants import mutants_of
 from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.property_selection import existing_properties
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.engines.zones import test_generated_instants, test_phases
@@ -28,7 +29,7 @@ pytestmark = pytest.mark.soundness
 def compare(model, seed, name="termination") -> Counter:
     """With an odd seed, the search up to the goal uses symmetry and hulls, and drops obsolete messages."""
     question = until_goal(model, name).with_tactics(max_states=20_000)
-    if not question.selection.temporal or not time_method(question).is_by_zones:
+    if not existing_properties(model, [name]) or not time_method(question).is_by_zones:
         return Counter()
     whole = run_engine(question.with_policy(ends_at_goal=False).with_tactics(budget=Budget()))
     with pytest.MonkeyPatch.context() as patch:
