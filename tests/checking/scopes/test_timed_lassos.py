@@ -10,6 +10,7 @@ from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.checking.saved.replaying import replay_saved
 from conclave.checking.saved.saved_run import save
+from conclave.checking.scopes.random_runs import RANDOM_RUNS
 from conclave.checking.scopes.timed_lassos import refutable_claims
 from conclave.checking.scopes.timed_runs import TimedRuns
 from conclave.checking.time_method import time_method
@@ -20,6 +21,7 @@ from conclave.semantics.results.verdict import Outcome, Run
 from conclave.semantics.results.weaker import TrialKind
 from tests.checking.scopes.test_easier import FOLDS, SOURCE, checked
 from tests.checking.scopes.test_timed_runs import found, rules_of
+from tests.engines.probability.test_random_durations import Unlucky
 from tests.engines.zones.test_against_ticks import generated_election
 from tests.generation.examples import batches
 from tests.language.own_names import define
@@ -150,6 +152,29 @@ def test_a_leader_that_is_deposed_without_a_fault_violates_stability():
     verdict = found(define(source)["Beats"](), properties=["stability"])["stability"]
     assert "slow_link" not in rules_of(verdict) and verdict.trace.loop_start is None
     assert not found(FOLDS(), properties=["stability"])
+
+
+def test_bad_luck_refutes_no_claim_with_probability_1():
+    assert not found(Unlucky(), properties=["termination"])
+
+
+def test_runs_with_fewer_nodes_follow(monkeypatch):
+    monkeypatch.setattr(budgets, "FIRST_TIMED_RUN_STEPS", 1_000)
+    monkeypatch.setattr(budgets, "TIMED_STEPS_WITH_LASSOS", 5_000)
+    source = SOURCE.format(guard="True").replace("1 - i", "(i + 1) % self.n")
+    source = source.replace("when(not self", "when(self.n != 3 and not self")
+    request = Request(define(source)["Beats"](n=4), properties=["termination"])
+    reports = [*RANDOM_RUNS.work(request, None)]
+    assert [report.line for report in reports if report.line] == ["with n=3: termination is violated"]
+    assert not reports[-1].refuted
+
+
+def test_a_formula_that_zones_cannot_read_leaves_the_invariants_to_the_runs():
+    variables = "last = Var(Instant); ttl = Var(Range(100))\n    @invariant\n    def even(self): return not self.is_odd"
+    statement = "self.last = self.now(0); self.ttl = (self.ttl + 1) % 100"
+    source = RETRYING.format(mark="rule", guard="True", variable=variables, statement=statement)
+    source = source.replace("return self.is_done", "return self.now(0) > self.last + self.ttl")
+    assert [*found(define(source)["Retrying"]())] == ["even"]
 
 
 def test_simulate_refutes_recovery():

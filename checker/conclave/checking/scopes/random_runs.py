@@ -5,15 +5,16 @@ from contextlib import suppress
 from math import inf
 
 from conclave.base.deadline import interruptible
-from conclave.base.errors import ModelMistake
+from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking import budgets
 from conclave.checking.evidence import Tried
-from conclave.checking.scopes.answers import Answers
+from conclave.checking.scopes.answers import Answers, describe_answers
+from conclave.checking.scopes.sequence import fewer_nodes
 from conclave.checking.scopes.side_search import CheckScope, Need, Report, SideSearch, Situation
 from conclave.checking.time_method import time_method
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Verdict
-from conclave.semantics.results.weaker import Trial
+from conclave.semantics.results.weaker import WeakerAnswer, describe_scope
 
 _LATER_ROUNDS = 7
 """Each takes about a second with three nodes, and ends with a report of the counts."""
@@ -40,32 +41,61 @@ def _start_time(situation: Situation) -> float:
 
 
 def _work(request: Request, check: CheckScope) -> Iterator[Report | Verdict]:
-    from conclave.checking.scopes.timed_runs import TimedRuns
     from conclave.engines.zones.undecided import UnsupportedTime
 
-    runs = TimedRuns(request)
-    later_steps = (runs.default_steps - budgets.FIRST_TIMED_RUN_STEPS) // _LATER_ROUNDS
-    refuted: set[str] = set()
     # The user's question reports an invalid model, and may well get along with its own sizes and memory.
     with suppress(ModelMistake, MemoryError, UnsupportedTime), interruptible(request.deadline):
-        for steps in (budgets.FIRST_TIMED_RUN_STEPS, *[later_steps] * _LATER_ROUNDS):
-            for verdict in runs.verdicts(steps=steps):
-                if not verdict.has_witness:
-                    refuted.add(verdict.property)
-                yield verdict
-                if verdict.outcome is Outcome.VIOLATED:
-                    line = f"in a random run: {verdict.sign} {verdict.property} is violated"
-                    yield _report(line, refuted, runs.trials())
-            yield _report("", refuted, runs.trials())
-            if runs.is_finished:
-                return
+        yield from _Rounds(request).take()
 
 
-def _report(line: str, refuted: set[str], trials: dict[str, Trial]) -> Report:
-    from conclave.checking.asking.serialization import to_bytes
+class _Rounds:
+    """The runs for one check, with what they have found."""
 
-    answers = Answers(tried=[Tried(name, trial) for name, trial in trials.items()])
-    return Report(line, set(), set(), to_bytes(answers), to_bytes(None), frozenset(refuted))
+    def __init__(self, request: Request) -> None:
+        from conclave.checking.scopes.timed_runs import TimedRuns
+
+        self._request = request
+        self._runs = TimedRuns(request)
+        self._refuted: set[str] = set()
+        self._weaker: dict[str, list[WeakerAnswer]] = {}
+
+    def take(self) -> Iterator[Report | Verdict]:
+        steps = (self._runs.default_steps - budgets.FIRST_TIMED_RUN_STEPS) // _LATER_ROUNDS
+        yield from self._as_given(budgets.FIRST_TIMED_RUN_STEPS)
+        yield from self._with_fewer_nodes(2 * steps)  # these steps cost a third
+        for _ in range(_LATER_ROUNDS):
+            if not self._runs.is_finished:
+                yield from self._as_given(steps)
+
+    def _as_given(self, steps: int) -> Iterator[Report | Verdict]:
+        for verdict in self._runs.verdicts(steps=steps):
+            if not verdict.has_witness:
+                self._refuted.add(verdict.property)
+            yield verdict
+            if verdict.outcome is Outcome.VIOLATED:
+                yield self._report(f"in a random run: {verdict.sign} {verdict.property} is violated")
+        yield self._report("")
+
+    def _with_fewer_nodes(self, steps: int) -> Iterator[Report]:
+        """Look for lassos among fewer nodes, where a rare race is far more likely, and its run is shorter."""
+        from conclave.checking.scopes.timed_runs import TimedRuns
+
+        request = self._request
+        scopes = fewer_nodes(request.model)[1:]  # a search copes with the smallest
+        for scope in scopes if self._runs.open_claims and not self._runs.is_finished else ():
+            with suppress(UsageError, ModelMistake, ModelFault):  # a model need not accept these parameters
+                smaller = request.about(scope.model(request.model)).for_properties(self._runs.open_claims)
+                for verdict in TimedRuns(smaller).verdicts(steps=steps):
+                    if verdict.outcome is Outcome.VIOLATED:
+                        self._weaker[verdict.property] = [WeakerAnswer(scope.changes, holds=False, qualifier="")]
+                        yield self._report(describe_answers(describe_scope(scope.changes), [verdict]))
+
+    def _report(self, line: str) -> Report:
+        from conclave.checking.asking.serialization import to_bytes
+
+        tried = [Tried(name, trial) for name, trial in self._runs.trials().items()]
+        answers = Answers(weaker=self._weaker, tried=tried)
+        return Report(line, set(), set(), to_bytes(answers), to_bytes(None), frozenset(self._refuted))
 
 
 RANDOM_RUNS = SideSearch(

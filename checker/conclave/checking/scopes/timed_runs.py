@@ -32,7 +32,7 @@ from conclave.engines.zones.kernels_runs import MODEL_ERROR
 from conclave.engines.zones.lassos import LassoWalker, TimedLasso
 from conclave.engines.zones.run_formulas import compile_atoms
 from conclave.engines.zones.runs import Find, TimedWalker
-from conclave.engines.zones.undecided import Undecided
+from conclave.engines.zones.undecided import Undecided, UnsupportedTime
 from conclave.language.data.counters import with_dead_counters_of
 from conclave.language.data.sizes import INT_SIZE, Overflow, open_sizes, resized
 from conclave.language.model import Model
@@ -113,8 +113,9 @@ class TimedRuns:
         return not is_open or self._work >= self._last_work
 
     @property
-    def _seeks_lassos(self) -> bool:
-        return bool(self._wanted_claims)
+    def open_claims(self) -> tuple[str, ...]:
+        """The temporal properties that a lasso may still refute."""
+        return tuple(prop.name for prop, _ in self._claims if prop.name not in self._decided)
 
     def trials(self) -> dict[str, Trial]:
         """Return for each property the runs with a stall; without any, those with a fault; without any, all."""
@@ -128,7 +129,7 @@ class TimedRuns:
             self._decided.add(verdict.property)
             if verdict.outcome is Outcome.MODEL_ERROR:
                 self._last_work = self._work
-            elif verdict.outcome is Outcome.VIOLATED and (steps < inf or not (self._wanted or self._seeks_lassos)):
+            elif verdict.outcome is Outcome.VIOLATED and (steps < inf or not (self._wanted or self.open_claims)):
                 self._last_work = min(self._last_work, self._work + self._steps_after(verdict))
             yield verdict
             if self.is_finished:
@@ -136,7 +137,7 @@ class TimedRuns:
 
     def _steps_after(self, violation: Verdict) -> float:
         """A violated invariant says little about liveness."""
-        if not self._seeks_lassos:
+        if not self.open_claims:
             return budgets.TIMED_STEPS_AFTER_VIOLATION
         is_invariant = any(prop.name == violation.property for prop in self._invariants)
         return inf if is_invariant else budgets.FIRST_TIMED_RUN_STEPS
@@ -159,7 +160,7 @@ class TimedRuns:
             if not self.runs:
                 self._compile_first()
             weight = _LASSO_WEIGHT if self._wanted else _LASSO_WEIGHT_ALONE
-            is_lasso = self._seeks_lassos and self._lasso_work < weight * self._plain_work
+            is_lasso = self.open_claims and self._lasso_work < weight * self._plain_work
             verdict = self._take_lasso() if is_lasso else self._take_plain_run()
             if verdict is not None and has_run(carried(evidence_of(TIMED_RUNS, self._request, verdict))):
                 return verdict
@@ -193,7 +194,13 @@ class TimedRuns:
 
     def _compile(self, model: Model) -> None:
         request = self._request
-        self._walker = self._new_walker(request.about(model))
+        try:
+            self._walker = self._new_walker(request.about(model))
+        except UnsupportedTime:
+            if not self._claims:
+                raise
+            self._claims = []  # the obstacle may lie in one of their predicates
+            self._walker = self._new_walker(request.about(model))
         control = self._walker.space.automaton.control
         self._model = with_dead_counters_of(control.model, model)
         self._sized = model
