@@ -16,7 +16,10 @@ def goal_of(model: Model, prop: TemporalProperty, formula: Formula) -> Formula |
         return None
     with formula_errors(prop):
         shape = shape_of(resolve_atoms(model, formula))
+        witness = prop.witness(model)
     if shape is None or shape.trigger is not None or shape.hold == TRUE:
+        return None
+    if witness is not None and steps_of(witness):  # the goal would pass for a state in which no step is taken
         return None
     return ~shape.hold
 
