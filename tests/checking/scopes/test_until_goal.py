@@ -16,7 +16,7 @@ from tests.checking.scopes.test_easier import FOLDS
 from tests.witnesses.test_goals import Stages
 
 
-def checked(model, *names, then=None, threads=2):
+def checked(model, *names, then=None, threads=2, is_interactive=True):
     """The user's question takes forever, or goes on with ``then`` once an answer is on the screen."""
     lines = []
 
@@ -31,6 +31,7 @@ def checked(model, *names, then=None, threads=2):
 
     request = Request(model, properties=names, threads=threads, is_single=True, on_easier_answer=lines.append)
     request = request.with_policy(prefers_zones=True).with_tactics(widening_seconds=0.01)
+    request = request.with_question(is_interactive=is_interactive)
     with (
         patch.object(beside, "SIDE_SEARCHES", [ALL_UNTIL_GOAL, SOME_UNTIL_GOAL]),
         patch("conclave.checking.run_engine.dispatch", ask),
@@ -79,3 +80,11 @@ def test_a_later_model_error_keeps_the_proof() -> None:
 def test_a_later_bound_keeps_the_proof() -> None:
     result, _ = checked(Stages(bound=2), "termination", "no model error", then=dispatch)
     assert result.verdict("termination").sign == "✓"
+
+
+def test_a_program_gets_its_verdict_on_model_errors() -> None:
+    def end(request, engine):
+        raise MemoryError
+
+    result, _ = checked(FOLDS(slow_links=0), "termination", then=end, is_interactive=False)
+    assert [result.verdict(name).sign for name in ("termination", "no model error")] == ["✓", "?"]

@@ -43,6 +43,15 @@ def _with_goals(request: Request) -> list[str]:
     return [prop.name for prop, formula in asked if goal_of(request.model, prop, formula) is not None]
 
 
+def _may_skip_errors(request: Request) -> bool:
+    """Return whether the result may lack *no model error*. A program that reads JSON or a ``Run`` expects it."""
+    return request.question.is_interactive and not request.selection.errors
+
+
+def _can_end_check(request: Request) -> bool:
+    return _may_skip_errors(request) and 0 < len(_with_goals(request)) == len(request.selection.names)
+
+
 def _need_for_all(situation: Situation) -> Need:
     is_due = situation.progress is None or situation.elapsed > budgets.SECONDS_ALONE
     return Need.NOW if is_due else Need.NOT_YET
@@ -93,7 +102,7 @@ def _work(request: Request, check: CheckScope) -> Iterator[Report | Verdict]:
         with asking_all(_title(*question.properties)):
             verdict = answer_of(question, _widened(question, found, check))
         if verdict is not None:
-            if verdict.is_proof:
+            if verdict.is_proof and _may_skip_errors(request):
                 settled.add(verdict.property)
             yield from take(verdict)
 
@@ -134,7 +143,7 @@ def proofs_of_goals(
         if name not in unknown and not is_wider:
             continue
         yield Widened(proof, proof.widening, is_demanded=True)
-        if NO_MODEL_ERROR.name in unknown and not request.selection.errors:
+        if NO_MODEL_ERROR.name in unknown and _may_skip_errors(request):
             yield Unasked(NO_MODEL_ERROR.name)
             yield f"{name} was searched only {_title(name)}; --exhaustive also looks for later model errors"
 
@@ -154,10 +163,10 @@ ALL_UNTIL_GOAL = SideSearch(
     _NAME,
     need=_need_for_all,
     work=_work,
-    applies=lambda request: 0 < len(_with_goals(request)) == len(request.selection.names),
+    applies=_can_end_check,
     seconds_afterwards=budgets.SECONDS_AFTERWARDS,
 )
 """Each property has a goal, so this search can end the check."""
 SOME_UNTIL_GOAL = ALL_UNTIL_GOAL._replace(
-    need=_need_for_some, applies=lambda request: 0 < len(_with_goals(request)) < len(request.selection.names)
+    need=_need_for_some, applies=lambda request: bool(_with_goals(request)) and not _can_end_check(request)
 )
