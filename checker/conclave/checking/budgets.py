@@ -94,7 +94,7 @@ HULL_SHARE_IF_SPURIOUS = 0.1
 HULL_QUESTION_WORK = 3.0
 HULL_QUESTION_FACTOR = 3
 """A question about the graph gets that work, and so many times that of its search."""
-ONE_ORDER_WORK = 1.0
+REAL_RUNS_WORK = 1.0
 WORK_AFTER_HULLS = 2.0
 """For the exact search, if the hulls have reached a bound, or have only an upper bound on the failover time."""
 

@@ -22,7 +22,7 @@ The automaton differs from the textbook's in these ways:
 * Zones are merged if their convex hull adds no behaviour. So a counterexample is computed backward from its end.
 
 A search may have an ``Approximation`` (``search.py``). With one convex *hull* for each location, it has every run and
-perhaps more; with one order of deliveries, it has only real runs, but not all.
+perhaps more; with few races (``races.py``), it has only real runs, but not all.
 ``checking/adapters/explorer/zones/hulls.py`` uses both, and says which proofs carry over.
 
 The files:

@@ -19,7 +19,7 @@ from conclave.engines.search.memory.allocation import reserve
 from conclave.engines.zones.kernels_locations import Edge, FoldedEdge
 from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
 from conclave.engines.zones.kernels_search import Zone
-from conclave.engines.zones.search import BATCH, ZoneSearch, initial_locations, invariant_of
+from conclave.engines.zones.search import BATCH, Approximation, ZoneSearch, initial_locations, invariant_of
 from conclave.semantics.transitions.expr import Expr
 
 _SAMPLED_ZONES = 500
@@ -89,6 +89,8 @@ class ZoneGraph:
 
     def search_again(self, labels: BoolArray | bool = True, **options: Any) -> ZoneSearch:
         """Return a new search with the same approximation. The arguments are those of ``ZoneSearch``."""
+        if self.search.approximation is Approximation.FEW_RACES and "region" not in options:
+            options["region"] = self.region(self.is_expanded)
         return ZoneSearch(self.space, labels, approximation=self.search.approximation, is_further=True, **options)
 
     def region(self, vertices: BoolArray) -> Int64Array:

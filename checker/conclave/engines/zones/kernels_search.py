@@ -18,6 +18,7 @@ from conclave.engines.zones.kernels_locations import (
     Space,
     allocate,
     apply_guard,
+    description_of,
     edge_of,
     find_labels,
     scratch_dbm,
@@ -63,6 +64,11 @@ FOLLOW = 1
 NOTE = 2  # it appears in the graph as a self-loop
 FAIL = 3
 
+# When a move is no race (``races.py``). The turn of a delivery is positive.
+ANY_TURN = 0
+LAST_TURN = -1
+CROSSING_TURN = -2  # the last, unless the crossing has begun, which makes a location urgent
+
 
 class Zone(Struct):
     """A symbolic state: a location with a DBM.
@@ -96,8 +102,14 @@ class ZoneSet(Struct):
     space: Space
     action: Bytes  # by label
     cost: Longs  # by label: the levels that it adds
-    is_in_order: Bytes  # by label: of these moves, a location takes only its first
+    limits_races: int  # whether the next three fields count
+    turn: Longs  # by label
+    pending_at: (
+        Longs  # by label: where a location's description says whether the delivery is pending; 0 if it always is
+    )
+    takes_races: Bytes  # by location
     is_excluded: Bytes  # by the number of a representative
+    first_excluded: int  # so are all from this number on
     is_symmetric: int
     is_exact: int  # whether only an equivalent zone covers another
     has_hulls: int  # whether each location keeps one zone, the convex hull of all that reach it
@@ -274,6 +286,19 @@ def new_zone(zones: ZoneSet, location: Location, dbm: Ints) -> int:
     return int(zone)
 
 
+@inline
+def add_waiting(zones: ZoneSet, zone: Zone) -> None:
+    """Append a zone to the waiting list of its level."""
+    zone.next_waiting = 0
+    if zones.first_waiting[zone.level] == 0:
+        zones.first_waiting[zone.level] = int(zone)
+    else:
+        Zone(zones.last_waiting[zone.level]).next_waiting = int(zone)
+    zones.last_waiting[zone.level] = int(zone)
+    zones.level = min(zones.level, zone.level)
+    zones.deepest = max(zones.deepest, zone.level)
+
+
 @export
 def add_zone(zones: ZoneSet, location: Location, dbm: Ints, edge: int, level: int) -> int:
     """Apply the delay to a DBM in place, and add it to the passed and waiting lists unless it is subsumed.
@@ -302,13 +327,7 @@ def add_zone(zones: ZoneSet, location: Location, dbm: Ints, edge: int, level: in
     if zones.space.obstacle != FULL:
         append_zone(passed, int(zone), summary_of(dbm_of(int(zone)), location))
 
-    if zones.first_waiting[zone.level] == 0:
-        zones.first_waiting[zone.level] = int(zone)
-    else:
-        Zone(zones.last_waiting[zone.level]).next_waiting = int(zone)
-    zones.last_waiting[zone.level] = int(zone)
-    zones.level = min(zones.level, zone.level)
-    zones.deepest = max(zones.deepest, zone.level)
+    add_waiting(zones, zone)
 
     if location.first_clock[1] > 1 and dbm_of(int(zone))[size] > zones.longest_outage:
         zones.longest_outage = dbm_of(int(zone))[size]
@@ -333,6 +352,28 @@ def dbm_after(space: Space, edge: Edge) -> Ints:
 
 
 @kernel
+def turn_of(zones: ZoneSet, location: Location, label: int) -> int:
+    """Return the turn of a move in a location."""
+    place = zones.pending_at[label]
+    if place != 0 and description_of(zones.space, location)[place] == 0:
+        return ANY_TURN
+    if zones.turn[label] == CROSSING_TURN and location.is_urgent != 0:
+        return ANY_TURN
+    return zones.turn[label]
+
+
+@kernel
+def first_turn(zones: ZoneSet, location: Location) -> int:
+    """Return the turn of the first pending delivery, or ``ANY_TURN`` if the location takes all its moves."""
+    if zones.limits_races != 0 and zones.takes_races[location.number] == 0:
+        for k in range(location.fanout):
+            turn = turn_of(zones, location, location.labels[k])
+            if turn > 0:
+                return turn
+    return ANY_TURN
+
+
+@kernel
 def expand_zone(zones: ZoneSet, zone: Zone) -> None:
     """Add the successors of a zone: for each edge, apply the guard, the clock update and the delay."""
     space = zones.space
@@ -345,12 +386,11 @@ def expand_zone(zones: ZoneSet, zone: Zone) -> None:
         return
 
     zone.covers = Longs(allocate(space, 8 * location.fanout))
-    has_taken_first = 0
+    first = first_turn(zones, location)
     for k in range(location.fanout):
         label = location.labels[k]
-        if has_taken_first & zones.is_in_order[label] != 0:
+        if first != ANY_TURN and zones.turn[label] != first and turn_of(zones, location, label) != ANY_TURN:
             continue
-        has_taken_first |= zones.is_in_order[label]
         action = zones.action[label]
         zones.work += location.clocks
         if action == FAIL and restrict_to_guard(zones, zone, label):
@@ -362,7 +402,7 @@ def expand_zone(zones: ZoneSet, zone: Zone) -> None:
             edge = Edge(edge_of(space, location, k, zones.is_symmetric))
             if edge.target.clocks == MAX_CLOCKS:  # another search may have made this location, and given up
                 space.obstacle = TOO_MANY_CLOCKS
-            if zones.is_excluded[edge.orbit] == 0 and space.obstacle == 0:
+            if edge.orbit < zones.first_excluded and zones.is_excluded[edge.orbit] == 0 and space.obstacle == 0:
                 zones.transitions += 1
                 dbm = dbm_after(space, edge)
                 zone.covers[k] = add_zone(zones, edge.target, dbm, int(edge), level + zones.cost[label])
@@ -381,6 +421,20 @@ def expand_zones(zones: ZoneSet, work: int) -> int:
         if zone.level >= 0:
             expand_zone(zones, zone)
     return int(zones.level <= zones.deepest)
+
+
+@export
+def admit_races(zones: ZoneSet) -> int:
+    """Let the locations of a finished search take their races, for which their zones wait again."""
+    for number in range(zones.space.count):
+        passed = PassedList(zones.passed[number])
+        if int(passed) == 0:
+            continue
+        if first_turn(zones, Zone(passed_zones(passed)[0]).location) != ANY_TURN:
+            for place in range(passed.count):
+                add_waiting(zones, Zone(passed_zones(passed)[place]))
+        zones.takes_races[number] = 1
+    return zones.reached
 
 
 @export

@@ -30,9 +30,9 @@ from conclave.engines.zones.kernels_search import (
     SKIP,
     ZoneSet,
 )
+from conclave.engines.zones.races import race_tables
 from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.undecided import Undecided
-from conclave.language.rules import RuleKind
 
 _SLICE = 1 << 19
 """The work between two looks at the deadline: some hundredths of a second. A comparison of zones counts as 1."""
@@ -50,8 +50,11 @@ class Approximation(Enum):
     NONE = auto()
     HULLS = auto()
     """Each location has one zone, the convex hull of all that reach it. That has every run, and perhaps more."""
-    ONE_ORDER = auto()
-    """Each location receives only from its first link that has a message. That has only real runs, but not all."""
+    FEW_RACES = auto()
+    """Only the locations of earlier stages take races (``races.py``). That has only real runs, but perhaps not all.
+
+    A further search takes all races, but keeps strictly to its region.
+    """
 
 
 class ZoneSearch:
@@ -84,17 +87,20 @@ class ZoneSearch:
         """The search whose zones are the roots of this one."""
         self.end_of_roots = 0
         """The zones at lower addresses are roots."""
+        self.races = 0
+        """The stage of a search with ``FEW_RACES``."""
+        self._racing_locations = 0
 
         actions = [_ACTIONS.get(move.kind, FOLLOW) for move in space.automaton.moves]
         is_excluded = reserve(space.max_locations, np.bool_)
         if region is not None:
             is_excluded[: space.fields.count] = True
             is_excluded[region] = False
-        # One order serves to find examples, and may be cut short, so its faults must not wait.
-        has_one_order = approximation is Approximation.ONE_ORDER
-        fault_levels = 0 if has_one_order else _FAULT_LEVELS
+        # Few races serve to find examples, and may be cut short, so their faults must not wait.
+        has_few_races = approximation is Approximation.FEW_RACES
+        limits_races = has_few_races and not is_further
+        fault_levels = 0 if limits_races else _FAULT_LEVELS
         self._arrays = {
-            "is_in_order": space.labels_of(lambda move: has_one_order and move.rule.kind is RuleKind.RECEIVE),
             "action": np.where(labels, actions, SKIP).astype(np.uint8),
             "cost": level_costs(space, fault_levels),
             "is_excluded": is_excluded,
@@ -103,7 +109,12 @@ class ZoneSearch:
             "first_waiting": reserve(LEVELS, np.int64),
             "last_waiting": reserve(LEVELS, np.int64),
         }
+        if limits_races:
+            self._arrays |= race_tables(space.automaton)
+            self._arrays["takes_races"] = reserve(space.max_locations, np.bool_)
         self.fields = ZoneSet.new(space=space.fields, is_exact=is_exact, outage_limit=outage_limit, **self._arrays)
+        self.fields.limits_races = limits_races
+        self.fields.first_excluded = space.fields.count if has_few_races and is_further else space.max_locations
         self.fields.is_symmetric = len(space.renamings) > 1 and not is_plain
         self.fields.has_hulls = approximation is Approximation.HULLS and not is_exact
         self.fields.joins_before_widening = threshold(JOINS_BEFORE_WIDENING, low=3)
@@ -123,6 +134,11 @@ class ZoneSearch:
     def is_finished(self) -> bool:
         """Whether no zone waits."""
         return self.fields.level > self.fields.deepest
+
+    @property
+    def omits_races(self) -> bool:
+        """Whether a location may have a race that it does not take. None has, if a stage adds no location."""
+        return bool(self.fields.limits_races) and self.fields.reached > self._racing_locations
 
     @property
     def depth(self) -> int:
@@ -169,6 +185,11 @@ class ZoneSearch:
             if self.has_failed and self._is_further:
                 raise Undecided("a model error that no run has stops a search of the zones")
             yield self.fields.work
+
+    def admit_race(self) -> None:
+        """Begin the next stage of a finished search with ``FEW_RACES``."""
+        self._racing_locations = self.space.kernels.admit_races(self.fields)
+        self.races += 1
 
     def abandon(self) -> None:
         """Let the other searches of the space go on, after a model error or too many clocks have stopped this one."""

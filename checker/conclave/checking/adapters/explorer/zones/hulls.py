@@ -18,7 +18,7 @@ assume of a graph, since one with subsumption also has paths that no run follows
   It may join zones that the first search has only covered. If a model error then stops it, it decides nothing.
 
 A claim that some run exists does not carry over. A counterexample, a model error or a failover time counts once the
-interpreter has replayed it. A proof is not vacuous only if a search with one order of deliveries shows that.
+interpreter has replayed it. A proof is not vacuous only if a search with few races shows that.
 The exact search goes on with whatever the hulls leave open.
 
 The tests at a horizon (``horizon.py``) may doubt more or less in a larger graph. They only choose between a ◐, which is
@@ -184,11 +184,15 @@ class HullFindings(ZoneFindings):
         return runs.unreached if prop.function is uniqueness else in_scope(runs.zones, prop.scope).any()
 
     def _real_runs(self) -> Iterator[ZoneRuns]:
-        """Yield ever larger parts of the graph with one order of deliveries, up to a budget."""
-        search = self._one_order
+        """Yield ever larger parts of the graph with few races, up to a budget."""
+        search = self._few_races
         if self._real is not None:
             yield self._real
-        while not search.is_finished and search.seconds < budgets.ONE_ORDER_WORK:
+        while (search.omits_races or not search.is_finished) and search.seconds < budgets.REAL_RUNS_WORK:
+            if search.has_failed:
+                return
+            if search.is_finished:
+                search.admit_race()
             end = 3 * search.fields.work
             for work in search.slices():
                 if work > end:
@@ -197,5 +201,5 @@ class HullFindings(ZoneFindings):
             yield self._real
 
     @cached_property
-    def _one_order(self) -> ZoneSearch:
-        return ZoneSearch(self._space, approximation=Approximation.ONE_ORDER).from_start(initial_locations(self._space))
+    def _few_races(self) -> ZoneSearch:
+        return ZoneSearch(self._space, approximation=Approximation.FEW_RACES).from_start(initial_locations(self._space))
