@@ -154,6 +154,12 @@ def test_a_leader_that_is_deposed_without_a_fault_violates_stability():
     assert not found(FOLDS(), properties=["stability"])
 
 
+def test_a_loop_may_need_jitter():
+    """Node 1 waits for 105, so it takes over only if a slow heartbeat follows a fast one."""
+    source = SOURCE.format(guard="True").replace("300 + 250 * i", "105")
+    assert "recovery" in found(define(source)["Beats"](slow_links=0), properties=["recovery"])
+
+
 def test_bad_luck_refutes_no_claim_with_probability_1():
     assert not found(Unlucky(), properties=["termination"])
 

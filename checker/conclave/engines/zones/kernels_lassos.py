@@ -47,6 +47,7 @@ _PATIENCE = 24
 _SPEED = 3  # messages are fast with 0 or 1, slow with 2, and mixed with 3
 _HAS_INNER_DURATIONS = 4  # some timers expire between the ends of their ranges
 _OMITS_SINGLY = 8  # each move draws by itself whether it is left out
+_STEADY = 48  # without these, mixed speeds depend on the clocks, so that a link has jitter
 
 
 class LassoRun(Struct):
@@ -238,6 +239,8 @@ def fixed_lateness(lasso: LassoRun, role: int, slot: int) -> int:
         is_between = lasso.policy & _HAS_INNER_DURATIONS != 0 and choice & 4 != 0
         return (LATEST >> 2) * (choice & 3) if is_between else LATEST * (choice & 1)
     speed = int(lasso.policy & _SPEED)
+    if speed == 3 and lasso.policy & _STEADY == 0:
+        choice = int(key_of_valuation(lasso.run, lasso.policy) >> 48)
     return LATEST * (choice & 1 if speed == 3 else speed >> 1)
 
 
@@ -285,11 +288,11 @@ def choose_by_policy(lasso: LassoRun) -> int:
     return chosen
 
 
-@inline
-def key_of_state(run: TimedRun) -> Word:
-    """Return a hash of the location and the valuation. No guard tells the values of a free clock above L apart."""
+@kernel
+def key_of_valuation(run: TimedRun, seed: Word) -> Word:
+    """Return a hash of the valuation. No guard tells the values of a free clock above L apart."""
     location = run.location
-    key = mix_into(Word(0), Word(location.number))
+    key = mix_into(Word(0), seed)
     for clock in range(1, location.clocks):
         value = run.valuation[clock]
         if location.invariant[clock] == UNBOUNDED:
@@ -318,7 +321,7 @@ def calm_run(lasso: LassoRun) -> int:
             break
         delay = run.delays[run.length]
         if delay > 0:
-            key = key_of_state(run)
+            key = key_of_valuation(run, Word(run.location.number))
             for earlier in range(waits):
                 if lasso.keys[earlier] == key:
                     first = lasso.waits[earlier]
