@@ -10,6 +10,7 @@ Start with ``errors.py`` and ``deadline.py``, which are used everywhere.
   Only the optimizer of the kernels outlives the command, to fill the cache. Nothing outlives a call of the API.
 * ``scheduler.py`` shares the cores among tasks of unknown length, ``worker_pool.py`` and ``shared_work.py`` among the
   items of a list, and ``ray_cluster.py`` runs work on other machines, or with ``local_ray.py`` on this one.
+  ``ray_streams.py`` does so in the background.
 * ``coroutine.py`` stands in for a worker if nothing may be forked. ``process_memory.py`` measures what processes use.
 * Files are replaced in one step (``replace_file.py``), and a result is cached under a digest of everything that it
   depends on (``cache.py``). ``dataclass_cache.py`` shortens the start of the command with it.

@@ -20,6 +20,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import Future
 from contextlib import ExitStack, contextmanager
 from functools import cache, partial
+from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 
@@ -36,6 +37,7 @@ _NOTICE_SECONDS = 3.0
 """After waiting this long, a notice is printed."""
 _STALE_SECONDS = 1.0
 """How long Ray may still count a released processor as busy."""
+_NEEDS_RAY = f"--cluster needs Ray, here and on all machines of the cluster: {INSTALL_RAY}"
 
 
 class RayCluster:
@@ -45,6 +47,7 @@ class RayCluster:
         self.ray = ray
         self._files = ray.put(pickle.dumps((version_digest(), SentFiles(files, Path.cwd()))))
         self._call = ray.remote(num_cpus=1, max_retries=1)(_run_task)
+        self._stream = ray.remote(num_cpus=1, max_retries=0, scheduling_strategy="SPREAD")(_run_stream)
         self._tasks: list[Any] = []
         self._released_at = -math.inf
 
@@ -110,6 +113,20 @@ class RayCluster:
         task.future().add_done_callback(partial(_forward_result, future))
         return future
 
+    def stream(self, work: Callable[..., Iterator[Any]], *arguments: Any) -> Iterator[Any]:
+        """Run a generator remotely, and yield its values. Raises its exception, or ``WorkerKilled``."""
+        from ray.exceptions import RayError, RayTaskError
+
+        try:
+            for value in self._stream.remote(self._files, pickle.dumps((work, arguments))):
+                yield pickle.loads(self.ray.get(value))
+        except RayTaskError as failed:
+            if "ModuleNotFoundError" in str(failed):
+                raise UsageError(describe_broken_machine(str(failed.cause))) from None
+            raise failed.cause from None
+        except RayError:
+            raise WorkerKilled("a worker was lost") from None
+
     def stop(self) -> None:
         """Cancel all submitted tasks."""
         for task in self._tasks:
@@ -147,7 +164,7 @@ def ray_connection(address: str) -> Iterator[Any]:
     try:
         import ray
     except ImportError:
-        raise UsageError(f"--cluster needs Ray, here and on all machines of the cluster: {INSTALL_RAY}") from None
+        raise UsageError(_NEEDS_RAY) from None
     if ray.is_initialized():
         yield ray
         return
@@ -171,6 +188,16 @@ def ray_connection(address: str) -> Iterator[Any]:
             stack.enter_context(replaced(worker, "print_to_stdstream", lambda *_, **__: None))
         stack.callback(ray.shutdown)
         yield ray
+
+
+def require_cluster(address: str) -> None:
+    """Raise ``UsageError`` for the problems that show without the seconds that a connection takes."""
+    if find_spec("ray") is None:
+        raise UsageError(_NEEDS_RAY)
+    try:
+        _require_listener(address)
+    except OSError as error:
+        raise UsageError(_connection_advice(address, str(error))) from None
 
 
 def _is_local(address: str) -> bool:
@@ -231,6 +258,16 @@ def _run_task(files: bytes, task: bytes) -> bytes:
             return pickle.dumps((work(*arguments), None))
     except Exception as error:
         return pickle.dumps((None, error))
+
+
+def _run_stream(files: bytes, task: bytes) -> Iterator[bytes]:
+    """Run a generator on a cluster machine, and yield its pickled values."""
+    digest, sent = pickle.loads(files)
+    require_same_version(digest)
+    work, arguments = pickle.loads(task)
+    with sent.mounted():
+        for value in work(*arguments):
+            yield pickle.dumps(value)
 
 
 def _forward_result(future: Future[Any], task: Future[bytes]) -> None:

@@ -18,6 +18,7 @@ Start with ``decision.py``, which says what ✓ and ◐ need, and ``plan.py``, w
 Any step may search a *stand-in* for the model (``asking/ladder.py``). ``claims.py`` says what a verdict about it
 claims, and ``decision.py`` which of these claims carry over.
 If clocks drift, ``drift/`` takes several copies of the model through steps 2 to 4.
+``timed_cluster.py`` decides what a cluster does for a model with durations.
 ``settings/`` finds the safe durations of a model as a formula.
 ``cross_check.py`` holds engines against each other, and ``verify_certificate.py`` checks a stored proof.
 

@@ -187,6 +187,8 @@ SECONDS_BEFORE_RUNS_ON_ONE_CORE = 10.0
 """The first timed runs take about a fifth of this time, which the search then lacks."""
 SECONDS_PER_ROUND_OF_RUNS = 5.0
 """The later timed runs thus take about a quarter of one core."""
+MAX_SEEDS_ON_CLUSTER = 64
+"""Each seed may bring counterexamples, whose replay holds up the main search."""
 SECONDS_BEFORE_GOALS = 3.0
 """A search up to the first leader mostly takes under a second, and delays the others on two cores by half of that."""
 URGENT_GOAL_SECONDS = 20.0

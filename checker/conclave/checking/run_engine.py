@@ -42,9 +42,18 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
 
 def _check(request: Request, name: str, supervisor: Supervisor) -> Run:
     """Find the verdicts, and add what the user should know about the search and the model."""
-    check = partial(_check_all_clocks, request, name, supervisor)
+    check = partial(_check_on_machines, request, name, supervisor)
     result = with_backstop_notes(partial(call_on_large_stack, check))
     return _with_warnings(result, request)
+
+
+def _check_on_machines(request: Request, name: str, supervisor: Supervisor) -> Run:
+    check = partial(_check_all_clocks, name=name, supervisor=supervisor)
+    if not request.options.get("cluster"):
+        return check(request)
+    from conclave.checking.timed_cluster import check_with_cluster
+
+    return check_with_cluster(request, check, supervisor)
 
 
 def _check_all_clocks(request: Request, name: str, supervisor: Supervisor) -> Run:
@@ -73,15 +82,16 @@ def _check_one_model(request: Request, name: str, supervisor: Supervisor) -> Run
 
 def _check_scopes(request: Request, name: str, supervisor: Supervisor) -> Run:
     """Follow the plan for the request, and for other scopes beside it."""
-
-    def plan(scope: Request, ask: Ask, folded: FoldedSearch | None = None) -> Run:
-        # A side search has its own process, and so takes its own notes.
-        return with_backstop_notes(partial(follow_plan, scope, name, ask, run_engine, folded))
-
+    plan = partial(_follow_plan, name)
     if not request.question.is_single:  # a suite or a table gets exactly its question
         return plan(request, dispatch)
     request = request.with_resources(memory=supervisor.search_memory)
     return SideSearches(request, name, plan, dispatch, supervisor).check()
+
+
+def _follow_plan(name: str, scope: Request, ask: Ask, folded: FoldedSearch | None = None) -> Run:
+    # A side search has its own process, and so takes its own notes.
+    return with_backstop_notes(partial(follow_plan, scope, name, ask, run_engine, folded))
 
 
 # Before the search.

@@ -4,6 +4,7 @@
 * Memory. A search gets the limit, less a reserve for Python and the compilers. If all processes together come near the
   limit, tasks are *evicted*: they lose their runner, but keep their values. So a task never costs the main search its
   memory. If the check needs an evicted task after all, ``finish`` repeats it in this process.
+* Machines. With ``--cluster``, a timed check also has tasks on Ray (``cluster.py``).
 * Time. Whatever goes by the clock reads ``elapsed``, so a test can give its own clock.
 
 The supervisor has no thread. It acts whenever the check polls a deadline.
@@ -29,6 +30,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 
 if TYPE_CHECKING:
+    from conclave.checking.asking.cluster import ClusterTasks
     from conclave.checking.asking.task import Task
 
 Work = Callable[[], Iterator[object]]
@@ -61,6 +63,7 @@ class Supervisor:
         self._eviction_memory = self.search_memory + budgets.RESERVED_BYTES - budgets.EVICTION_MARGIN_BYTES
         self._callers_memory = max(0, resident_bytes(os.getpid()) - budgets.STARTUP_BYTES)
 
+        self.cluster: ClusterTasks | None = None
         self._tasks: list[Task] = []
         self._main_task: Task | None = None
         self._listener: Callable[[], None] | None = None
@@ -89,6 +92,16 @@ class Supervisor:
             while self._tasks:
                 self._tasks.pop().discard()
 
+    @contextmanager
+    def using(self, cluster: ClusterTasks) -> Iterator[None]:
+        """Offer a cluster to the checks in the block."""
+        self.cluster = cluster
+        try:
+            yield
+        finally:
+            self.cluster = None
+            cluster.stop()
+
     # Time.
 
     @property
@@ -116,6 +129,7 @@ class Supervisor:
 
     def launch(self, task: Task) -> None:
         """Give a task a paused runner, if the memory and the system allow one. No compilation may be under way."""
+        self._evict_cluster()
         if self._lacks_memory():
             return
         if self._threads == 1:
@@ -221,6 +235,7 @@ class Supervisor:
 
     def _make_room(self) -> None:
         """Evict tasks until the rest fits: first those that are paused, and then the youngest."""
+        self._evict_cluster()
         candidates = [task for task in self._tasks if task.is_alive and task is not self._main_task]
         candidates.sort(key=lambda task: task.is_paused)
         while candidates and self._lacks_memory():
@@ -228,6 +243,11 @@ class Supervisor:
         # A collection beside a worker would copy the pages that the two share.
         if not candidates and time.perf_counter() >= self._next_collection:
             self._collect_garbage()
+
+    def _evict_cluster(self) -> None:
+        """If memory is short, Ray's processes on this machine go before any task."""
+        if self.cluster is not None and self.cluster.is_alive and self._lacks_memory():
+            self.cluster.stop()
 
     def _collect_garbage(self) -> None:
         """Free the finished searches that cycles of references keep. The command rarely lets Python collect them."""
@@ -242,7 +262,7 @@ class Supervisor:
     def _measure_memory(self) -> int:
         """Return the bytes of all processes of the check. Far from the limit, a cheap upper bound stands in."""
         processes = [os.getpid()]
-        if self._tasks:  # else none could be evicted, and a small check is spared the import
+        if self._tasks or self.cluster:  # else none could be evicted, and a small check is spared the import
             from conclave.base.worker import worker_processes
 
             for worker in worker_processes():

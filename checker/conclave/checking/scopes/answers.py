@@ -4,6 +4,7 @@ A run counts once it is one of the user's model. A proof counts if its scope is 
 other answer only accompanies an *unknown*.
 """
 
+from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -25,7 +26,7 @@ from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.cutoffs import CutoffKind, describe_cutoffs
 from conclave.semantics.results.election_properties import MAIN_PROPERTIES
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
-from conclave.semantics.results.weaker import WeakerAnswer
+from conclave.semantics.results.weaker import Trial, TrialKind, WeakerAnswer
 from conclave.semantics.traces.starved_timeouts import describe_starvation
 from conclave.semantics.traces.trace_text import join_with_and
 
@@ -76,7 +77,7 @@ class Answers:
     def include(self, other: "Answers") -> None:
         self.runs |= {name: run for name, run in other.runs.items() if supersedes(run, self.runs.get(name))}
         self.proofs |= other.proofs
-        self.tried += other.tried
+        self.tried = _added_up([*self.tried, *other.tried])
         self.widest = self.widest if other.widest is None else other.widest
         for name, answers in other.weaker.items():
             self.weaker[name] = [*answers, *self.weaker.get(name, ())]
@@ -123,6 +124,14 @@ class Answers:
         violations = [one for name, one in answers if name in unknown and not one.holds]
         proofs = [one for _, one in answers if one.holds and not _drops_asked_fault(model, one)]
         return next(iter(violations or proofs), None)
+
+
+def _added_up(tried: Iterable[Tried]) -> list[Tried]:
+    """Join the trials of one kind, which come from different seeds."""
+    amounts = Counter[tuple[str, TrialKind]]()
+    for name, trial in tried:
+        amounts[name, trial.kind] += trial.amount
+    return [Tried(name, Trial(kind, amount)) for (name, kind), amount in amounts.items()]
 
 
 def _drops_asked_fault(model: Model, answer: WeakerAnswer) -> bool:

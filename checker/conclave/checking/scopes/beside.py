@@ -1,6 +1,9 @@
 """Runs the ``SIDE_SEARCHES`` beside the user's question, and adds what they find, however the check ends.
 
 To add one, describe it as a ``SideSearch`` and put it into the list. The supervisor gives it a core and memory.
+
+A cluster gets a *copy* of each search at once, and of random runs one for each seed. The search on this machine pauses
+only while its copy runs on another, and the one that is further ahead counts. So a busy or lost cluster costs nothing.
 """
 
 from __future__ import annotations
@@ -9,7 +12,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from conclave.base.deadline import ENDINGS, Cause, GaveUp, deferring_first_ctrl_c, interruptible
 from conclave.checking import budgets
@@ -40,11 +43,13 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.simulation_options import SEED
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.verdict import ALL_DECIDED, Outcome, Run, Stop, Verdict
 from conclave.semantics.results.weaker import describe_delays
 
 if TYPE_CHECKING:
+    from conclave.checking.asking.cluster import ClusterTasks, RemoteWork
     from conclave.checking.asking.task import Task
 
 SIDE_SEARCHES = [SHORTER_STALLS, RANDOM_RUNS, ALL_UNTIL_GOAL, SOME_UNTIL_GOAL, FEWER_NODES, SMALLER_SCOPES]
@@ -54,6 +59,13 @@ Plan = Callable[[Request, Ask, FoldedSearch], Run]
 """Takes one scope to its final verdicts."""
 
 _ANSWERED = Stop(Cause.TIME, "the easier scopes have answered")
+
+
+class _Copy(NamedTuple):
+    """A search on the cluster, by its place in ``SIDE_SEARCHES``."""
+
+    place: int
+    seed: int | None = None
 
 
 class SideSearches:
@@ -70,6 +82,7 @@ class SideSearches:
         self._searches = [search for search in SIDE_SEARCHES if applies and search.applies(request)]
 
         self._tasks: dict[SideSearch, Task] = {}
+        self._cluster: ClusterTasks | None = None
         self._found = Answers()
         self._folded = FoldedSearch()
         self._shown_lines: set[str] = set()
@@ -86,7 +99,7 @@ class SideSearches:
         try:
             result = self._search()
         except ENDINGS as ending:
-            if not any(task.collect() for task in self._tasks.values()):
+            if not any(self._values()):
                 raise
             result = all_unknown(self._request, self._engine, stop_for_ending(ending, self._request.deadline))
 
@@ -155,6 +168,8 @@ class SideSearches:
         if not found.lacked_resources:
             for task in self._tasks.values():
                 task.set_paused(True)
+            if self._cluster is not None:
+                self._cluster.stop()
             for report in self._reports().values():
                 if self._folded.result is None:
                     self._folded.result = self._read(report.folded)
@@ -170,8 +185,10 @@ class SideSearches:
 
     def _schedule(self, progress: Progress) -> None:
         situation = self._situation(progress)
+        if situation.elapsed > budgets.SECONDS_ALONE:
+            self._spread()
         for search in self._searches:
-            need = search.need(situation)
+            need = Need.NONE if self._is_running_elsewhere(search) else search.need(situation)
             if search not in self._tasks and need in (Need.SOON, Need.NOW):
                 self._add_task(search, int(search.memory_share * self._request.memory))
                 self._supervisor.launch(self._tasks[search])
@@ -231,6 +248,33 @@ class SideSearches:
         is_late = self._supervisor.elapsed > budgets.ENOUGH_SECONDS
         reports = (report for search, report in self._reports().items() if search.may_end_check)
         return any((report.unanswered if is_late else report.unsettled) <= {*self._found.runs} for report in reports)
+
+    # On a cluster.
+
+    def _spread(self) -> None:
+        cluster = self._supervisor.cluster
+        if cluster is None or not cluster.is_unused or not self._searches:
+            return
+        first_seed, *seeds = (SEED.default + 1 + k for k in range(budgets.MAX_SEEDS_ON_CLUSTER))
+        places = {SIDE_SEARCHES.index(search): search for search in self._searches}
+        copies = [_Copy(place, first_seed if search.is_random else None) for place, search in places.items()]
+        spare = [_Copy(place, seed) for seed in seeds for place, search in places.items() if search.is_random]
+        self._cluster = cluster
+        cluster.start(self._request, self._remote_work(copies), self._remote_work(spare))
+
+    def _remote_work(self, copies: list[_Copy]) -> dict[_Copy, RemoteWork]:
+        return {copy: partial(self._work_of_copy, copy, self._engine, self._plan, self._ask) for copy in copies}
+
+    @classmethod
+    def _work_of_copy(cls, copy: _Copy, engine: str, plan: Plan, ask: Ask, request: Request) -> Iterator[object]:
+        search = SIDE_SEARCHES[copy.place]
+        if copy.seed is not None:
+            request = request.with_options({SEED.name: copy.seed})
+        with asking(search.name):
+            yield from cls(request, engine, plan, ask, Supervisor(request))._work(search, request.memory)
+
+    def _is_running_elsewhere(self, search: SideSearch) -> bool:
+        return self._cluster is not None and self._cluster.is_running_elsewhere(_Copy(SIDE_SEARCHES.index(search)))
 
     # After it.
 
@@ -309,9 +353,17 @@ class SideSearches:
             yield finding if isinstance(finding, Report) else to_bytes(finding)
 
     def _values(self) -> Iterator[tuple[SideSearch, Report | bytes]]:
+        copies = {} if self._cluster is None else self._cluster.collect()
         for search in self._searches:
-            if search in self._tasks:
-                yield from ((search, value) for value in self._tasks[search].collect())
+            own = self._tasks[search].collect() if search in self._tasks else []
+            copied = copies.pop(_Copy(SIDE_SEARCHES.index(search)), [])
+            behind, ahead = sorted([copied, own], key=len)
+            yield from ((search, value) for value in behind if not isinstance(value, Report))
+            yield from ((search, value) for value in ahead)
+        for copy, values in copies.items():
+            search = SIDE_SEARCHES[copy.place]
+            seeded = search._replace(name=f"{search.name}, seed {copy.seed}")
+            yield from ((seeded, value) for value in values)
 
     def _reports(self) -> dict[SideSearch, Report]:
         """Return the latest report of each search that has one."""

@@ -99,5 +99,10 @@ class _Rounds:
 
 
 RANDOM_RUNS = SideSearch(
-    "in a random run", need=_need, work=_work, applies=_applies, seconds_afterwards=budgets.SECONDS_AFTERWARDS
+    "in a random run",
+    need=_need,
+    work=_work,
+    applies=_applies,
+    seconds_afterwards=budgets.SECONDS_AFTERWARDS,
+    is_random=True,
 )

@@ -69,6 +69,7 @@ class SideSearch(NamedTuple):
     memory_share: of the limit, while the user's question is being searched.
     seconds_afterwards: how long the check waits for it after that.
     may_end_check: whether its reports can make the user's question needless.
+    is_random: whether a cluster repeats it with other values of the option ``seed``.
     """
 
     name: str
@@ -78,3 +79,4 @@ class SideSearch(NamedTuple):
     memory_share: float = 1.0
     seconds_afterwards: float = inf
     may_end_check: bool = False
+    is_random: bool = False

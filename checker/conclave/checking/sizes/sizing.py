@@ -14,7 +14,7 @@ from contextlib import suppress
 from dataclasses import replace
 from math import log2, perm
 
-from conclave.base.deadline import Cause, GaveUp, interruptible
+from conclave.base.deadline import Cause, GaveUp, Interrupted, OutOfTime, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.base.work import is_metered
 from conclave.checking import budgets
@@ -241,7 +241,13 @@ class _SizeSearch:
         except GaveUp as problem:
             is_interrupted = self._request.deadline.is_ctrl_c(problem)
             result = replace(result, interrupted=result.interrupted or is_interrupted)
-            return self._unknown(result, stop_with_remedy(problem.cause, f"{problem}, while sizes were being found"))
+            return self._stopped(result, problem)
+
+    def _stopped(self, result: Run, problem: GaveUp) -> Run:
+        deadline = self._request.deadline
+        if problem.cause is Cause.INTERRUPT and not deadline.is_ctrl_c(problem):
+            problem = OutOfTime.after(deadline)
+        return self._unknown(result, stop_with_remedy(problem.cause, f"{problem}, while sizes were being found"))
 
     def describe_needed(self, failed: Verdict) -> str:
         """Describe the sizes that the model should declare. ``failed`` is the verdict of the first overflow."""
@@ -356,7 +362,7 @@ class _SizeSearch:
                 return self._unknown(result, Stop(Cause.UNBOUNDED, reason), size.name)
 
         if failed is not None:
-            return self._unknown(result, stop_with_remedy(Cause.INTERRUPT, "interrupted while sizes were being found"))
+            return self._stopped(result, Interrupted("interrupted"))
         if self._bounded is not None and is_unaffordable(result):
             return self._within_bound(self._bounded)
         return self._with_violations(result)
