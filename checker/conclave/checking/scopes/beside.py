@@ -269,7 +269,7 @@ class SideSearches:
     def _work_of_copy(cls, copy: _Copy, engine: str, plan: Plan, ask: Ask, request: Request) -> Iterator[object]:
         search = SIDE_SEARCHES[copy.place]
         if copy.seed is not None:
-            request = request.with_options({SEED.name: copy.seed})
+            request = request.with_options({**request.options, SEED.name: copy.seed})
         with asking(search.name):
             yield from cls(request, engine, plan, ask, Supervisor(request))._work(search, request.memory)
 
