@@ -41,6 +41,9 @@ AREAS = {
         "tiles|/settings/|/test_settings",
     ),
     "goals": Area(("checking/verdicts/goals.py", "checking/scopes/until_goal.py::answer_of"), "goal"),
+    "races": Area(
+        ("engines/zones/races.py", "checking/adapters/explorer/zones/stages.py", "checking/race_limit.py"), "races"
+    ),
     "timed_smt": Area(("engines/timed_smt/*.py",), "timed_smt|certificate"),
     "decision": Area(("checking/decision.py", "checking/claims.py", "checking/asking/ladder.py"), "decision|stand_ins"),
 }

@@ -27,6 +27,8 @@ STARTUP_BYTES = 100 << 20
 """What a process has beyond this when a check begins belongs to the caller of the API, and does not count."""
 EVICTION_MARGIN_BYTES = 30 << 20
 """Tasks are evicted this far below the limit, since the processes grow between two polls."""
+RACES_MEMORY_SHARE = 0.5
+"""Each stage of races takes several times the memory of the last, so the other half would rarely gain one."""
 SMALLER_SCOPES_MEMORY_SHARE = 0.25
 """For the smaller configurations, beside the search, which may need the rest."""
 
@@ -195,6 +197,10 @@ URGENT_GOAL_SECONDS = 20.0
 """Until then it runs without a break for its first answer. Beside three other searches, that gives it about 8 s."""
 GOAL_PERIOD_SECONDS = 5.0
 """If it is not urgent, it runs for one second in so many. That costs a search on the same core a tenth."""
+SECONDS_BEFORE_RACES = 5.0
+"""By then the first timed runs have ended, which find most bugs sooner."""
+RACE_PERIOD_SECONDS = 3.0
+"""On busy cores, the stages of races run for one second in so many. That costs a search on the same core a sixth."""
 CORES_FOR_ALL_SEARCHES = 4
 """The user's question, shorter stalls, timed runs and the search up to the first leader then have one each."""
 ENOUGH_SECONDS = 30.0

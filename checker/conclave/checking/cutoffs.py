@@ -38,7 +38,7 @@ def with_cutoffs(found: Run) -> Run:
 def cutoffs_of(found: Run, proof: Verdict, stall: str = "") -> tuple[Cutoff, ...]:
     """Return the limits of a proof. ``stall`` is the length of a default stall, if that is a formula."""
     model = found.model
-    cutoffs = [*Checker.of(model).cutoffs(proof), *_of_sizes(found, proof)]
+    cutoffs = [*Checker.of(model).cutoffs(proof), *_of_sizes(found, proof), *_of_races(proof)]
     if proof.extent.method is not Method.EVERY_N:  # such a proof is about any timing
         cutoffs += [*stall_cutoffs(model, stall), *_of_early_timeouts(model, proof), *_of_ticks(model, proof)]
         cutoffs += _of_queued_faults(model, proof)
@@ -58,6 +58,12 @@ def _of_sizes(found: Run, proof: Verdict) -> Iterator[Cutoff]:
             yield Cutoff(CutoffKind.SIZE, f"with duplicates only while a link of capacity {capacity} has room")
         elif limit.kind in (LimitKind.CAPACITY, LimitKind.OPEN_SIZE) and not is_lifted(limit, proof, found.verdicts):
             yield cutoff_while(CutoffKind.SIZE, f"{join_with_and(_sizes(model)) or 'each capacity'} has room")
+
+
+def _of_races(proof: Verdict) -> Iterator[Cutoff]:
+    for limit in proof.limits:
+        if limit.kind is LimitKind.RACES:
+            yield Cutoff(CutoffKind.RACES, limit.text.removeprefix("runs "))
 
 
 def _sizes(model: Model) -> list[str]:

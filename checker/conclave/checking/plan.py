@@ -28,6 +28,7 @@ from conclave.checking.further.remarks import remarks
 from conclave.checking.further.shared_counterexamples import shared_counterexamples
 from conclave.checking.knowledge.assumptions import watching_compiler
 from conclave.checking.questions import asks_about_rivals, starves_as_given
+from conclave.checking.race_limit import race_limits, without_needless_bound
 from conclave.checking.timing.urgency import has_clock
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.reuse import reusing_systems
@@ -115,10 +116,12 @@ def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask, folded:
     with background, reusing_systems(), watching_compiler(request.model) as compiled:
         _start_at_once(check)
         as_given = check.result = _as_given(check)
+        check.request = without_needless_bound(request, as_given)
         for question in plan_of(check):
             with asking(question.name):
                 check.result = _with_valid_certificates(as_given, _decided(check, question.evidence(check)))
         check.result = _decided(check, shared_counterexamples(check))
+        check.result = decide(check.result, race_limits(check.request))
         check.result = with_cutoffs(decide(check.result, remarks(check, compiled)))
 
         if request.question.wider > 1:
@@ -200,15 +203,20 @@ def _widen(check: Check, run_check: Ask) -> None:
         check.result = _decided(check, silent_link(check))
 
 
+def _may_start_early(check: Check) -> bool:
+    """Only the first answer tells whether further questions keep to a bound on races."""
+    return check.background.is_available and check.request.policy.races is None
+
+
 def _start_at_once(check: Check) -> None:
     for question in plan_of(check):
-        if question.start_at_once is not None and check.background.is_available:
+        if question.start_at_once is not None and _may_start_early(check):
             with asking(question.name):
                 question.start_at_once(check)
 
 
 def _start_ahead(check: Check, of_states: Run) -> None:
     for question in plan_of(check):
-        if question.start_ahead is not None and check.background.is_available and of_states.is_complete:
+        if question.start_ahead is not None and _may_start_early(check) and of_states.is_complete:
             with asking(question.name):
                 question.start_ahead(check, of_states)

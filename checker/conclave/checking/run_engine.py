@@ -15,6 +15,7 @@ from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import engines
 from conclave.checking.hints.replaced_faults import faults_without_super
 from conclave.checking.plan import follow_plan
+from conclave.checking.race_limit import with_zones_for_races
 from conclave.checking.scopes.beside import SideSearches
 from conclave.checking.time_method import Drift, Fallback, method_of_timed_runs, time_method
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
@@ -35,7 +36,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     Raise ``UsageError`` for an unknown engine or option. Exceptions of ``Engine.check`` propagate.
     """
     _validate_options(request, name)
-    request = _with_reductions(request, name)
+    request = _with_reductions(with_zones_for_races(request, name), name)
     with Supervisor.of(request).supervising() as supervisor:
         return keeping_findings(partial(_check, name=name, supervisor=supervisor), request, name)
 

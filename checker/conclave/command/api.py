@@ -78,7 +78,7 @@ def check(
     seconds, memory, threads: limits as on the command line, such as ``memory="2G"``.
     options: options of the engine, such as ``{"depth": 30}``.
     parameters: the parameters of the model. Unless it has one of that name, ``bounded=True`` is ``--bounded``: it asks
-        about the bounded model alone. Likewise, ``wider=K`` is ``--wider K``.
+        about the bounded model alone. Likewise, ``wider=K`` is ``--wider K``, and ``races=K`` is ``--races K``.
 
     Raise ``UsageError`` for an invalid request, ``ModelMistake`` for an invalid model, and ``KeyboardInterrupt`` after
     Ctrl-C.
@@ -106,13 +106,14 @@ def check(
     name, cls = _resolve_model(model)
     is_bounded = bool(_take_setting(cls, parameters, "bounded", False))
     wider = _take_setting(cls, parameters, "wider", 1)
+    races = _take_setting(cls, parameters, "races", None)
     _reject_misplaced_arguments(cls, parameters)
     bound = _bind_model(model, name, cls, parameters)
 
     names = (properties,) if isinstance(properties, str) else tuple(properties)
     max_bytes = default_memory() if memory is None else parse_memory(memory)
     request = Request(
-        bound, name, names, max_bytes, deadline, threads, options or {}, is_bounded=is_bounded, wider=wider
+        bound, name, names, max_bytes, deadline, threads, options or {}, is_bounded=is_bounded, wider=wider, races=races
     )
 
     single = request.with_question(is_single=True)

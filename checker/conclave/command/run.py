@@ -78,6 +78,9 @@ def add_to(commands: Subcommands) -> None:
         metavar="K",
         help="search K times the limits of a ◐, however long that takes",
     )
+    command.add_argument(
+        "--races", type=int, metavar="K", help="with durations: settle for the runs with up to K races (◐)"
+    )
     command.add_argument("--require-proof", action="store_true", help="fail if a property holds only within limits (◐)")
     _add_engine_options(command)
 
@@ -199,6 +202,7 @@ def _check(args: argparse.Namespace) -> int:
             options=options,
             is_bounded=args.bounded,
             wider=args.wider,
+            races=args.races,
             on_progress=display.watch,
             on_verdict=display.on_verdict,
             on_easier_answer=display.on_easier_answer,
@@ -384,6 +388,9 @@ def _remark_on_limits(args: argparse.Namespace, result: Run) -> None:
         reached = max(verdict.widening for verdict in result.bounded.values())
         wider = f"--wider {FACTORS[0] * max(reached, args.wider)}"
         print(labeled("next", f"{BOUNDED_SIGN} says nothing beyond the limits on its line; {wider} searches further"))
+    elif args.races is not None:
+        more = f"--races {args.races + 1}"
+        print(labeled("next", f"{BOUNDED_SIGN} says nothing beyond the limits on its line; {more} searches further"))
 
 
 def _suggest_faults(args: argparse.Namespace, result: Run) -> None:

@@ -72,7 +72,15 @@ def _check(args: argparse.Namespace, model: type[Model], grid: Grid, options: di
     if engine == EXPLORER:
         options["exhaustive"] = False  # a grid records no sizes, so a violation may end the search
     configurations = [
-        replace(one, engine=engine, options=options, seconds=args.seconds, bounded=args.bounded, wider=args.wider)
+        replace(
+            one,
+            engine=engine,
+            options=options,
+            seconds=args.seconds,
+            bounded=args.bounded,
+            wider=args.wider,
+            races=args.races,
+        )
         for one in grid.configurations(model)
     ]
 
@@ -126,6 +134,7 @@ def _remarks(args: argparse.Namespace, grid: Grid) -> Iterator[str]:
     if (border := grid.at_border()) is not None:
         options = ["--property", border.failures[0].property, *["--bounded"] * args.bounded]
         options += ["--wider", str(args.wider)] * (args.wider > 1)
+        options += ["--races", str(args.races)] * (args.races is not None)
         options += ["--engine", args.engine] if args.engine else []
         yield f"a counterexample: {shlex.join(['conclave', 'run', grid.model, *border.assignments, *options])}"
 

@@ -33,6 +33,7 @@ from conclave.checking.evidence import Answer, Carries, SimplerRun
 from conclave.checking.questions import longest_stall
 from conclave.checking.scopes.answers import Answers
 from conclave.checking.scopes.easier import FEWER_NODES, SHORTER_STALLS, SMALLER_SCOPES
+from conclave.checking.scopes.few_races import RACES
 from conclave.checking.scopes.random_runs import RANDOM_RUNS
 from conclave.checking.scopes.side_search import Need, Report, SideSearch, Situation
 from conclave.checking.scopes.until_goal import ALL_UNTIL_GOAL, SOME_UNTIL_GOAL, proofs_of_goals
@@ -52,7 +53,7 @@ if TYPE_CHECKING:
     from conclave.checking.asking.cluster import ClusterTasks, RemoteWork
     from conclave.checking.asking.task import Task
 
-SIDE_SEARCHES = [SHORTER_STALLS, RANDOM_RUNS, ALL_UNTIL_GOAL, SOME_UNTIL_GOAL, FEWER_NODES, SMALLER_SCOPES]
+SIDE_SEARCHES = [SHORTER_STALLS, RANDOM_RUNS, ALL_UNTIL_GOAL, SOME_UNTIL_GOAL, RACES, FEWER_NODES, SMALLER_SCOPES]
 """The more valuable come first."""
 
 Plan = Callable[[Request, Ask, FoldedSearch], Run]
@@ -78,7 +79,7 @@ class SideSearches:
         self._ask = ask
         self._supervisor = supervisor
         is_plain_search = engine in (AUTO, EXPLORER) and not request.options
-        applies = is_plain_search and Traits.of(request.model).has_editable_rules
+        applies = is_plain_search and request.policy.races is None and Traits.of(request.model).has_editable_rules
         self._searches = [search for search in SIDE_SEARCHES if applies and search.applies(request)]
 
         self._tasks: dict[SideSearch, Task] = {}

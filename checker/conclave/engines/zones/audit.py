@@ -4,10 +4,10 @@ The interpreter chooses the steps, and one valuation of the automaton follows. S
 the clocks, the reductions and the search together, though only on a sample.
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from functools import cache
-from itertools import chain
+from itertools import chain, takewhile
 from random import Random
 from typing import Any, NamedTuple
 
@@ -47,6 +47,8 @@ class Visit(NamedTuple):
 
     state: Words
     valuation: Int64Array
+    sources: Sequence[Words] = ()
+    """The locations that the run has left since its last visit."""
 
 
 def random_walk(search: ZoneSearch, model: Model, seed: int) -> list[Visit]:
@@ -72,7 +74,14 @@ def random_walk(search: ZoneSearch, model: Model, seed: int) -> list[Visit]:
 def audit_zones(search: ZoneSearch, walks: Iterable[list[Visit]]) -> None:
     """Raise ``AuditError`` if a run leaves the zones of a finished search."""
     space = search.space
-    for state, valuation in chain.from_iterable(walks):
+
+    def follows_all_moves(visit: Visit) -> bool:
+        sources = [space.kernels.location_of(space.fields, state) for state in visit.sources]
+        return bool(search.takes_races(np.array(sources, np.int64)).all())
+
+    if search.omits_races:  # from there on, a run may have too many races
+        walks = ([*takewhile(follows_all_moves, walk)] for walk in walks)
+    for state, valuation, _ in chain.from_iterable(walks):
         location = space.kernels.location_of(space.fields, state)
         if not space.kernels.find_cover(search.fields, location, point_dbm(valuation)):
             values = space.system.decode(space.native.layout.unpack(state))
@@ -100,6 +109,7 @@ class _Walk:
         self._own_cells = [cell for cell in search.space.system.cells if cell.variable not in of_clock]
         self._unpacked: dict[int, CellState] = {}
         self._evaluator = cache(evaluator)
+        self._sources: list[Words] = []
         self.visits: list[Visit] = []
 
     @property
@@ -225,6 +235,7 @@ class _Walk:
         if not self._matches_run(edge):
             return False
         self._run.follow([Event(0, edge)])
+        self._sources.append(space.array(self._location.state, space.fields.words, np.uint64))
         self._is_renamed |= edge.renaming != 0
         self._valuation = valuation_after(space, self._valuation, edge)
         self._location = space.record(Location, edge.target)
@@ -260,7 +271,8 @@ class _Walk:
         system = space.system
         run = self._run
         state = space.array(self._location.state, space.fields.words, np.uint64)
-        self.visits.append(Visit(state, self._valuation.copy()))
+        self.visits.append(Visit(state, self._valuation.copy(), self._sources))
+        self._sources = []
 
         cells = run.cells
         if not self._is_renamed and not system.ignored:

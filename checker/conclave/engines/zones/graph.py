@@ -20,6 +20,7 @@ from conclave.engines.zones.kernels_locations import Edge, FoldedEdge
 from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
 from conclave.engines.zones.kernels_search import Zone
 from conclave.engines.zones.search import BATCH, Approximation, ZoneSearch, initial_locations, invariant_of
+from conclave.language.rules import RuleKind
 from conclave.semantics.transitions.expr import Expr
 
 _SAMPLED_ZONES = 500
@@ -91,7 +92,16 @@ class ZoneGraph:
         """Return a new search with the same approximation. The arguments are those of ``ZoneSearch``."""
         if self.search.approximation is Approximation.FEW_RACES and "region" not in options:
             options["region"] = self.region(self.is_expanded)
-        return ZoneSearch(self.space, labels, approximation=self.search.approximation, is_further=True, **options)
+        search = ZoneSearch(self.space, labels, approximation=self.search.approximation, is_further=True, **options)
+        search.inherit_races(self.search)
+        return search
+
+    def may_lack_races(self) -> BoolArray:
+        """Return the mask of the vertices that have a delivery, and take no races."""
+        if not self.search.omits_races:
+            return np.zeros_like(self.is_expanded)
+        deliveries = self.space.labels_of(lambda move: move.rule.kind is RuleKind.RECEIVE)
+        return self.enabling(deliveries) & ~self.search.takes_races(self.locations)
 
     def region(self, vertices: BoolArray) -> Int64Array:
         """Return the numbers of the vertices' locations. In a search that is not plain, these are representatives."""

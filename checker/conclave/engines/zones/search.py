@@ -53,7 +53,7 @@ class Approximation(Enum):
     FEW_RACES = auto()
     """Only the locations of earlier stages take races (``races.py``). That has only real runs, but perhaps not all.
 
-    A further search takes all races, but keeps strictly to its region.
+    A further search keeps strictly to its region.
     """
 
 
@@ -185,6 +185,18 @@ class ZoneSearch:
             if self.has_failed and self._is_further:
                 raise Undecided("a model error that no run has stops a search of the zones")
             yield self.fields.work
+
+    def takes_races(self, locations: Int64Array) -> BoolArray:
+        """Return for each location whether an earlier stage has reached it."""
+        return np.asarray(self._arrays["takes_races"][self.space.column(Location.number, locations)])
+
+    def inherit_races(self, base: ZoneSearch) -> None:
+        """Take only the races that another search takes. Without its renamings, the order differs, so take all."""
+        if base.fields.limits_races and base.fields.is_symmetric == self.fields.is_symmetric:
+            self.fields.limits_races = True
+            for name in ("turn", "pending_at", "takes_races"):
+                self._arrays[name] = base._arrays[name]
+                setattr(self.fields, name, getattr(base.fields, name))
 
     def admit_race(self) -> None:
         """Begin the next stage of a finished search with ``FEW_RACES``."""

@@ -36,7 +36,7 @@ RECORDED_ENGINE_SECONDS = 120.0
 
 def decide(request: Request, configuration: Configuration, is_recording: bool = False) -> tuple[Run, list[str]]:
     """Return the result, and remarks on how it came about. The options of ``request`` are for the explorer."""
-    request = request.with_question(wider=configuration.wider)
+    request = request.with_question(wider=configuration.wider).with_policy(races=configuration.races)
     decision = _Decision(request, configuration)
     refuted, decision.remarks = replay_listed(request, configuration)
     decision.verdicts.update(refuted)

@@ -13,7 +13,7 @@ from conclave.semantics.requests.widening import MAX_WIDER
 from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE
 
-ENGINE_KEYS = ("engine", "only", "options", "seconds", "decided_by", "limits", "replay", "wider")
+ENGINE_KEYS = ("engine", "only", "options", "seconds", "decided_by", "limits", "replay", "wider", "races")
 OPTIONS = ("runs", "steps", "seed", "depth", "no_lemmas", "try_proofs", "no_symmetry", "reduced_only")
 """The options of engines that a suite takes. The others write files, or have keys of their own."""
 
@@ -84,6 +84,17 @@ def _wider(entry: dict[str, Any], place: str) -> int:
     return wider
 
 
+def _races(entry: dict[str, Any], place: str) -> int:
+    races = entry["races"]
+    if type(races) is not int or races < 0:
+        raise UsageError(f"{place}: races = {races!r}; write a whole number of at least 0")
+    if counted := sorted(entry.keys() & {"bounds", "chances", "states"}):
+        raise UsageError(f"{place}: races does not work with {counted[0]}; give each a configuration of its own")
+    if entry.get("engine", EXPLORER) != EXPLORER:
+        raise UsageError(f"{place}: races needs the explorer; remove engine")
+    return races
+
+
 def _decided_by(entry: dict[str, Any], place: str) -> dict[str, str]:
     if entry.get("engine") != AUTO:
         raise UsageError(f'{place}: decided_by belongs to engine = "{AUTO}"; remove it, or write that engine')
@@ -103,6 +114,7 @@ _PARSERS: dict[str, Callable[[dict[str, Any], str], Any]] = {
     "options": _options,
     "seconds": _seconds,
     "wider": _wider,
+    "races": _races,
     "decided_by": _decided_by,
     "limits": _limits,
     "replay": lambda entry, place: get_names(entry, "replay", place),

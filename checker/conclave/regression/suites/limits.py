@@ -20,7 +20,8 @@ def assumptions_of(verdict: Verdict, model: Model, with_limits: bool = True) -> 
     if any(cutoff.kind is CutoffKind.OFFSETS for cutoff in (verdict.narrower or verdict).bounded_by):
         found.append(Assumption(AssumptionKind.OFFSETS, text="some of the clock offsets within the skew"))
     if with_limits:
-        found += [as_assumption(limit, model) for limit in verdict.limits if limit.kind is not LimitKind.TIMING]
+        stated = LimitKind.TIMING, LimitKind.RACES  # by the assumptions, and by the configuration
+        found += [as_assumption(limit, model) for limit in verdict.limits if limit.kind not in stated]
     return found
 
 

@@ -153,7 +153,7 @@ def _inputs(configuration: Configuration | None) -> Any:
     if configuration is None:
         return None
     goal = (configuration.chances or {}).get(UNTIL)
-    method = configuration.engine, configuration.only, configuration.options, configuration.wider
+    method = configuration.engine, configuration.only, configuration.options, configuration.wider, configuration.races
     return configuration.model, configuration.parameters, method, goal, bool(configuration.bounded)
 
 

@@ -98,6 +98,7 @@ def _entry_path(configuration: Configuration, options: SuiteOptions) -> Path | N
         configuration.seconds,
         bool(configuration.bounded),
         configuration.wider,
+        configuration.races,
         default_widening_seconds(),
         configuration.model,
         sorted(configuration.parameters.items()),

@@ -24,6 +24,7 @@ A suite is a TOML file::
     defaults = { n = "3" }                # parameters that were left to the model when a proof was recorded
     bounded = true                        # asks about the bounded model alone
     wider = 16                            # searches so many times the limits of a ◐
+    races = 3                             # settles for the runs with up to so many races
     require_proof = true                  # a ◐ is a difference
     properties = ["uniqueness"]           # the checked properties; dropping one is a difference
     skipped = ["no dead end"]             # those that the engine cannot decide; a further one is a difference
@@ -111,6 +112,7 @@ class Configuration:
     bounded: bool | None = None
     """Whether nothing looks beyond the horizon. Version 0.7.0 recorded false if a bound mattered."""
     wider: int = 1
+    races: int | None = None
     require_proof: bool = False
     only: tuple[str, ...] = ()
     options: dict[str, Any] = field(default_factory=dict)

@@ -102,6 +102,12 @@ class Policy:
     """The same for a search of zones. Suites and comparisons record no numbers of zones, so they allow it, too."""
     ends_at_goal: bool = False
     """Whether zones end each run at the goal of the only property. Only that verdict is then true of the model."""
+    races: int | None = None
+    """How many races the runs of a proof must cover; None for any number."""
+
+    def __post_init__(self) -> None:
+        if self.races is not None and (type(self.races) is not int or self.races < 0):
+            raise UsageError(f"--races takes a whole number of at least 0, not {self.races!r}")
 
 
 class PolicyFields(TypedDict, total=False):
@@ -111,6 +117,7 @@ class PolicyFields(TypedDict, total=False):
     may_drop_messages: bool
     zones_may_drop_messages: bool
     ends_at_goal: bool
+    races: int | None
 
 
 @dataclass(frozen=True)

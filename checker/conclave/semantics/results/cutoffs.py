@@ -20,6 +20,7 @@ class CutoffKind(Enum):
     """The length of a tick, where ticks are not exact."""
     OFFSETS = "clock offsets"
     """The offsets of wall clocks that are tried within the skew."""
+    RACES = "races"
     ENVIRONMENT = "environment"
     """A limit of the environment in which actors and programs run."""
 

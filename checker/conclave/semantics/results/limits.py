@@ -4,6 +4,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from enum import Enum
 
+from conclave.base.numerals import plural
+
 
 class LimitKind(Enum):
     """Why some runs are left out. The values are those of ``--json``."""
@@ -18,6 +20,8 @@ class LimitKind(Enum):
     MODEL_ERRORS = "model errors"
     DUPLICATES = "duplicates"
     """Runs that duplicate a message on a full link of a given capacity. That step is disabled, and no model error."""
+    RACES = "races"
+    """Runs with more races than the user has asked for."""
     TIMING = "timing"
     """Runs that break the conditions of the verdict's assumptions. It only shows these (``assumptions.py``)."""
 
@@ -56,6 +60,10 @@ ANY_SIZE = "of the sizes that were searched"
 WITHOUT_FULL_LINKS = Limit(LimitKind.CAPACITY, "runs without a full link or queue")
 WITHOUT_MODEL_ERRORS = Limit(LimitKind.MODEL_ERRORS, "runs without a model error")
 ROOM_FOR_DUPLICATES = Limit(LimitKind.DUPLICATES, "runs without a duplicate on a full link")
+
+
+def limit_of_races(races: int) -> Limit:
+    return Limit(LimitKind.RACES, f"runs with up to {plural(races, 'race')}")
 
 
 def chosen_among(limits: Iterable[Limit]) -> dict[str, int]:

@@ -9,6 +9,7 @@ from conclave.semantics.results.verdict import Stop, Verdict
 _REMEDIES = {
     CutoffKind.STALL: "give longest_stall=, or search further with --wider",
     CutoffKind.EARLY_TIMEOUTS: "give early_timeouts=",
+    CutoffKind.RACES: "give more --races",
     CutoffKind.OFFSETS: "--wider tries more offsets",
 }
 

@@ -31,6 +31,7 @@ class TrialKind(Enum):
     RUNS_WITH_STALL = "run", "in {} with a stall"
     RUNS_WITH_FAULT = "run", "in {} with a fault"
     RUNS_WITHOUT_FAULT = "run", "in {} without a fault"
+    RACES = "race", "with up to {}"
 
 
 class Trial(NamedTuple):
@@ -38,10 +39,13 @@ class Trial(NamedTuple):
 
     kind: TrialKind
     amount: int
+    bounds: str = ""
+    """The conditions of the bounds that have cut its runs short."""
 
     def __str__(self) -> str:
         noun, words = self.kind.value
-        return f"no violation {words.format(plural(self.amount, noun))}"
+        within = f" while {self.bounds}" if self.bounds else ""
+        return f"no violation {words.format(plural(self.amount, noun))}{within}"
 
 
 def describe_delays(model: Model) -> str:

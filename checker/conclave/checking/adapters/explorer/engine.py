@@ -110,6 +110,10 @@ class ExplorerEngine(Engine):
 
         if variant_of(request.model).folds_links:
             return check_folded(request)
+        if request.policy.races is not None:
+            from conclave.checking.adapters.explorer.zones.stages import StagedCheck
+
+            return check_with_zones(request, self._check_states, StagedCheck)
         return check_with_zones(request, self._check_states)
 
     def _check_states(self, request: Request) -> Run:

@@ -41,7 +41,7 @@ from conclave.engines.zones.audit import random_walk
 from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.folding import CAPACITY, can_fold
 from conclave.engines.zones.graph import ZoneGraph
-from conclave.engines.zones.search import ZoneSearch
+from conclave.engines.zones.search import Approximation, ZoneSearch
 from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.symmetry import Renamed, find_renamings, identity
 from conclave.engines.zones.undecided import Undecided, UnrealPath, UnsupportedTime
@@ -94,12 +94,14 @@ _ZONES_WORTH_A_SPREAD = 4 * MANY_ZONES
 """Dropping messages limits a proof to a spread of its counters, so it begins later than reductions that are free."""
 
 
-def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run]) -> Run:
+def check_with_zones(
+    request: Request, check_with_ticks: Callable[[Request], Run], kind: "type[ZoneCheck] | None" = None
+) -> Run:
     """Answer a request by zones, and pass what they leave undecided to ``check_with_ticks``."""
     method = time_method(request)
     try:
         with Background.of(request) as background:
-            check = _ZoneCheck(request, background)
+            check = (kind or ZoneCheck)(request, background)
             result = check.run()
     except Undecided as problem:
         if (stop := _final_stop(problem, method.fallback)) is not None:
@@ -133,7 +135,7 @@ def _as_tick_feature(problem: Undecided) -> TickFeature:
 
 
 def _completed_by_ticks(
-    request: Request, result: Run, check: "_ZoneCheck", check_with_ticks: Callable[[Request], Run]
+    request: Request, result: Run, check: "ZoneCheck", check_with_ticks: Callable[[Request], Run]
 ) -> Run:
     """Return the result of the zones, with the answers of ticks for the properties that it leaves undecided."""
     names = [*check.undecided, *_at_horizon_for_good(request, result)]
@@ -218,10 +220,11 @@ def _is_usable(link: IgnoredMessages, automaton: Automaton) -> bool:
     return link.obsolete is not None and not any(test.cell in times for test in link.obsolete)
 
 
-class _ZoneCheck:
+class ZoneCheck:
     """The exact search of zones with its reductions, and perhaps a search of hulls that takes turns with it."""
 
     is_folded = False
+    approximation = Approximation.NONE
 
     def __init__(self, request: Request, background: Background) -> None:
         self._request = request
@@ -278,7 +281,7 @@ class _ZoneCheck:
         request = self._request
         budget = request.tactics.budget
         automaton = self._automaton
-        asked = _ZoneCheck, request.selection.names
+        asked = ZoneCheck, request.selection.names
         may_rename = not request.options.get("no_symmetry") and not self._conditions.names_nodes
         is_promising = budget.has_many_zones and budget.symmetries.get(asked, True)
         wants_renamings = may_rename and is_promising and self._renamings is None
@@ -309,7 +312,7 @@ class _ZoneCheck:
             self._native = compile_native(system, optimized=False)
         memory = self._request.memory * 3 // 4  # the rest is for the graph
         self._space = ZoneSpace(automaton, self._native, memory, self._renamings or [identity(automaton)])
-        self._search = ZoneSearch(self._space)
+        self._search = ZoneSearch(self._space, approximation=self.approximation)
         self.exact = ZoneFindings(self._request, self._model, self._conditions, self._search)
         self.exact.verdicts |= violations
         self._hulls = None
@@ -508,7 +511,7 @@ class _ZoneCheck:
         )
 
 
-class _FoldedCheck(_ZoneCheck):
+class _FoldedCheck(ZoneCheck):
     """A check with folded links. It uses no reduction, since these ignore the marks of a folded link."""
 
     is_folded = True

@@ -18,6 +18,7 @@ from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.temporal import Conditions, UnluckyLoop, ZoneRuns
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.spurious import unless_spurious
+from conclave.checking.decision import has_run
 from conclave.checking.further.changing_leaders import lasting_recovery
 from conclave.checking.tick_features import ROUND_DURATIONS
 from conclave.checking.time_method import Fallback, time_method
@@ -35,6 +36,7 @@ from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty, is_checked_if_enabled
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.limits import limit_of_races
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import SKIPS_IGNORED, Extent, Method
 from conclave.semantics.results.verdict import (
@@ -137,9 +139,10 @@ class ZoneFindings:
 
     def decide(self, walks: Ahead[list[Visit]], background: Background) -> None:
         """Audit a complete search with the walks, and decide the remaining properties on its graph."""
-        runs = ZoneRuns(ZoneGraph(self.search), self._model, self._conditions)
-        self._prepare_figure(runs, background)
-        self._audit(walks)
+        runs = ZoneRuns(ZoneGraph(self.search), self._model, self._conditions, self._is_last)
+        if self._is_last:
+            self._prepare_figure(runs, background)
+            self._audit(walks)
         self.runs = runs
         builder = self.builder
         for name, early in self.verdicts.items():  # these were found while the search was under way
@@ -154,11 +157,22 @@ class ZoneFindings:
             self._record(prop, partial(self._state_verdict, runs, prop))
         for temporal, formula in request.selection.temporal:
             self._record(temporal, partial(runs.verdict, temporal, formula, builder))
-        for temporal, formula in lasting_recovery(request):
+        for temporal, formula in lasting_recovery(request) if self._is_last else ():
             with suppress(Undecided), self._limited():
                 if temporal.name in self.verdicts and self.verdicts[temporal.name].is_proof:
                     decide = partial(runs.verdict, temporal, formula, builder)
                     self.lasting_leader = unless_spurious(self._space.system, builder, temporal, decide)
+
+    @property
+    def _is_last(self) -> bool:
+        """Whether no stage with more races follows. The proofs of an earlier one never become verdicts."""
+        return not self.search.omits_races or self.search.races == self._request.policy.races
+
+    def keep_only_runs(self) -> None:
+        """Forget all that a larger graph may decide otherwise."""
+        self.verdicts = {name: verdict for name, verdict in self.verdicts.items() if has_run(verdict)}
+        self.undecided = []
+        self.runs = None
 
     def _prepare_figure(self, runs: ZoneRuns, background: Background) -> None:
         """Let another process find the failover time of a large graph."""
@@ -196,6 +210,8 @@ class ZoneFindings:
             remedy = "count the timers in a larger unit, or give more --seconds and --memory"
             if self._space.automaton.timing.has_durations:
                 remedy = f"resolution= searches them all, or {ROUND_DURATIONS}"
+            if self.search.omits_races:
+                remedy = "give more --races"
             reason = f"{problem}, and ticks have too many states; {remedy}"
             if time_method(self._request).fallback is Fallback.NONE_FOR_INSTANTS:
                 problem.position = problem.position or definition_of(prop.function)
@@ -230,6 +246,8 @@ class ZoneFindings:
         if self.runs is not None:
             reached = int(self.runs.at_horizon.sum())
             limits = system.horizon if reached or system.may_miss_horizon else ()
+            if self.search.omits_races:
+                limits = (*limits, limit_of_races(self.search.races))
             extent = replace(extent, method=Method.EXHAUSTIVE, limits=limits, states_at_horizon=reached or None)
         return VerdictBuilder(EXPLORER, self._model, extent, finds_shortest=False)
 

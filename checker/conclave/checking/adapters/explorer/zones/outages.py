@@ -76,7 +76,9 @@ class Outages:
         longest = search.fields.longest_outage
         if longest == _MAX_OUTAGE:
             raise Undecided(f"an outage lasts for more than {_MAX_OUTAGE} ticks", "count in a larger unit")
-        if excludes_ties and not variant_of(self._model).asks_only_untied and self.have_forced_ties(longest):
+        # A race that the graph lacks may avoid a tie.
+        may_force_ties = excludes_ties and not zones.search.omits_races
+        if may_force_ties and not variant_of(self._model).asks_only_untied and self.have_forced_ties(longest):
             if self._has_hulls:
                 raise Undecided("the hulls may have valuations that cannot avoid ties, although all runs can")
             return Failover(None, is_exact, has_forced_ties=True)

@@ -148,7 +148,8 @@ class UnluckyLoop(Undecided):
 class ZoneRuns:
     """Decides temporal properties on the graph of a complete search, or raises ``Undecided``."""
 
-    def __init__(self, zones: ZoneGraph, model: Model, conditions: Conditions) -> None:
+    def __init__(self, zones: ZoneGraph, model: Model, conditions: Conditions, wants_figure: bool = True) -> None:
+        self._wants_figure = wants_figure
         space = self._space = zones.space
         self.zones = zones
         self.model = model
@@ -156,11 +157,12 @@ class ZoneRuns:
         self.labels = Labels(space.system, self.graph.labels)
         self._horizon = Horizon(zones)
         self.at_horizon = self._horizon.reached
+        self._lacks_steps = self.at_horizon | zones.may_lack_races()
         self._conditions = conditions
         self._faults = self.labels.faults()
         self._ties = space.labels_of(lambda move: move.rule.is_clocked_tie)
         outages = self.outages = Outages(zones, model)
-        is_exact = not self.at_horizon.any() and not space.system.may_miss_horizon
+        is_exact = not self.at_horizon.any() and not space.system.may_miss_horizon and not zones.search.omits_races
         is_folded = space.automaton.is_folded
         self.figure = Ahead(_FAILOVER, lambda _: outages.upper_bound() if is_folded else outages.failover(is_exact))
 
@@ -271,7 +273,9 @@ class ZoneRuns:
         return verdict if verdict.vacuous else with_vacuity(self, prop, formula, verdict)
 
     @cached_property
-    def _failover(self) -> Failover:
+    def _failover(self) -> Failover | None:
+        if not self._wants_figure:
+            return None
         with activity(_FAILOVER):
             (figure,) = self.figure.results()
         if figure.excludes_ties:
@@ -319,7 +323,7 @@ class ZoneRuns:
         """Return a violating lasso from whose loop only a fault leads to the goal, or None."""
         for shape in filter(None, map(shape_of, conjuncts(formula))):
             is_bad = np.all([self._where(part) for part in (shape.hold, shape.lasting, *shape.recur)], axis=0)
-            hopeful = self.zones.locations[exists_until(self.graph, ~is_bad | self.at_horizon, labels=~self._faults)]
+            hopeful = self.zones.locations[exists_until(self.graph, ~is_bad | self._lacks_steps, labels=~self._faults)]
             zones = self._from_trigger(shape)
             query = LoopQuery(~self._ceasing(shape) & ~self._faults)
             if schedule := query.find(zones, ~np.isin(zones.locations, hopeful)):
@@ -391,7 +395,7 @@ class ZoneRuns:
         if (phases := self._space.automaton.phases) is not None:  # no run ends in the middle of a tick
             asked = asked & ~self.zones.values([phases.is_crossing])[0]
         labels = ~self._faults if avoids_faults(formula) else None
-        hopeful = self.zones.locations[exists_until(self.graph, ~is_open | self.at_horizon, labels=labels)]
+        hopeful = self.zones.locations[exists_until(self.graph, ~is_open | self._lacks_steps, labels=labels)]
         if schedule := self._schedule_to(self.zones, asked & ~np.isin(self.zones.locations, hopeful)):
             return schedule
 

@@ -1,0 +1,104 @@
+"""Searches the zones with at most k races, for k = 0, 1, 2 and so on (``engines/zones/races.py``).
+
+Each stage continues the last, and its graph decides the properties. A proof names its races as a limit, unless the
+stage has added no location. A counterexample is a run of the model.
+"""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from conclave.base.deadline import Cause
+from conclave.checking.adapters.explorer.zones.check import ZoneCheck
+from conclave.checking.asking.background import Background
+from conclave.checking.asking.findings import report_finding
+from conclave.checking.decision import decide, has_run
+from conclave.checking.evidence import Tried
+from conclave.engines.zones.search import Approximation
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.limits import describe_bounds
+from conclave.semantics.results.notes import NeverEnabledNote
+from conclave.semantics.results.verdict import Run, Stop
+from conclave.semantics.results.weaker import Trial, TrialKind
+
+_PAUSED = Stop(Cause.NOT_NEEDED, "the search has paused at a violation")
+
+
+class _NewRun(Exception):
+    """An invariant has got a verdict in the middle of a stage."""
+
+
+class StagedCheck(ZoneCheck):
+    """A check up to the races of the request's policy. If that has none, the stages go on until one is exact."""
+
+    approximation = Approximation.FEW_RACES
+
+    def __init__(self, request: Request, background: Background) -> None:
+        super().__init__(request.with_policy(may_use_hulls=False), background)
+        self._stage = 0
+        self._is_paused = False
+        self.trials: dict[str, Trial] = {}
+        """The last stage in which each property holds."""
+
+    def run(self) -> Run:
+        """Return the result of the last stage. An unknown says which stage it has passed."""
+        for result in self.stages():
+            for verdict in result.verdicts:
+                report_finding(self._request, verdict)
+        tried = [Tried(name, trial) for name, trial in self.trials.items()]
+        return decide(result, tried)
+
+    def stages(self) -> Iterator[Run]:
+        """Yield a result after each stage, and whenever an invariant fails within one."""
+        while True:
+            result = super().run()
+            self._note_trials(result)
+            yield _without_dead_rules(result) if self._search.omits_races else result
+            if self._is_paused:
+                continue
+            is_last = self._stage == self._request.policy.races or not self._search.omits_races
+            if is_last or not result.is_complete or result.interrupted or result.lacked_resources:
+                return
+            self._stage += 1
+            self.exact.keep_only_runs()
+
+    def _note_trials(self, result: Run) -> None:
+        """A single order of deliveries, or a vacuous proof, is too little evidence to mention."""
+        for verdict in result.verdicts:
+            if self._stage and verdict.is_proof and not verdict.vacuous:
+                self.trials[verdict.property] = Trial(TrialKind.RACES, self._stage, describe_bounds(verdict.limits))
+
+    def _explore(self) -> Stop | None:
+        self._is_paused = False
+        try:
+            return super()._explore()
+        except _NewRun:
+            self._is_paused = True
+            return _PAUSED
+
+    def _result(self, stop: Stop | None) -> Run:
+        """If the time ends while an early stage is being decided, its proofs do not answer the request."""
+        if stop is not None and self._search.omits_races and self._stage != self._request.policy.races:
+            self.exact.keep_only_runs()
+        return super()._result(stop)
+
+    def _slices(self) -> Iterator[None]:
+        """Advance to the end of the stage. After a new reduction, that repeats the earlier ones."""
+        search = self._search
+        known = self._count_runs()
+        while True:
+            for _ in super()._slices():
+                if self._count_runs() > known and not search.has_failed:
+                    raise _NewRun
+                yield
+            if search.has_failed or search.races == self._stage or not search.omits_races:
+                return
+            search.admit_race()
+
+    def _count_runs(self) -> int:
+        return sum(map(has_run, self.exact.verdicts.values()))
+
+
+def _without_dead_rules(result: Run) -> Run:
+    """A rule that is never enabled may only need more races."""
+    notes = tuple(note for note in result.notes if not isinstance(note, NeverEnabledNote))
+    return replace(result, rules=tuple(rule for rule in result.rules if rule.enabled), notes=notes)

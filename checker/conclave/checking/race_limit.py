@@ -1,0 +1,53 @@
+"""What a bound on races means for a check. All searches of zones keep to it, and each proof names it."""
+
+from collections.abc import Iterator
+
+from conclave.base.errors import UsageError
+from conclave.checking.evidence import Carries, Relation, StandIn
+from conclave.checking.time_method import Drift, time_method
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import AUTO, EXPLORER
+from conclave.semantics.results.limits import Limit, LimitKind, limit_of_races
+from conclave.semantics.results.verdict import Run
+
+
+def _omits_no_race(found: Run) -> bool:
+    kinds = {limit.kind for verdict in found.verdicts for limit in verdict.limits}
+    return found.is_complete and LimitKind.RACES not in kinds
+
+
+FEW_RACES = StandIn(
+    Relation.FEWER_RUNS, confirms=Carries.CTL | Carries.PROBABILITY | Carries.TIES, is_exact=_omits_no_race
+)
+"""Zones report a dead end or a trap only if no path leads from it to a race that they leave out."""
+
+
+def with_zones_for_races(request: Request, engine: str) -> Request:
+    """Return a request that prefers zones, if it bounds the races. Raise ``UsageError`` if it cannot have them."""
+    if request.policy.races is None or request.question.is_follow_up:
+        return request
+    if engine not in (AUTO, EXPLORER):
+        raise UsageError(f"--races does not work with --engine {engine}: use the default engine")
+    for option in ("checkpoint", "cluster"):
+        if request.options.get(option):
+            raise UsageError(f"--races does not work with --{option}: leave out one of them")
+    request = request.with_policy(prefers_zones=True)
+    method = time_method(request)
+    if method.is_by_zones or method.drift is Drift.BUDGET:
+        return request
+    if method.obstacles:
+        cause, way_round = method.obstacles[0]
+        raise UsageError(f"--races needs zones, but {cause}: {way_round}")
+    raise UsageError("--races needs a model of rules with durations: give its timeouts after=, or leave --races out")
+
+
+def without_needless_bound(request: Request, as_given: Run) -> Request:
+    """Return the request for the further questions. After an exact search, a ✓ needs them to be exact, too."""
+    is_needless = request.policy.races is not None and FEW_RACES.is_exact(as_given)
+    return request.with_policy(races=None) if is_needless else request
+
+
+def race_limits(request: Request) -> Iterator[Limit]:
+    """Yield the limit for all verdicts, since each may rest on a further question that has kept to it."""
+    if request.policy.races is not None:
+        yield limit_of_races(request.policy.races)
