@@ -28,7 +28,7 @@ from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of, has_uns
 from conclave.language.timeouts.parameters import SLOW_LINKS, START_WITHIN, start_window
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import has_instants
-from conclave.semantics.results.limits import Limit, describe_bounds
+from conclave.semantics.results.limits import Limit, LimitKind, describe_bounds
 
 
 class Method(Enum):
@@ -303,6 +303,8 @@ def setting_of(model: Model, method: Method) -> Setting:
 def describe_runs(extent: Extent) -> str:
     if extent.method is Method.RANDOM_RUNS:
         return f"random runs of up to {plural(extent.steps or 0, 'step')}"
+    if any(limit.kind is LimitKind.RACES for limit in extent.limits):
+        return "the interleavings with few races"
     return "all interleavings"
 
 
