@@ -19,6 +19,7 @@ Any step may search a *stand-in* for the model (``asking/ladder.py``). ``claims.
 claims, and ``decision.py`` which of these claims carry over.
 If clocks drift, ``drift/`` takes several copies of the model through steps 2 to 4.
 ``timed_cluster.py`` decides what a cluster does for a model with durations.
+``zone_checkpoint.py`` keeps the searches of zones that ``--checkpoint`` saves.
 ``settings/`` finds the safe durations of a model as a formula.
 ``cross_check.py`` holds engines against each other, and ``verify_certificate.py`` checks a stored proof.
 

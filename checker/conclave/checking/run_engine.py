@@ -37,6 +37,14 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     """
     _validate_options(request, name)
     request = _with_reductions(with_zones_for_races(request, name), name)
+    if not request.options.get("checkpoint"):
+        return _supervised(request, name)
+    from conclave.checking.zone_checkpoint import check_with_checkpoint
+
+    return check_with_checkpoint(request, name, partial(_supervised, name=name))
+
+
+def _supervised(request: Request, name: str) -> Run:
     with Supervisor.of(request).supervising() as supervisor:
         return keeping_findings(partial(_check, name=name, supervisor=supervisor), request, name)
 
@@ -114,6 +122,10 @@ def _validate_options(request: Request, name: str) -> None:
         else:
             hint = "there is no such option"
         raise UsageError(f"--{option.replace('_', '-')} does not work with --engine {name}: {hint}")
+
+    is_saved = request.options.get("checkpoint") or request.options.get("cluster") or request.options.get("disk")
+    if request.options.get("checkpoint_every") is not None and not is_saved:
+        raise UsageError("--checkpoint-every goes with --checkpoint DIR")
 
 
 def _with_reductions(request: Request, name: str) -> Request:

@@ -27,6 +27,9 @@ ROUND_DURATIONS = "round all times to multiples of a longer tick"
 ENGINES_WITH_DELAYS = (BOUNDED, INDUCTION, REACHABILITY)
 """The solver engines that take the automaton of zones, for state properties."""
 
+CHECKPOINT_OPTIONS = ("checkpoint", "checkpoint_every")
+"""``zone_checkpoint.py`` takes these from a request for zones. They stay only if the checkpoint has single states."""
+
 _MAX_LISTED_STARTS = 10_000
 """The formula with a delay step lists the initial states."""
 _OPTIONS_OF_ZONES = ("exhaustive", "no_symmetry")
@@ -48,7 +51,10 @@ def tick_features(request: Request, engine: str) -> Iterator[TickFeature]:
         return
     if request.model.parameters.get(RESOLUTION, AUTOMATIC) != AUTOMATIC and not request.policy.prefers_zones:
         yield TickFeature(f"{RESOLUTION}= asks for that", "leave it out")
-    yield from _for_solver(request, engine) if engine in ENGINES_WITH_DELAYS else _for_explorer(request)
+    features = [*(_for_solver(request, engine) if engine in ENGINES_WITH_DELAYS else _for_explorer(request))]
+    yield from features
+    if not features and request.options.get("checkpoint"):
+        yield TickFeature("the checkpoint has single states", "give --checkpoint a new directory to try zones")
 
 
 def _for_solver(request: Request, engine: str) -> Iterator[TickFeature]:
@@ -66,7 +72,7 @@ def _for_solver(request: Request, engine: str) -> Iterator[TickFeature]:
 def _for_explorer(request: Request) -> Iterator[TickFeature]:
     without_option = "leave it out" if has_instants(request.model) else f"leave it out, or {ROUND_DURATIONS}"
     for name, value in request.options.items():
-        if value and name not in _OPTIONS_OF_ZONES:
+        if value and name not in (*_OPTIONS_OF_ZONES, *CHECKPOINT_OPTIONS):
             yield TickFeature(f"--{name.replace('_', '-')} needs single states", without_option)
     yield from _of_model(request.model)
     for temporal, formula in request.selection.temporal:

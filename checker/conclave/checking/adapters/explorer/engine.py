@@ -308,8 +308,6 @@ def _persistence(request: Request) -> Persistence | OnCluster | None:
         return OnCluster(request.option(CLUSTER), checkpoint, OnCluster.every if every is None else every, source)
 
     if disk is None and checkpoint is None:
-        if every is not None:
-            raise UsageError("--checkpoint-every goes with --checkpoint DIR")
         return None
     if disk is not None and checkpoint is not None:
         raise UsageError("a checkpoint holds all files itself: give --checkpoint or --disk, not both")

@@ -33,6 +33,8 @@ _CHANGED = "of the model as it was: its source, or Conclave, has changed since"
 
 Identity = dict[str, Any]
 """Describes and identifies a search: see ``engines/search/checkpoint_upgrade.py``."""
+HAS_ZONES = "has_zones"
+"""The key that marks the identity of a check by zones."""
 
 
 def read_identity(directory: Path) -> Identity:
@@ -202,6 +204,8 @@ class Checkpoint:
         current = self._identity
         if stored.get("format") not in _READABLE_FORMATS:
             raise self._mismatch_error("of another version of Conclave")
+        if HAS_ZONES in stored and HAS_ZONES not in current:
+            raise self._mismatch_error(f"of a search of zones in {stored.get('title')}, not of single states")
         for key, prefix, separator in (("title", "of", " "), ("properties", "for the properties", ", ")):
             if sorted(stored.get(key, "").split(separator)) != sorted(current.get(key, "").split(separator)):
                 raise self._mismatch_error(f"{prefix} {stored.get(key)}, not {current.get(key)}")

@@ -19,6 +19,7 @@ DENSE_FROM = HUGE_PAGE // 2
 
 _NORESERVE = 0x4000 if sys.platform == "linux" else 0
 """``mmap.MAP_NORESERVE`` requires Python 3.13."""
+LAZY_MAPPING = mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS | _NORESERVE
 
 
 def reserve(length: int, dtype: DTypeLike, huge: bool = True, dense: bool = False) -> NDArray[Any]:
@@ -39,13 +40,12 @@ def reserve(length: int, dtype: DTypeLike, huge: bool = True, dense: bool = Fals
     mapped = size
     if size >= HUGE_PAGE:  # whole huge pages are aligned
         mapped = -(-size // HUGE_PAGE) * HUGE_PAGE
-    flags = mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS | _NORESERVE
     try:
         try:
-            memory = mmap.mmap(-1, mapped, flags=flags)
+            memory = mmap.mmap(-1, mapped, flags=LAZY_MAPPING)
         except OSError:
             gc.collect()  # a finished search that a traceback holds in a cycle keeps terabytes of address space
-            memory = mmap.mmap(-1, mapped, flags=flags)
+            memory = mmap.mmap(-1, mapped, flags=LAZY_MAPPING)
     except (OSError, ValueError, OverflowError) as error:
         raise MemoryError(f"no address space for {size} bytes") from error
 

@@ -9,6 +9,7 @@ In a long check, another process takes the random runs beside the search, and fi
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import partial
+from itertools import chain
 
 import numpy as np
 
@@ -21,6 +22,7 @@ from conclave.checking import budgets
 from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.findings import AUDITS, MANY_ZONES, ZoneFindings, in_scope
 from conclave.checking.adapters.explorer.zones.hulls import HullFindings, are_hulls_promising
+from conclave.checking.adapters.explorer.zones.resuming import SavedSearch
 from conclave.checking.adapters.explorer.zones.temporal import Conditions, ZoneRuns, compile_questions
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.log import logged_search
@@ -33,6 +35,7 @@ from conclave.checking.time_method import Fallback, time_method
 from conclave.checking.verdicts.goals import final_goal
 from conclave.checking.verdicts.states import inapplicable_properties, never_enabled_notes
 from conclave.checking.verdicts.trivial_models import mark_empty_uniqueness
+from conclave.checking.zone_checkpoint import active_checkpoint
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.search.symmetry.proof import SampledStates
@@ -42,6 +45,7 @@ from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.folding import CAPACITY, can_fold
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.search import Approximation, ZoneSearch
+from conclave.engines.zones.snapshots import ResumableSpace
 from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.symmetry import Renamed, find_renamings, identity
 from conclave.engines.zones.undecided import Undecided, UnrealPath, UnsupportedTime
@@ -106,6 +110,8 @@ def check_with_zones(
     except Undecided as problem:
         if (stop := _final_stop(problem, method.fallback)) is not None:
             return all_unknown(request, EXPLORER, stop)
+        if (checkpoint := active_checkpoint()) is not None:
+            checkpoint.leave_to_ticks(_as_tick_feature(problem))
         return with_tick_features(logged_search(EXPLORER, check_with_ticks, request), [_as_tick_feature(problem)])
     except GaveUp as problem:
         return all_unknown(request, EXPLORER, stop_with_remedy(problem.cause, problem))
@@ -250,6 +256,7 @@ class ZoneCheck:
         self._renamings: list[Renamed] | None = None
         self._ignored: list[IgnoredMessages] | None = None
         self._native: NativeSystem | None = None
+        self._saved: SavedSearch | None = None
         self._has_tried_capacities = False
         with interruptible(request.deadline):
             self._reduce()
@@ -261,16 +268,20 @@ class ZoneCheck:
         try:
             with interruptible(request.deadline):
                 stop = self._explore()
+                if self._saved is not None and stop is None:
+                    self._saved.save_if_large(self.exact, self._hulls)
         except FullLink as error:  # the caller asks again with longer links
             stop = self._fail(error.trace)
         except (GaveUp, KeyboardInterrupt) as problem:
             cause = request.deadline.cause_of(problem)
             if request.deadline.is_over:
                 cancel_alarm()
-            ending = "out of time" if cause is Cause.TIME else "interrupted"
+            ending = f"out of {cause.value}" if cause in (Cause.TIME, Cause.MEMORY) else "interrupted"
             stop = stop_with_remedy(cause, f"{ending} after {self._count}{self._most_varied()}", SMALLER)
         except MemoryError:
             stop = stop_with_remedy(Cause.MEMORY, f"out of memory after {self._count}{self._most_varied()}", SMALLER)
+        if self._saved is not None and stop is not None and stop.cause in (Cause.TIME, Cause.MEMORY, Cause.INTERRUPT):
+            self._saved.save_at_stop(stop.cause, self.exact, self._hulls)
         return self._result(stop)
 
     # The search.
@@ -311,12 +322,22 @@ class ZoneCheck:
             system = replace(automaton.system, ignored=tuple(self._ignored or ()))
             self._native = compile_native(system, optimized=False)
         memory = self._request.memory * 3 // 4  # the rest is for the graph
-        self._space = ZoneSpace(automaton, self._native, memory, self._renamings or [identity(automaton)])
+        self._saved = None  # an interrupt must not save a mixture of two searches
+        self._space, saved = self._new_space(self._native, memory)
         self._search = ZoneSearch(self._space, approximation=self.approximation)
         self.exact = ZoneFindings(self._request, self._model, self._conditions, self._search)
         self.exact.verdicts |= violations
         self._hulls = None
+        self._saved = saved
         self._start_walks()
+
+    def _new_space(self, native: NativeSystem, memory: int) -> tuple[ZoneSpace, SavedSearch | None]:
+        """Return a space, and its place in the checkpoint if the check has one."""
+        arguments = self._automaton, native, memory, self._renamings or [identity(self._automaton)]
+        if (checkpoint := active_checkpoint()) is None or self.approximation is not Approximation.NONE:
+            return ZoneSpace(*arguments), None
+        space = ResumableSpace(*arguments)
+        return space, SavedSearch(checkpoint, self._request, space, self._may_use_hulls)
 
     def _start_walks(self) -> None:
         """Prepare the random runs of the audit, and start them in another process if the search is large."""
@@ -329,6 +350,8 @@ class ZoneCheck:
         request = self._request
         exact = self.exact
         for _ in self._slices():
+            if self._saved is not None:
+                self._saved.save_if_due(exact, self._hulls)
             self._report_progress()
             self._walks.collect()
             if self._hulls is not None and self._hulls.are_enough():
@@ -364,7 +387,7 @@ class ZoneCheck:
 
     def _slices(self) -> Iterator[None]:
         """Advance the exact search to its end or a model error, and give the hulls their turns. Yield now and then."""
-        for _ in self._search.slices():
+        for _ in chain(self._resumed(), self._search.slices()):
             self.exact.find_violations()
             yield
             if self._search.has_failed or self._search.is_finished:
@@ -374,6 +397,15 @@ class ZoneCheck:
             while self._hulls is not None and self._hulls.are_behind():
                 self._hulls.advance(self._walks, self._background)
                 yield
+
+    def _resumed(self) -> Iterator[None]:
+        """Load the searches if the checkpoint has them, and yield in place of the slice after which they were saved."""
+        if self._saved is None or self._saved.resumed_at is None:
+            return
+        if self._saved.has_hulls:
+            self._hulls = HullFindings(self._request, self._model, self._conditions, self.exact)
+        self._saved.resume(self.exact, self._hulls, self._walks, self._background)
+        yield
 
     @property
     def _may_use_hulls(self) -> bool:
@@ -508,6 +540,7 @@ class ZoneCheck:
             bits=self._space.native.layout.bits,
             initial=len(self._space.native.initial),
             has_zones=True,
+            resumed=None if self._saved is None else self._saved.resumed_at,
         )
 
 

@@ -76,6 +76,8 @@ class ZoneFindings:
         self.lasting_leader: Verdict | None = None
         self.runs: ZoneRuns | None = None
         """The graph, once the search is complete and audited."""
+        self.violating: dict[str, int] = {}
+        """For each violated invariant, the location to which a run was sought last."""
         self._tested = 0
         self._unreached = np.empty(0, np.int64)
         """The violating locations that only another search of the same space has reached."""
@@ -96,7 +98,15 @@ class ZoneFindings:
         for k, prop in invariants.items():
             found = locations[is_reached & (violated >> k & 1 == 1)]
             if found.size:
+                self.violating[prop.name] = int(found[0])
                 self._record_violation(prop, int(found[0]))
+
+    def replay_violations(self, violating: dict[str, int]) -> None:
+        """Record the counterexamples that a resumed search had found before it was saved."""
+        self.violating |= violating
+        for prop in self._states:
+            if prop.name in violating and prop.name not in self.verdicts:
+                self._record_violation(prop, violating[prop.name])
 
     def _record_violation(self, prop: Property, location: int) -> None:
         confirm = partial(self._violation, prop, location)

@@ -1,0 +1,136 @@
+"""Saves an exact search of zones with its hulls between two slices, and resumes both.
+
+No verdict is saved. A resumed search replays its violations, and is audited and analyzed like any other.
+"""
+
+from typing import Any
+
+from conclave.base.deadline import Cause, OutOfMemory
+from conclave.base.numerals import plural
+from conclave.base.work import STORED_ZONE, ZONE_COMPARISON, spend
+from conclave.checking.adapters.explorer.zones.ahead import Ahead
+from conclave.checking.adapters.explorer.zones.findings import MANY_ZONES, ZoneFindings
+from conclave.checking.adapters.explorer.zones.hulls import HullFindings
+from conclave.checking.asking.background import Background
+from conclave.checking.zone_checkpoint import Snapshot, ZoneCheckpoint
+from conclave.engines.liveness.graph.csr import Int64Array
+from conclave.engines.zones.audit import Visit
+from conclave.engines.zones.snapshots import ResumableSpace, arrays_of, counters_of
+from conclave.semantics.requests.request import Request
+
+_NEARLY_FULL = 0.9
+"""A full heap has a half-expanded zone, and cannot be saved. So a search is saved at this share of its memory."""
+_EXACT = "exact"
+_HULLS = "hulls"
+
+
+class SavedSearch:
+    """The searches of one space in a checkpoint. The space must be new, and gets the saved records at once."""
+
+    def __init__(self, checkpoint: ZoneCheckpoint, request: Request, space: ResumableSpace, has_hulls: bool) -> None:
+        self._checkpoint = checkpoint
+        self._deadline = request.deadline
+        self._space = space
+        self._key = repr((space.digest, sorted(request.selection.names), request.tactics.max_states, has_hulls))
+        self._snapshot = self._restore_space()
+        self._was_nearly_full = False
+        self._is_restoring = bool(self._snapshot)
+        self.resumed_at: int | None = self._snapshot.get("zones")
+        """The number of zones that were loaded, if any."""
+
+    def _restore_space(self) -> Snapshot:
+        space = self._space
+        snapshot = self._checkpoint.claim(self._key)
+        if snapshot is None:
+            space.move_heap()
+            return {}
+        if snapshot["bytes"] > space.capacity:
+            self._checkpoint.note_stop(Cause.MEMORY, self._deadline)
+            raise OutOfMemory(f"out of memory for the {plural(snapshot['zones'], 'zone')} of the checkpoint")
+        if not space.move_heap(snapshot["address"]):
+            self._checkpoint.discard(self._key, "the checkpoint needs memory addresses that this process cannot get")
+            return {}
+        space.fields.set(**snapshot["space"])
+        self._checkpoint.load(snapshot, space.arrays())
+        return snapshot
+
+    @property
+    def has_hulls(self) -> bool:
+        """Whether the snapshot has a search of hulls."""
+        return _HULLS in self._snapshot
+
+    def resume(
+        self, exact: ZoneFindings, hulls: HullFindings | None, walks: Ahead[list[Visit]], background: Background
+    ) -> None:
+        """Bring new searches to the point at which they were saved."""
+        searches = _by_name(exact, hulls)
+        for name, found in searches.items():
+            fields = found.search.fields
+            fields.set(**self._snapshot[name]["counters"])
+            self._checkpoint.load(self._snapshot, _arrays(name, found))
+            # A budget of work must end at the same zone as in an unbroken search.
+            spend(ZONE_COMPARISON, fields.work)
+            spend(STORED_ZONE, fields.stored)
+        self._checkpoint.notes.append(f"resumed at {plural(self._snapshot['zones'], 'zone')}")
+
+        for name, found in searches.items():
+            found.verdicts |= exact.verdicts
+            found.replay_violations(self._snapshot[name]["violating"])
+        if hulls is not None:
+            self._resume_turns(hulls, self._snapshot[_HULLS], walks, background)
+        self._is_restoring = False
+
+    @staticmethod
+    def _resume_turns(
+        hulls: HullFindings, saved: dict[str, Any], walks: Ahead[list[Visit]], background: Background
+    ) -> None:
+        if hulls.search.is_finished:
+            hulls.advance(walks, background)
+        if saved["is_over"]:
+            hulls.is_over = True
+            hulls._exact_work_at_end = saved["exact_work_at_end"]
+
+    def save_if_due(self, exact: ZoneFindings, hulls: HullFindings | None) -> None:
+        """Save at the interval, and before the memory ends."""
+        is_nearly_full = self._space.memory > _NEARLY_FULL * self._space.capacity
+        if self._checkpoint.is_due or (is_nearly_full and not self._was_nearly_full):
+            self._save(exact, hulls)
+        self._was_nearly_full = is_nearly_full
+
+    def save_if_large(self, exact: ZoneFindings, hulls: HullFindings | None) -> None:
+        """Save a search that has ended, since the check may be cut short in a later one."""
+        if sum(found.search.fields.stored for found in _by_name(exact, hulls).values()) > MANY_ZONES:
+            self._save(exact, hulls)
+
+    def save_at_stop(self, cause: Cause, exact: ZoneFindings, hulls: HullFindings | None) -> None:
+        """Save a search that was cut short."""
+        if self._checkpoint.note_stop(cause, self._deadline):
+            self._save(exact, hulls)
+
+    def _save(self, exact: ZoneFindings, hulls: HullFindings | None) -> None:
+        space = self._space
+        if space.fields.obstacle or self._is_restoring or not exact.search.fields.work:
+            return
+        searches = _by_name(exact, hulls)
+        arrays = space.arrays()
+        snapshot: Snapshot = {
+            "address": space.address,
+            "bytes": space.memory,
+            "space": space.counters(),
+            "work": sum(found.search.fields.work for found in searches.values()),
+            "zones": max(found.search.fields.stored for found in searches.values()),
+        }
+        for name, found in searches.items():
+            snapshot[name] = {"counters": counters_of(found.search), "violating": dict(found.violating)}
+            arrays |= _arrays(name, found)
+        if hulls is not None:
+            snapshot[_HULLS] |= {"is_over": hulls.is_over, "exact_work_at_end": hulls._exact_work_at_end}
+        self._checkpoint.save(self._key, snapshot, arrays)
+
+
+def _by_name(exact: ZoneFindings, hulls: HullFindings | None) -> dict[str, ZoneFindings]:
+    return {_EXACT: exact} if hulls is None else {_EXACT: exact, _HULLS: hulls}
+
+
+def _arrays(name: str, found: ZoneFindings) -> dict[str, Int64Array]:
+    return {f"{name} {table}": array for table, array in arrays_of(found.search).items()}
