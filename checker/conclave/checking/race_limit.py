@@ -5,6 +5,9 @@ from collections.abc import Iterator
 from conclave.base.errors import UsageError
 from conclave.checking.evidence import Carries, Relation, StandIn
 from conclave.checking.time_method import Drift, time_method
+from conclave.language.model import Model
+from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.limits import Limit, LimitKind, limit_of_races
@@ -22,6 +25,11 @@ FEW_RACES = StandIn(
 """Zones report a dead end or a trap only if no path leads from it to a race that they leave out."""
 
 
+def can_stall(model: Model) -> bool:
+    """With a stall, even the runs without a race are often too many, so a bound on races gains little."""
+    return bool(timing_of(model).links and model.parameters[SLOW_LINKS])
+
+
 def with_zones_for_races(request: Request, engine: str) -> Request:
     """Return a request that prefers zones, if it bounds the races. Raise ``UsageError`` if it cannot have them."""
     if request.policy.races is None or request.question.is_follow_up:
@@ -31,6 +39,8 @@ def with_zones_for_races(request: Request, engine: str) -> Request:
     for option in ("checkpoint", "cluster"):
         if request.options.get(option):
             raise UsageError(f"--races does not work with --{option}: leave out one of them")
+    if can_stall(request.model):
+        raise UsageError(f"--races does not work with stalls: give {SLOW_LINKS}=0")
     request = request.with_policy(prefers_zones=True)
     method = time_method(request)
     if method.is_by_zones or method.drift is Drift.BUDGET:

@@ -5,9 +5,10 @@ It refutes. A stage without a violation only accompanies an *unknown*, since the
 
 from collections.abc import Iterator
 from contextlib import suppress
+from dataclasses import replace
 
 from conclave.base.deadline import GaveUp, interruptible
-from conclave.base.errors import ModelFault, ModelMistake
+from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking import budgets
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.findings import is_finding
@@ -16,17 +17,20 @@ from conclave.checking.asking.search import FoldedSearch
 from conclave.checking.claims import evidence_of
 from conclave.checking.decision import carried
 from conclave.checking.evidence import Tried
-from conclave.checking.race_limit import FEW_RACES
+from conclave.checking.race_limit import FEW_RACES, can_stall
 from conclave.checking.scopes.answers import Answers
 from conclave.checking.scopes.easier import SHORTER_STALLS
+from conclave.checking.scopes.sequence import EasierScope
 from conclave.checking.scopes.side_search import CheckScope, Need, Report, SideSearch, Situation
 from conclave.checking.time_method import time_method
+from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
-from conclave.semantics.results.weaker import Trial
+from conclave.semantics.results.weaker import Trial, TrialKind
 
 _NAME = "with few races"
+_WITHOUT_STALLS = EasierScope({SLOW_LINKS: 0})
 
 
 def _applies(request: Request) -> bool:
@@ -35,44 +39,72 @@ def _applies(request: Request) -> bool:
 
 def _need(situation: Situation) -> Need:
     """Take turns if the cores are busy: with a search of ticks, which scales well, or with shorter stalls."""
+    if SHORTER_STALLS.name in situation.reporting:  # all runs without a stall have been searched
+        return Need.NONE
     if situation.progress is None:
         return Need.NOW
     if situation.elapsed <= budgets.SECONDS_BEFORE_RACES:
-        return Need.SOON if situation.elapsed > budgets.SECONDS_ALONE else Need.NOT_YET
-    has_stalls = SHORTER_STALLS.name in {*situation.silent, *situation.reporting}
-    may_take_second_core = situation.cores > 1 and situation.progress.unit == "zone" and not has_stalls
-    has_core = may_take_second_core or situation.cores > budgets.CORES_FOR_ALL_SEARCHES
+        return Need.NOT_YET
+    is_alone = situation.progress.unit == "zone" and SHORTER_STALLS.name not in situation.silent
+    has_core = situation.cores > (1 if is_alone else budgets.CORES_FOR_ALL_SEARCHES)
     has_turn = (situation.elapsed - budgets.SECONDS_BEFORE_RACES) % budgets.RACE_PERIOD_SECONDS < 1
     return Need.NOW if has_core or has_turn else Need.NONE
 
 
 def _work(request: Request, check: CheckScope) -> Iterator[Report | Verdict]:
-    from conclave.checking.asking.serialization import to_bytes
     from conclave.engines.zones.undecided import Undecided
 
-    by_zones = request.with_policy(prefers_zones=True)
-    answers = Answers()
-    trials: dict[str, Trial] = {}
-
-    def report(line: str = "") -> Report:
-        kept = Answers(proofs=answers.proofs, tried=[Tried(name, trial) for name, trial in trials.items()])
-        return Report(line, set(), set(), to_bytes(kept), to_bytes(None), answers.refuted)
-
     # The user's question reports an invalid model, and may well get along with its own sizes and memory.
-    with suppress(ModelMistake, ModelFault, MemoryError, Undecided, GaveUp), interruptible(request.deadline):
-        for found in _stages(by_zones, trials):
-            for verdict in (carried(evidence_of(FEW_RACES, request, one)) for one in found.verdicts):
-                if verdict.property not in answers.runs and is_finding(request, verdict):
-                    answers.add_run(verdict)
-                    yield verdict
-                    if verdict.outcome is Outcome.VIOLATED:
-                        yield report(f"{_NAME}: {verdict.sign} {verdict.property} is violated")
-            yield report()
-            if FEW_RACES.is_exact(found) and not time_method(request).is_by_zones:
-                # Zones are within reach, though ticks may not be. A ✓ needs the further questions of a whole check.
-                verdicts = check(by_zones, FoldedSearch()).verdicts
-                answers.proofs = {one.property: one for one in verdicts if one.is_proof and not one.bounded_by}
-                yield report()
+    with (
+        suppress(UsageError, ModelMistake, ModelFault, MemoryError, Undecided, GaveUp),
+        interruptible(request.deadline),
+    ):
+        yield from _RaceSearch(request).work(check)
+
+
+class _RaceSearch:
+    """The stages for one check, with what they have found."""
+
+    def __init__(self, request: Request) -> None:
+        self._request = request
+        self._drops_stalls = can_stall(request.model)
+        model = _WITHOUT_STALLS.model(request.model) if self._drops_stalls else request.model
+        self._question = request.about(model).with_policy(prefers_zones=True)
+        self._answers = Answers()
+        self._trials: dict[str, Trial] = {}
+
+    def work(self, check: CheckScope) -> Iterator[Report | Verdict]:
+        for found in _stages(self._question, self._trials):
+            for verdict in found.verdicts:
+                yield from self._take(found, carried(evidence_of(FEW_RACES, self._question, verdict)))
+            yield self._report()
+        if FEW_RACES.is_exact(found) and not self._drops_stalls and not time_method(self._request).is_by_zones:
+            # Zones are within reach, though ticks may not be. A ✓ needs the further questions of a whole check.
+            verdicts = check(self._question, FoldedSearch()).verdicts
+            self._answers.proofs = {one.property: one for one in verdicts if one.is_proof and not one.bounded_by}
+            yield self._report()
+
+    def _take(self, found: Run, verdict: Verdict) -> Iterator[Report | Verdict]:
+        """Pass on a new run, once it is one of the user's model."""
+        answers = self._answers
+        if verdict.property in answers.runs or not is_finding(self._question, verdict):
+            return
+        if self._drops_stalls:
+            answers.add(self._request, _WITHOUT_STALLS, replace(found, verdicts=(verdict,)))
+        else:
+            answers.add_run(verdict)
+        if verdict.property in answers.runs:
+            yield answers.runs[verdict.property]
+            if verdict.outcome is Outcome.VIOLATED:
+                yield self._report(f"{_NAME}: {verdict.sign} {verdict.property} is violated")
+
+    def _report(self, line: str = "") -> Report:
+        from conclave.checking.asking.serialization import to_bytes
+
+        kind = TrialKind.RACES_WITHOUT_STALL if self._drops_stalls else TrialKind.RACES
+        tried = [Tried(name, trial._replace(kind=kind)) for name, trial in self._trials.items()]
+        kept = Answers(proofs=self._answers.proofs, tried=tried)
+        return Report(line, set(), set(), to_bytes(kept), to_bytes(None), self._answers.refuted)
 
 
 def _stages(request: Request, trials: dict[str, Trial]) -> Iterator[Run]:

@@ -50,19 +50,21 @@ def mark_if_trivial(exploration: Exploration, result: Run) -> Run:
 
 
 def mark_empty_uniqueness(
-    result: Run, properties: Sequence[Property], holds_nowhere: Callable[[_Condition], bool]
+    result: Run, properties: Sequence[Property], holds_nowhere: Callable[[_Condition], bool], warns: bool = True
 ) -> Run:
+    """Mark uniqueness as vacuous if nothing puts it to the test. Only a search of all runs ``warns`` of the model."""
     model = result.model
     if not has_leaders(model) or not may_be_trivial(model):
         return result
     is_asked = any(prop.function is election.uniqueness for prop in properties)
     has_terms = type(model).term_of is not Election.term_of and model.n > 1
 
-    reason = _without_leaders(result, holds_nowhere)
+    reason = _without_leaders(result, holds_nowhere, warns)
     if not reason and is_asked and has_terms and holds_nowhere(election.has_equal_terms):
         reason = _NO_EQUAL_TERMS
         remedy = "return a term that rivals share, or delete term_of to allow only one leader at a time"
-        warn(model, ModelWarning(EMPTY_MODEL, reason, remedy, class_position(type(model))))
+        if warns:
+            warn(model, ModelWarning(EMPTY_MODEL, reason, remedy, class_position(type(model))))
     verdicts = (
         replace(verdict, vacuous=reason, is_leaderless=reason != _NO_EQUAL_TERMS)
         if reason and is_asked and verdict.property == "uniqueness" and verdict.outcome is Outcome.HOLDS
@@ -72,7 +74,7 @@ def mark_empty_uniqueness(
     return replace(result, verdicts=tuple(verdicts))
 
 
-def _without_leaders(result: Run, holds_nowhere: Callable[[_Condition], bool]) -> str:
+def _without_leaders(result: Run, holds_nowhere: Callable[[_Condition], bool], warns: bool) -> str:
     """Warn, and return the reason, if no node ever leads."""
     model = result.model
     advice = Advisor.of(model).leaderless_advice()
@@ -80,10 +82,10 @@ def _without_leaders(result: Run, holds_nowhere: Callable[[_Condition], bool]) -
         return ""
 
     has_steps = result.figures is not None and (result.figures.states > 1 or result.figures.has_zones)
-    if has_steps and any(map(ends_at_last_tick, result.verdicts)):
+    if warns and has_steps and any(map(ends_at_last_tick, result.verdicts)):
         remedy = f"if an election takes longer, give a larger last_tick; otherwise, {advice.remedy}"
         warn(model, ModelWarning(EMPTY_MODEL, "no node leads before the last tick", remedy, advice.position))
-    elif has_steps:
+    elif warns and has_steps:
         warn(model, ModelWarning(EMPTY_MODEL, _NOBODY_LEADS, advice.remedy, advice.position))
 
     return "; ".join(filter(None, (_NOBODY_LEADS, Advisor.of(model).leaderless_cause())))

@@ -32,6 +32,7 @@ class TrialKind(Enum):
     RUNS_WITH_FAULT = "run", "in {} with a fault"
     RUNS_WITHOUT_FAULT = "run", "in {} without a fault"
     RACES = "race", "with up to {}"
+    RACES_WITHOUT_STALL = "race", "with up to {} and no stall"
 
 
 class Trial(NamedTuple):

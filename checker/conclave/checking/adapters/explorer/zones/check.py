@@ -521,7 +521,9 @@ class ZoneCheck:
             starvation=None if NO_STARVED_TIMEOUT in asked else verdicts.get(NO_STARVED_TIMEOUT.name),
         )
         runs = found.runs
-        return result if runs is None else mark_empty_uniqueness(result, chosen.states, runs.unreached.__contains__)
+        if runs is None:
+            return result
+        return mark_empty_uniqueness(result, chosen.states, runs.unreached.__contains__, not found.search.omits_races)
 
     def _statistics(self, found: ZoneFindings, is_complete: bool) -> Statistics:
         fields = found.search.fields

@@ -4,16 +4,17 @@ Each counterexample is replayed. A complete search is audited with random walks 
 model error withdraws all proofs.
 """
 
-from collections.abc import Callable
-from contextlib import AbstractContextManager, nullcontext, suppress
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from dataclasses import replace
 from functools import partial
 
 import numpy as np
 
-from conclave.base.deadline import Cause
+from conclave.base.deadline import Cause, OutOfTime, deadline_scope
 from conclave.base.stopwatch import AUDIT, activity
 from conclave.base.thresholds import threshold
+from conclave.base.work import Allowance, spending
 from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.temporal import Conditions, UnluckyLoop, ZoneRuns
 from conclave.checking.asking.background import Background
@@ -23,6 +24,7 @@ from conclave.checking.further.changing_leaders import lasting_recovery
 from conclave.checking.tick_features import ROUND_DURATIONS
 from conclave.checking.time_method import Fallback, time_method
 from conclave.engines.liveness.graph.csr import BoolArray
+from conclave.engines.search.search import NoConcreteRun
 from conclave.engines.zones.audit import Visit, audit_zones
 from conclave.engines.zones.automaton import Kind
 from conclave.engines.zones.following import run_of
@@ -32,6 +34,7 @@ from conclave.engines.zones.schedule import schedule_to, stay_in
 from conclave.engines.zones.search import Approximation, ZoneSearch, initial_locations
 from conclave.engines.zones.undecided import Undecided, UnrealPath
 from conclave.language.diagnostics.source_positions import definition_of
+from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty, is_checked_if_enabled
 from conclave.semantics.requests.request import Request
@@ -46,6 +49,7 @@ from conclave.semantics.results.verdict import (
     Verdict,
     VerdictBuilder,
 )
+from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 from conclave.semantics.traces.trace import Trace
 from conclave.specs.election import recovery
@@ -107,6 +111,21 @@ class ZoneFindings:
         for prop in self._states:
             if prop.name in violating and prop.name not in self.verdicts:
                 self._record_violation(prop, violating[prop.name])
+
+    def find_lassos(self) -> None:
+        """Record the counterexamples to LTL formulas in the graph of an unfinished search."""
+        temporal = self._request.selection.temporal
+        asked = [
+            (prop, formula) for prop, formula in temporal if prop.name not in self.verdicts and not is_ctl(formula)
+        ]
+        if not asked:
+            return
+        runs = ZoneRuns(ZoneGraph(self.search), self._model, self._conditions, wants_figure=False)
+        for prop, formula in asked:
+            with suppress(Undecided), self._within(Allowance(self.search.seconds, "the search for lassos")):
+                verdict = self._unless_unreal(prop, partial(runs.verdict, prop, formula, self.builder))
+                if has_run(verdict):
+                    self.verdicts[prop.name] = verdict
 
     def _record_violation(self, prop: Property, location: int) -> None:
         confirm = partial(self._violation, prop, location)
@@ -194,6 +213,21 @@ class ZoneFindings:
     def _limited(self) -> AbstractContextManager[None]:
         """Return the context in which one question is put to the graph."""
         return nullcontext()
+
+    @contextmanager
+    def _within(self, allowance: Allowance) -> Iterator[None]:
+        """Raise ``Undecided`` if a question spends the allowance, or meets a path that is no run."""
+        try:
+            with spending(allowance) as deadline, deadline_scope(deadline):
+                yield
+        except (NoConcreteRun, ReplayError):
+            raise Undecided("a path of the zones is no run") from None
+        except OutOfTime:
+            if not allowance.is_spent():
+                raise
+            raise Undecided("the question has spent its work") from None
+        finally:
+            self.search.abandon()
 
     def _audit(self, walks: Ahead[list[Visit]]) -> None:
         with activity(AUDIT):

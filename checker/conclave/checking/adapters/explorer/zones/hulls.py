@@ -26,13 +26,12 @@ true of its scope, and an *unknown*, which the copy without bounds takes over. S
 """
 
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import AbstractContextManager, suppress
 from dataclasses import replace
 from functools import cached_property
 
-from conclave.base.deadline import OutOfTime, deadline_scope
 from conclave.base.thresholds import threshold
-from conclave.base.work import Allowance, spending
+from conclave.base.work import Allowance
 from conclave.checking import budgets
 from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.findings import ZoneFindings, in_scope
@@ -150,22 +149,10 @@ class HullFindings(ZoneFindings):
         """Keep the work in this process, where its budget counts it."""
         runs.outages.real_graphs = lambda: (real.zones for real in self._real_runs())
 
-    @contextmanager
-    def _limited(self) -> Iterator[None]:
-        """Raise ``Undecided`` if a question takes much more work than the search, or meets a path that is no run."""
+    def _limited(self) -> AbstractContextManager[None]:
+        """Give a question not much more work than the search."""
         work = budgets.HULL_QUESTION_WORK + budgets.HULL_QUESTION_FACTOR * self.search.seconds
-        allowance = Allowance(work, "a proof by hulls")
-        try:
-            with spending(allowance) as deadline, deadline_scope(deadline):
-                yield
-        except (NoConcreteRun, ReplayError):
-            raise Undecided("a path of the hulls is no run") from None
-        except OutOfTime:
-            if not allowance.is_spent():
-                raise
-            raise Undecided("the hulls have spent their work") from None
-        finally:
-            self.search.abandon()
+        return self._within(Allowance(work, "a proof by hulls"))
 
     # Real runs.
 

@@ -8,7 +8,9 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from conclave.base.deadline import Cause
+from conclave.base.thresholds import threshold
 from conclave.checking.adapters.explorer.zones.check import ZoneCheck
+from conclave.checking.adapters.explorer.zones.findings import MANY_ZONES
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.findings import report_finding
 from conclave.checking.decision import decide, has_run
@@ -20,11 +22,13 @@ from conclave.semantics.results.notes import NeverEnabledNote
 from conclave.semantics.results.verdict import Run, Stop
 from conclave.semantics.results.weaker import Trial, TrialKind
 
+_GROWTH = 6
+"""Most stages end before they have so many times the zones of the last."""
 _PAUSED = Stop(Cause.NOT_NEEDED, "the search has paused at a violation")
 
 
 class _NewRun(Exception):
-    """An invariant has got a verdict in the middle of a stage."""
+    """A run has decided a property in the middle of a stage."""
 
 
 class StagedCheck(ZoneCheck):
@@ -35,6 +39,7 @@ class StagedCheck(ZoneCheck):
     def __init__(self, request: Request, background: Background) -> None:
         super().__init__(request.with_policy(may_use_hulls=False), background)
         self._stage = 0
+        self._tested_zones = 0
         self._is_paused = False
         self.trials: dict[str, Trial] = {}
         """The last stage in which each property holds."""
@@ -48,7 +53,7 @@ class StagedCheck(ZoneCheck):
         return decide(result, tried)
 
     def stages(self) -> Iterator[Run]:
-        """Yield a result after each stage, and whenever an invariant fails within one."""
+        """Yield a result after each stage, and whenever a property fails within one."""
         while True:
             result = super().run()
             self._note_trials(result)
@@ -87,12 +92,23 @@ class StagedCheck(ZoneCheck):
         known = self._count_runs()
         while True:
             for _ in super()._slices():
+                self._look_for_lassos()
                 if self._count_runs() > known and not search.has_failed:
                     raise _NewRun
                 yield
             if search.has_failed or search.races == self._stage or not search.omits_races:
                 return
             search.admit_race()
+
+    def _look_for_lassos(self) -> None:
+        """Test the graph of a stage that is far larger than the last, since it may never end."""
+        search = self._search
+        stored = search.fields.stored
+        if search.is_finished:
+            self._tested_zones = stored
+        elif stored > max(_GROWTH * self._tested_zones, threshold(2 * MANY_ZONES, low=0)) and not search.has_failed:
+            self._tested_zones = stored
+            self.exact.find_lassos()
 
     def _count_runs(self) -> int:
         return sum(map(has_run, self.exact.verdicts.values()))

@@ -157,7 +157,7 @@ class ZoneRuns:
         self.labels = Labels(space.system, self.graph.labels)
         self._horizon = Horizon(zones)
         self.at_horizon = self._horizon.reached
-        self._lacks_steps = self.at_horizon | zones.may_lack_races()
+        self._lacks_steps = self.at_horizon | zones.may_lack_races() | ~zones.is_expanded
         self._conditions = conditions
         self._faults = self.labels.faults()
         self._ties = space.labels_of(lambda move: move.rule.is_clocked_tie)

@@ -1,0 +1,112 @@
+"""A bound on races hides only runs with more of them, and no verdict conceals that."""
+
+import pytest
+
+from conclave import Election, Map, Network, Param, Range, Var, check, invariant, reachable, receive, timeout, when
+from conclave.base.thresholds import LOW_THRESHOLDS
+from conclave.checking.adapters.explorer.zones import stages
+from conclave.checking.adapters.explorer.zones.stages import StagedCheck
+from conclave.checking.asking.background import Background
+from conclave.semantics.requests.request import Request
+from tests.witnesses.marks import marks
+
+pytestmark = pytest.mark.soundness
+
+
+class Broadcast(Election):
+    """Node 0 sends to all others at time 100, and looks at the result after ``patience``."""
+
+    n = Param(4)
+    latency = Param(10)
+    patience = Param(100)
+    stage = Var(Range(3))
+    has_heard = Map(Election.Node, bool)
+    overtakers = Var(Range(4))
+    is_missed = Var(bool)
+    net = Network(Election.Node, carries=bool)
+
+    @timeout(by=None, after=100)
+    def announce(self):
+        when(self.stage == 0)
+        self.stage = 1
+        self.has_heard[0] = True
+        for j in self.Node:
+            if j != 0:
+                self.net.send(0, j, True)
+
+    @receive(net)
+    def hear(self, i, sender, message):
+        if any(j < i and not self.has_heard[j] for j in self.Node):
+            self.overtakers += 1
+        self.has_heard[i] = True
+
+    @timeout(by=None, after=patience)
+    def look(self):
+        when(self.stage == 1)
+        self.stage = 2
+        self.is_missed = not all(self.has_heard[j] for j in self.Node)
+
+    def is_leader(self, i):
+        return i == 0 and self.stage == 2 and self.overtakers < 2
+
+    @invariant
+    def orderly(self):
+        return self.overtakers < 2
+
+    @invariant
+    def timely(self):
+        return not self.is_missed
+
+    @reachable
+    def overtaken(self):
+        return self.overtakers > 0
+
+
+class Retries(Broadcast):
+    """Repeats the broadcast until a message overtakes another."""
+
+    @timeout(by=None, after=100)
+    def retry(self):
+        when(self.stage == 2 and self.overtakers == 0)
+        self.stage = 0
+        for j in self.Node:
+            self.has_heard[j] = False
+
+    def is_leader(self, i):
+        return i == 0 and self.overtakers > 0
+
+    def leader_of(self, i):
+        return 0 if self.overtakers > 0 else None
+
+
+def test_each_overtaking_message_is_a_race() -> None:
+    found = [marks(Broadcast, "orderly", "termination", "overtaken", slow_links=0, races=k) for k in range(3)]
+    assert found == ["◐◐?", "◐◐✓", "✗✗✓"]
+
+
+def test_a_timeout_before_a_delivery_is_a_race() -> None:
+    assert [marks(Broadcast, "timely", n=2, patience=5, slow_links=0, races=k) for k in (0, 1)] == ["◐", "✗"]
+
+
+def test_a_timeout_during_a_stall_is_none() -> None:
+    """The real runs beside hulls have stalls."""
+    request = Request(Broadcast(n=2), properties=["timely"], threads=1, races=0)
+    assert "timely" in StagedCheck(request, Background()).run().violated
+
+
+def test_an_unfinished_stage_shows_its_lassos(monkeypatch) -> None:
+    monkeypatch.setenv(LOW_THRESHOLDS, "1")
+    monkeypatch.setattr(stages, "_GROWTH", 1)
+    request = Request(Broadcast(crashes=1, slow_links=0), properties=["termination"], threads=1, races=0)
+    first = next(StagedCheck(request, Background()).stages())
+    assert "termination" in first.violated and not first.is_complete
+
+
+def test_only_a_stage_that_adds_nothing_is_exact() -> None:
+    bounded, exact = (check(Broadcast, n=3, slow_links=0, races=k, threads=1).verdict("recovery") for k in (1, 2))
+    assert [cutoff.text for cutoff in bounded.bounded_by] == ["with up to 1 race"]
+    assert (str(bounded.failover), str(exact.failover), exact.bounded_by) == ("at least 200", "200", ())
+
+
+def test_a_loop_that_a_race_leaves_is_no_dead_end() -> None:
+    assert marks(Retries, "no dead end", n=3, slow_links=0, races=0) in "◐?"
