@@ -79,6 +79,17 @@ class Retries(Broadcast):
         return 0 if self.overtakers > 0 else None
 
 
+class Counts(Broadcast):
+    """Has a long run after its election."""
+
+    rounds = Var(Range(500))
+
+    @timeout(by=None, after=100)
+    def count(self):
+        when(self.stage == 2 and self.alive[0] and self.rounds < 499)
+        self.rounds += 1
+
+
 def test_each_overtaking_message_is_a_race() -> None:
     found = [marks(Broadcast, "orderly", "termination", "overtaken", slow_links=0, races=k) for k in range(3)]
     assert found == ["◐◐?", "◐◐✓", "✗✗✓"]
@@ -97,7 +108,7 @@ def test_a_timeout_during_a_stall_is_none() -> None:
 def test_an_unfinished_stage_shows_its_lassos(monkeypatch) -> None:
     monkeypatch.setenv(LOW_THRESHOLDS, "1")
     monkeypatch.setattr(stages, "_GROWTH", 1)
-    request = Request(Broadcast(crashes=1, slow_links=0), properties=["termination"], threads=1, races=0)
+    request = Request(Counts(crashes=1, slow_links=0), properties=["termination"], threads=1, races=0)
     first = next(StagedCheck(request, Background()).stages())
     assert "termination" in first.violated and not first.is_complete
 
@@ -109,4 +120,4 @@ def test_only_a_stage_that_adds_nothing_is_exact() -> None:
 
 
 def test_a_loop_that_a_race_leaves_is_no_dead_end() -> None:
-    assert marks(Retries, "no dead end", n=3, slow_links=0, races=0) in "◐?"
+    assert marks(Retries, "no dead end", n=3, slow_links=0, races=0) == marks(Retries, "no dead end", n=3, slow_links=0) == "✓"

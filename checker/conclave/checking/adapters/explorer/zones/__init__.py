@@ -4,6 +4,6 @@ Start with ``check.py``, which runs the search. ``findings.py`` decides the prop
 those of runs, with the tests of ``horizon.py``. ``outages.py`` finds the time without a leader.
 ``hulls.py`` does the same with an over-approximation, and says why its proofs are sound.
 ``resuming.py`` saves both searches in a checkpoint.
-``stages.py`` does it with the runs that have few races.
+``stages.py`` searches only the runs that have few races.
 ``ahead.py`` lets a second core help. ``checking/questions.py`` says when zones are used.
 """
