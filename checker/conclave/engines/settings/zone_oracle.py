@@ -40,7 +40,8 @@ from conclave.engines.settings.polytope import Face, Point, Polytope, dot, reduc
 from conclave.engines.zones.automaton import Kind as MoveKind
 from conclave.engines.zones.automaton import Move
 from conclave.engines.zones.kernels_matrix import MAX_CLOCKS, Location
-from conclave.engines.zones.kernels_search import JOINS_BEFORE_WIDENING, LEVELS
+from conclave.engines.zones.kernels_passed import JOINS_BEFORE_WIDENING
+from conclave.engines.zones.kernels_search import LEVELS
 from conclave.engines.zones.search import initial_locations, level_costs
 from conclave.engines.zones.space import ZoneSpace
 from conclave.semantics.native.kernels.fields import Struct

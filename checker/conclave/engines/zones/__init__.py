@@ -29,8 +29,10 @@ The files:
 
 * The automaton: ``clocks.py`` says which clocks a location has, and ``automaton.py`` gives each step its guard.
   ``symmetry.py`` proves which nodes are interchangeable, and ``space.py`` makes machine code of it all.
-* The search: ``kernels_search.py`` has the passed and waiting lists, ``kernels_locations.py`` makes locations and
-  edges, and ``kernels_matrix.py`` has the operations on DBMs. ``kernels_backward.py`` searches backward.
+* The search: ``kernels_search.py`` has the waiting list and the rounds, which ``threads.py`` shares out.
+  ``kernels_passed.py`` has the passed lists, and ``kernels_locations.py`` makes locations and edges.
+  ``kernels_matrix.py`` has the operations on DBMs, and ``kernels_packing.py`` their stored form.
+  ``kernels_backward.py`` searches backward.
   ``snapshots.py`` lists what a checkpoint saves, so a table or counter that a search changes belongs there, too.
 * ``Timer`` and ``Instant``: ``comparisons.py`` finds what a model asks of them, and ``phases.py`` makes clocks of that.
   Any other use raises an exception of ``undecided.py``, at the line that ``places.py`` finds.

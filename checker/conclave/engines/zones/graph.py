@@ -18,7 +18,7 @@ from conclave.engines.liveness.graph.scc import find_sccs
 from conclave.engines.search.memory.allocation import reserve
 from conclave.engines.zones.kernels_locations import Edge, FoldedEdge
 from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
-from conclave.engines.zones.kernels_search import Zone
+from conclave.engines.zones.kernels_passed import Zone
 from conclave.engines.zones.search import BATCH, Approximation, ZoneSearch, initial_locations, invariant_of
 from conclave.language.rules import RuleKind
 from conclave.semantics.transitions.expr import Expr
@@ -73,7 +73,7 @@ class ZoneGraph:
         """Return an upper bound on the valuations of those clocks of a zone that have deadlines."""
         invariant = invariant_of(self.space, int(self.locations[vertex]))
         size = invariant.size
-        dbm = self.space.array(self.zones[vertex] + Zone.bytes, size**2, np.int32).reshape(size, size).astype(np.int64)
+        dbm = self.space.dbm_of(self.zones[vertex]).astype(np.int64)
         differences = dbm + dbm.T + 1
         bounded = (clock for clock in range(1, size) if invariant[clock] != UNBOUNDED)
         return prod(float(differences[clock, :clock].min()) for clock in bounded)

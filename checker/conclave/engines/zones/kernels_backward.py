@@ -4,18 +4,58 @@ If a leader is owed in these locations, clock 1 is that of the outage, and a run
 is at most ``outage_limit``. The caller repeats ``add_ways_out`` until it adds no zone, and asks ``is_in_union``.
 
 The zones are kept in the chains ``ZoneSet.newest``, with plain inclusion as subsumption. The passed and waiting lists
-stay empty. ``kernels_matrix.py`` has the notation.
+stay empty, and the DBMs are not packed. ``kernels_matrix.py`` has the notation.
 """
 
 from __future__ import annotations
 
-from conclave.engines.zones.kernels_locations import Edge, apply_guard, scratch_dbm, step_back
-from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location, assign_clocks, constrain, copy_dbm, is_included
-from conclave.engines.zones.kernels_search import Zone, ZoneSet, dbm_of, first_zone_in, new_zone
-from conclave.semantics.native.kernels.kernel_language import Bytes, Ints, Longs, export, kernel
+from conclave.engines.zones.kernels_locations import Edge, allocate, apply_guard, scratch_dbm, step_back
+from conclave.engines.zones.kernels_matrix import (
+    UNBOUNDED,
+    Location,
+    assign_clocks,
+    constrain,
+    copy_dbm,
+    intersect,
+    is_included,
+)
+from conclave.engines.zones.kernels_passed import Zone, ZoneSet
+from conclave.semantics.native.kernels.kernel_language import Bytes, Ints, Longs, export, inline, kernel
 
 MAX_WORK_BACKWARD = 100_000_000
 """About a second. Timers that drift apart give each location ever more ways out."""
+
+
+@inline
+def dbm_of(zone: int) -> Ints:
+    """Return the DBM of the zone at an address."""
+    return Ints(zone + Zone.bytes)
+
+
+@inline
+def new_zone(zones: ZoneSet, location: Location, dbm: Ints) -> int:
+    """Allocate a zone with a copy of the DBM, and return its address."""
+    zone = Zone(allocate(zones.space, Zone.bytes + 4 * location.clocks * location.clocks))
+    copy_dbm(dbm, dbm_of(int(zone)), location.clocks)
+    zone.location = location
+    zone.older = zones.newest[location.number]
+    zones.newest[location.number] = int(zone)
+    zones.stored += 1
+    return int(zone)
+
+
+@kernel
+def oldest_way_out(zones: ZoneSet, location: Location, wanted: Ints) -> int:
+    """Return the oldest zone of a location that intersects ``wanted``, or 0."""
+    common = scratch_dbm(zones.space, 0)
+    found = 0
+    zone = zones.newest[location.number]
+    while zone != 0:
+        copy_dbm(dbm_of(zone), common, location.clocks)
+        if intersect(common, wanted, location.clocks):
+            found = zone
+        zone = Zone(zone).older
+    return found
 
 
 @kernel
@@ -39,7 +79,7 @@ def is_in_union(zones: ZoneSet, location: Location, dbm: Ints, stack: Ints) -> i
     size = location.clocks
     if zones.work > MAX_WORK_BACKWARD or is_in_one_zone(zones, location, dbm):
         return 1
-    zone = first_zone_in(zones, location, dbm)
+    zone = oldest_way_out(zones, location, dbm)
     if zone == 0:
         return 0
     for i in range(size):

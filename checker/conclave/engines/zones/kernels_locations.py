@@ -114,7 +114,7 @@ def allocate(space: Space, size: int) -> int:
 
 @inline
 def scratch_dbm(space: Space, number: int) -> Ints:
-    """Return one of three temporary DBMs. The forward search uses 0 for guards, 1 for successors, 2 for renamings."""
+    """Return one of two temporary DBMs. The forward search uses 0 for the zone in hand, and 1 for a successor."""
     return Ints(space.matrices + 4 * MAX_CLOCKS * MAX_CLOCKS * number)
 
 

@@ -22,10 +22,12 @@ from conclave.semantics.native.kernels.kernel_machine import (
     add_lanes,
     equal_lanes,
     higher_lanes,
+    least_lane,
     load_lanes,
     max_lanes,
     min_lanes,
     store_lanes,
+    trailing_zeros,
 )
 
 UNBOUNDED = (1 << 31) - 1
@@ -62,8 +64,11 @@ def entries(dbm: Ints, first: int, count: int) -> Lanes:
 @inline
 def copy_dbm(source: Ints, target: Ints, size: int) -> None:
     """Set target[i,j] = source[i,j] for all i, j. Requires that the two do not overlap."""
-    for k in range(0, size * size, LANES):
-        store_lanes(int(target) + 4 * k, size * size - k, entries(source, k, size * size - k))
+    whole = size * size & -LANES  # a store of only some lanes is slow on some processors
+    for k in range(0, whole, LANES):
+        store_lanes(int(target) + 4 * k, LANES, entries(source, k, LANES))
+    for k in range(whole, size * size):
+        target[k] = source[k]
 
 
 @inline
@@ -176,9 +181,9 @@ def apply_delay(dbm: Ints, location: Location) -> None:
     for i in range(1, size):
         if location.is_urgent == 0:
             latest = UNBOUNDED
-            for j in range(1, size):
-                if invariant[j] != UNBOUNDED:
-                    latest = min(latest, dbm[i * size + j] + invariant[j])
+            for j in range(1, size, LANES):
+                sums = add_lanes(entries(invariant, j, size - j), entries(dbm, i * size + j, size - j))
+                latest = min(latest, least_lane(sums, size - j))
             dbm[i * size] = latest
         if invariant[i] == UNBOUNDED:
             for j in range(size):
@@ -273,9 +278,12 @@ def simulates_beyond(dbm: Ints, other: Ints, location: Location, i: int, j: int)
     for column in range(0, size, LANES):
         first_row = row_beyond(dbm, other, size, i, j, 0, column)
         for row in range(size):
+            bounds = entries(other, row * size + column, size - column)
+            if higher_lanes(entries(dbm, row * size + column, size - column), bounds) == 0:  # nor is H higher
+                continue
             cap = add_lanes(first_row, equal_lanes(location.l_bound[row]))
             relevant = min_lanes(row_beyond(dbm, other, size, i, j, row, column), cap)
-            if higher_lanes(relevant, entries(other, row * size + column, size - column)) != 0:
+            if higher_lanes(relevant, bounds) != 0:
                 return False
     return True
 
@@ -291,11 +299,15 @@ def merge_zones(dbm: Ints, other: Ints, location: Location) -> bool:
     """
     size = location.clocks
     for i in range(size):
-        for j in range(size):
-            bound = dbm[i * size + j]
-            has_gap = bound + other[j * size + i] < -1
-            if other[i * size + j] > bound and (has_gap or not simulates_beyond(dbm, other, location, i, j)):
-                return False
+        for column in range(0, size, LANES):
+            first = i * size + column
+            wider = higher_lanes(entries(other, first, size - column), entries(dbm, first, size - column))
+            while wider != 0:
+                j = column + trailing_zeros(Word(wider))
+                has_gap = dbm[i * size + j] + other[j * size + i] < -1
+                if has_gap or not simulates_beyond(dbm, other, location, i, j):
+                    return False
+                wider &= wider - 1
 
     join_hull(dbm, other, size)
     return True

@@ -1,8 +1,15 @@
 """Forward reachability with a passed and a waiting list, and the transitions between the zones that it finds.
 
-A new zone enters both lists, unless a passed zone of its location *covers* (subsumes) it. It replaces the zones that it
-covers or can merge with. The search goes breadth first, but a zone takes the level of any that it replaces, so that it
-overtakes their successors.
+The search goes breadth first, but a zone takes the level of any that it replaces, so that it overtakes their
+successors. It goes in *rounds* of three phases:
+
+1. One thread takes waiting zones, applies the guards, and makes the edges and locations of their successors.
+2. The successors enter the passed lists (``kernels_passed.py``). They are divided into *parts* by their locations, and
+   any thread may take any part.
+3. One thread appends the new zones to the waiting list, in the order of phase 1.
+
+Each location gets its successors in the order of phase 1, so only the addresses of zones depend on the threads.
+A round of a small search has a single zone and a single part. The rounds of a large search are *wide*.
 
 Each zone notes which zones have covered its successors, and a replaced zone notes which one has replaced it. The graph
 follows from that.
@@ -15,7 +22,6 @@ from conclave.engines.zones.kernels_locations import (
     FULL,
     TOO_MANY_CLOCKS,
     Edge,
-    Space,
     allocate,
     apply_guard,
     description_of,
@@ -23,40 +29,48 @@ from conclave.engines.zones.kernels_locations import (
     find_labels,
     scratch_dbm,
 )
-from conclave.engines.zones.kernels_matrix import (
-    MAX_CLOCKS,
-    Location,
-    apply_delay,
-    assign_clocks,
-    copy_dbm,
-    intersect,
-    is_lu_simulated,
-    join_hull,
-    merge_zones,
-    summary_of,
-    widen_hull,
+from conclave.engines.zones.kernels_matrix import MAX_CLOCKS, Location, assign_clocks, copy_dbm, intersect
+from conclave.engines.zones.kernels_packing import unpack_dbm
+from conclave.engines.zones.kernels_passed import (
+    STORE_BYTES,
+    SUCCESSOR,
+    PassedList,
+    Successor,
+    Zone,
+    ZoneSet,
+    ZoneStore,
+    covering_zone,
+    limit_outage,
+    packed_dbm,
+    pass_zone,
+    passed_zones,
+    store_scratch,
 )
-from conclave.semantics.native.kernels.fields import Struct
+from conclave.semantics.native.kernels.fields import Struct, cache_padded, inline_array
 from conclave.semantics.native.kernels.kernel_language import (
-    LANES,
-    Bytes,
     Halves,
     Ints,
-    Lanes,
     Longs,
+    Word,
+    address_of,
     export,
     inline,
     kernel,
 )
-from conclave.semantics.native.kernels.kernel_machine import higher_lanes, load_lanes, store_lanes
+from conclave.semantics.native.kernels.kernel_machine import fetch_add, load_acquire, prefetch, spin_hint, store_release
 
 LEVELS = 1 << 16
-RECENT_ZONES = 32
-NEAR_COLUMNS = 3
-"""A zone tries to merge with the most recent ones of its location, and those whose summaries differ in so few lanes. In
-the README's heartbeat model with eight nodes, trying all saves 4 % of the zones, and takes four times as many tests."""
-JOINS_BEFORE_WIDENING = 1000
-"""Two timers with nearly equal periods enlarge a hull by one tick in each round."""
+PARTS = 64
+"""Enough to keep some threads equally busy. It is a power of two."""
+MAX_WIDTH = 1 << 13
+"""The successors of the widest round. They take some milliseconds, beside which waking a thread costs little."""
+_MAX_SUCCESSORS = 2 * MAX_WIDTH
+_GUARDED_BYTES = 1 << 22
+"""A round takes no further zone once it has used half of either, so that its last zone almost always fits."""
+_PIECE = 1 << 14
+"""What a part takes from the heap at once. Threads then rarely write to the same cache line."""
+_SPINS = 1 << 12
+"""About the time of one part. A thread that takes longer has probably lost its core."""
 
 # What a search does with a label.
 SKIP = 0
@@ -70,285 +84,91 @@ LAST_TURN = -1
 CROSSING_TURN = -2  # the last, unless the crossing has begun, which makes a location urgent
 
 
-class Zone(Struct):
-    """A symbolic state: a location with a DBM.
+class ZoneRound(Struct, lines=True):
+    """The round in hand. It begins as zeros, and holds none of the findings between two rounds.
 
-    Its DBM follows it in memory. A covered zone stays, since runs are traced back through it.
+    It is followed in memory by its successors, their guarded DBMs, and a ``ZoneStore`` for each part.
     """
 
-    location: Location
-    edge: int  # by which it was reached; 0 for a root
-    older: int  # the previous zone of its location
-    next_waiting: int
-    level: int  # -1 once it is covered
-    number: int  # in the graph; for a covered zone, the address of the zone that covers it
-    covers: Longs  # by successor: the zone that has covered it, as from ``find_cover``; 0 if it is not taken
+    is_wide: int
+    count: int  # of the successors
+    used: int  # the bytes of the guarded DBMs
+    whole: int  # the guarded DBM for the moves of the zone in hand that have no bounds, or 0
+    first_in_part: Longs = inline_array(PARTS)
+    last_in_part: Longs = inline_array(PARTS)
+    untaken: int = cache_padded()  # the number of parts that wait for a thread, if it is positive
+    unfinished: int = cache_padded()
 
 
-class PassedList(Struct):
-    """The zones of a location that are not covered, including those that still wait.
-
-    Their summaries follow it in memory, and then their addresses.
-    """
-
-    count: int
-    capacity: int
-    joins: int  # how often its hull has grown
-
-
-class ZoneSet(Struct):
-    """The settings, the passed and waiting lists, and the findings of one ``ZoneSearch``."""
-
-    space: Space
-    action: Bytes  # by label
-    cost: Longs  # by label: the levels that it adds
-    limits_races: int  # whether the next three fields count
-    turn: Longs  # by label
-    pending_at: (
-        Longs  # by label: where a location's description says whether the delivery is pending; 0 if it always is
-    )
-    takes_races: Bytes  # by location
-    is_excluded: Bytes  # by the number of a representative
-    first_excluded: int  # so are all from this number on
-    is_symmetric: int
-    is_exact: int  # whether only an equivalent zone covers another
-    has_hulls: int  # whether each location keeps one zone, the convex hull of all that reach it
-    joins_before_widening: int
-    recent_zones: int
-    outage_limit: int  # where the clock of an outage stops
-
-    newest: Longs  # by location: the head of the chain of all its zones, covered ones included
-    passed: Longs  # by location: its ``PassedList``, or 0
-    first_waiting: Longs  # the waiting list, which is a queue for each level
-    last_waiting: Longs
-    level: int  # no zone waits at a lower one
-    deepest: int
-    stored: int  # the number of zones in the passed lists
-    reached: int  # the number of their locations
-    transitions: int
-    work: int
-
-    longest_outage: int
-    worst: int  # its location
-    failed: int  # the location of a model error
-    failed_label: int
+_GUARDED = ZoneRound.bytes + _MAX_SUCCESSORS * Successor.bytes
+_STORES = _GUARDED + _GUARDED_BYTES
+ROUND_BYTES = _STORES + PARTS * STORE_BYTES
 
 
 @inline
-def dbm_of(zone: int) -> Ints:
-    """Return the DBM of the zone at an address."""
-    return Ints(zone + Zone.bytes)
+def round_of(zones: ZoneSet) -> ZoneRound:
+    return ZoneRound(int(zones.round))
 
 
 @inline
-def limit_outage(zones: ZoneSet, location: Location) -> None:
-    """Set the L bound of the outage's clock, if the location has one, to the limit of this search.
-
-    All searches share the locations, and each has its own limit.
-    """
-    if location.first_clock[1] > 1:
-        location.l_bound[1] = zones.outage_limit
+def successor_at(zones: ZoneSet, number: int) -> Successor:
+    return Successor(int(zones.round) + ZoneRound.bytes + Successor.bytes * number)
 
 
 @inline
-def summary_at(passed: PassedList, place: int) -> int:
-    """Return the address of a summary in a passed list."""
-    return int(passed) + PassedList.bytes + 4 * LANES * place
+def store_of(zones: ZoneSet, part: int) -> ZoneStore:
+    return ZoneStore(int(zones.round) + _STORES + STORE_BYTES * part)
 
 
 @inline
-def passed_zones(passed: PassedList) -> Longs:
-    """Return the addresses of the zones in a passed list, the oldest first."""
-    return Longs(summary_at(passed, passed.capacity))
+def parts_of(batch: ZoneRound) -> int:
+    return PARTS if batch.is_wide != 0 else 1
 
 
-@inline
-def append_zone(passed: PassedList, zone: int, summary: Lanes) -> None:
-    """Append a zone to a passed list, which must have room for it."""
-    store_lanes(summary_at(passed, passed.count), LANES, summary)
-    passed_zones(passed)[passed.count] = zone
-    passed.count += 1
+# Phase 1.
 
 
 @kernel
-def passed_list_with_room(zones: ZoneSet, location: Location) -> PassedList:
-    """Return the passed list of a location, with room for one more zone unless the memory is ``FULL``."""
-    old = PassedList(zones.passed[location.number])
-    capacity = 1
-    if int(old) != 0:
-        if old.count < old.capacity:
-            return old
-        capacity = 2 * old.capacity
-    passed = PassedList(allocate(zones.space, PassedList.bytes + (4 * LANES + 8) * capacity))
-    if zones.space.obstacle == FULL:  # a long list would exceed the margin
-        return old
-    passed.capacity = capacity
-    for place in range(capacity >> 1):
-        append_zone(passed, passed_zones(old)[place], load_lanes(summary_at(old, place), LANES))
-    zones.passed[location.number] = int(passed)
-    return passed
+def guarded_dbm(zones: ZoneSet, location: Location, label: int) -> int:
+    """Return the intersection of scratch DBM 0 and a move's guard, or 0 if it is empty. It lasts for the round."""
+    space = zones.space
+    batch = round_of(zones)
+    needed = 4 * location.clocks * location.clocks
+    if batch.count == _MAX_SUCCESSORS or batch.used + needed > _GUARDED_BYTES:
+        finish_alone(zones)
 
-
-@export
-def find_cover(zones: ZoneSet, location: Location, dbm: Ints) -> int:
-    """Return a passed zone that subsumes a canonical DBM, or 0. It is negated if it subsumes a renamed copy."""
-    limit_outage(zones, location)
-    passed = PassedList(zones.passed[location.number])
-    if int(passed) == 0:
+    has_bounds = space.first_bound[label] < space.first_bound[label + 1]
+    if batch.whole != 0 and not has_bounds:
+        return batch.whole * apply_guard(space, location, label, Ints(batch.whole))
+    dbm = Ints(int(zones.round) + _GUARDED + batch.used)
+    copy_dbm(scratch_dbm(space, 0), dbm, location.clocks)
+    if apply_guard(space, location, label, dbm) == 0:
         return 0
-    size = location.clocks
-    renamed = dbm
-    for k in range(1 + location.symmetries * zones.is_symmetric):
-        if k > 0:
-            renamed = scratch_dbm(zones.space, 2)
-            assign_clocks(dbm, size, Bytes(location.renamed + (k - 1) * size), renamed, size)
-        summary = summary_of(renamed, location)
-        zones.work += passed.count
-        place = passed.count
-        while place > 0:
-            place -= 1
-            if higher_lanes(summary, load_lanes(summary_at(passed, place), LANES)) != 0:
-                continue
-            zone = passed_zones(passed)[place]
-            is_covered = is_lu_simulated(renamed, dbm_of(zone), location)
-            if is_covered and (zones.is_exact == 0 or is_lu_simulated(dbm_of(zone), renamed, location)):
-                return zone if k == 0 else -zone
-    return 0
+    batch.used += needed
+    if not has_bounds:
+        batch.whole = int(dbm)
+    return int(dbm)
 
 
 @inline
-def is_near(summary: Lanes, other: Lanes) -> bool:
-    """Return whether two summaries differ in at most ``NEAR_COLUMNS`` lanes."""
-    differing = higher_lanes(summary, other) | higher_lanes(other, summary)
-    for _ in range(NEAR_COLUMNS):
-        differing &= differing - 1
-    return differing == 0
+def plan_successor(zones: ZoneSet, edge: Edge, guarded: int, level: int, cover: int) -> None:
+    """Append a successor to the round, and to the part of its location."""
+    batch = round_of(zones)
+    new = successor_at(zones, batch.count)
+    batch.count += 1
+    new.location = edge.target
+    new.edge = int(edge)
+    new.level = min(level, LEVELS - 1)
+    new.guarded = Ints(guarded)
+    new.cover = Longs(cover)
+    new.next_in_part = 0
 
-
-@kernel
-def remove_subsumed(zones: ZoneSet, passed: PassedList, new: Zone) -> bool:
-    """Remove the passed zones that a new one subsumes or can merge with. Return whether a merge has widened it."""
-    location = new.location
-    dbm = dbm_of(int(new))
-    summary = summary_of(dbm, location)
-    has_grown = False
-    count = passed.count
-    zones.work += count
-    passed.count = 0
-    for place in range(count):
-        old = Zone(passed_zones(passed)[place])
-        other = load_lanes(summary_at(passed, place), LANES)
-        if higher_lanes(other, summary) != 0 or not is_lu_simulated(dbm_of(int(old)), dbm, location):
-            is_candidate = count - place <= zones.recent_zones or is_near(summary, other)
-            if not is_candidate or not merge_zones(dbm, dbm_of(int(old)), location):
-                append_zone(passed, int(old), other)
-                continue
-            has_grown = True
-            summary = summary_of(dbm, location)
-        replace_zone(zones, old, new)
-    return has_grown
-
-
-@kernel
-def replace_hull(zones: ZoneSet, passed: PassedList, new: Zone) -> None:
-    """Let a new zone take the place of the only passed one, and enlarge it until it subsumes that."""
-    location = new.location
-    dbm = dbm_of(int(new))
-    old = passed_zones(passed)[0]
-    passed.count = 0
-    passed.joins += 1
-    is_slow = passed.joins > zones.joins_before_widening
-    if is_slow or not is_lu_simulated(dbm_of(old), dbm, location):
-        join_hull(dbm, dbm_of(old), location.clocks)
-    if is_slow:
-        widen_hull(dbm, dbm_of(old), location)
-    replace_zone(zones, Zone(old), new)
-
-
-@inline
-def replace_zone(zones: ZoneSet, old: Zone, new: Zone) -> None:
-    """Note that a new zone covers an old one, which has left its passed list."""
-    new.level = min(new.level, old.level)
-    old.level = -1
-    old.number = int(new)
-    zones.stored -= 1
-
-
-@inline
-def new_zone(zones: ZoneSet, location: Location, dbm: Ints) -> int:
-    """Allocate a zone with a copy of the DBM, and return its address. It is neither passed nor waiting yet."""
-    zone = Zone(allocate(zones.space, Zone.bytes + 4 * location.clocks * location.clocks))
-    copy_dbm(dbm, dbm_of(int(zone)), location.clocks)
-    zone.location = location
-    zone.older = zones.newest[location.number]
-    zones.newest[location.number] = int(zone)
-    zones.stored += 1
-    return int(zone)
-
-
-@inline
-def add_waiting(zones: ZoneSet, zone: Zone) -> None:
-    """Append a zone to the waiting list of its level."""
-    zone.next_waiting = 0
-    if zones.first_waiting[zone.level] == 0:
-        zones.first_waiting[zone.level] = int(zone)
+    part = edge.target.number & parts_of(batch) - 1
+    if batch.first_in_part[part] == 0:
+        batch.first_in_part[part] = int(new)
     else:
-        Zone(zones.last_waiting[zone.level]).next_waiting = int(zone)
-    zones.last_waiting[zone.level] = int(zone)
-    zones.level = min(zones.level, zone.level)
-    zones.deepest = max(zones.deepest, zone.level)
-
-
-@export
-def add_zone(zones: ZoneSet, location: Location, dbm: Ints, edge: int, level: int) -> int:
-    """Apply the delay to a DBM in place, and add it to the passed and waiting lists unless it is subsumed.
-
-    Return the new zone, or else the result of ``find_cover``. The preconditions are those of ``apply_delay``.
-    """
-    limit_outage(zones, location)
-    apply_delay(dbm, location)
-    cover = find_cover(zones, location, dbm)
-    if cover != 0:
-        return cover
-
-    size = location.clocks
-    zone = Zone(new_zone(zones, location, dbm))
-    zone.edge = edge
-    zone.level = min(level, LEVELS - 1)
-    if zone.older == 0:
-        zones.reached += 1
-    elif zones.has_hulls != 0:
-        replace_hull(zones, PassedList(zones.passed[location.number]), zone)
-    else:
-        may_grow = zones.is_exact == 0
-        while may_grow:
-            may_grow = remove_subsumed(zones, PassedList(zones.passed[location.number]), zone)
-    passed = passed_list_with_room(zones, location)
-    if zones.space.obstacle != FULL:
-        append_zone(passed, int(zone), summary_of(dbm_of(int(zone)), location))
-
-    add_waiting(zones, zone)
-
-    if location.first_clock[1] > 1 and dbm_of(int(zone))[size] > zones.longest_outage:
-        zones.longest_outage = dbm_of(int(zone))[size]
-        zones.worst = int(location)
-    return int(zone)
-
-
-@kernel
-def restrict_to_guard(zones: ZoneSet, zone: Zone, label: int) -> bool:
-    """Write the intersection of a zone and a move's guard to scratch DBM 0. Return whether it has any valuation."""
-    dbm = scratch_dbm(zones.space, 0)
-    copy_dbm(dbm_of(int(zone)), dbm, zone.location.clocks)
-    return apply_guard(zones.space, zone.location, label, dbm) != 0
-
-
-@kernel
-def dbm_after(space: Space, edge: Edge) -> Ints:
-    """Return scratch DBM 0 after the clock update of an edge. Call it after ``restrict_to_guard`` succeeds."""
-    dbm = scratch_dbm(space, 1)
-    assign_clocks(scratch_dbm(space, 0), edge.source.clocks, edge.origins, dbm, edge.target.clocks)
-    return dbm
+        Successor(batch.last_in_part[part]).next_in_part = int(new)
+    batch.last_in_part[part] = int(new)
 
 
 @kernel
@@ -375,7 +195,7 @@ def first_turn(zones: ZoneSet, location: Location) -> int:
 
 @kernel
 def expand_zone(zones: ZoneSet, zone: Zone) -> None:
-    """Add the successors of a zone: for each edge, apply the guard, the clock update and the delay."""
+    """Plan a successor of a zone for each edge whose guard it can satisfy."""
     space = zones.space
     location = zone.location
     level = zone.level
@@ -385,6 +205,8 @@ def expand_zone(zones: ZoneSet, zone: Zone) -> None:
         space.obstacle = FAILED
         return
 
+    unpack_dbm(packed_dbm(int(zone)), location.clocks, scratch_dbm(space, 0))
+    round_of(zones).whole = 0
     zone.covers = Longs(allocate(space, 8 * location.fanout))
     first = first_turn(zones, location)
     for k in range(location.fanout):
@@ -393,34 +215,213 @@ def expand_zone(zones: ZoneSet, zone: Zone) -> None:
             continue
         action = zones.action[label]
         zones.work += location.clocks
-        if action == FAIL and restrict_to_guard(zones, zone, label):
+        if action == SKIP:
+            continue
+        guarded = guarded_dbm(zones, location, label)
+        if guarded == 0:
+            continue
+        if zones.space.obstacle == FULL:  # a long passed list may have used up the margin
+            return
+        if action == FAIL:
             space.obstacle = FAILED
             zones.failed_label = label
-        if action == NOTE and restrict_to_guard(zones, zone, label):
+        if action == NOTE:
             zone.covers[k] = int(zone)
-        if action == FOLLOW and restrict_to_guard(zones, zone, label):
+        if action == FOLLOW:
             edge = Edge(edge_of(space, location, k, zones.is_symmetric))
             if edge.target.clocks == MAX_CLOCKS:  # another search may have made this location, and given up
                 space.obstacle = TOO_MANY_CLOCKS
             if edge.orbit < zones.first_excluded and zones.is_excluded[edge.orbit] == 0 and space.obstacle == 0:
                 zones.transitions += 1
-                dbm = dbm_after(space, edge)
-                zone.covers[k] = add_zone(zones, edge.target, dbm, int(edge), level + zones.cost[label])
+                plan_successor(zones, edge, guarded, level + zones.cost[label], int(zone.covers) + 8 * k)
+
+
+@inline
+def expand_next(zones: ZoneSet) -> None:
+    """Expand the next zone of the current level, unless it is covered; or go on to the next level."""
+    zone = Zone(zones.first_waiting[zones.level])
+    if int(zone) == 0:
+        zones.level += 1
+        return
+    zones.first_waiting[zones.level] = zone.next_waiting
+    prefetch(zone.next_waiting)
+    prefetch(zone.next_waiting + 64)
+    if zone.level >= 0:
+        expand_zone(zones, zone)
+
+
+@export
+def begin_wide_round(zones: ZoneSet, width: int, max_gap: int) -> int:
+    """Plan about ``width`` successors, offer their parts to the threads, and return the number of the successors.
+
+    It takes no zone that lies ``max_gap`` levels beyond its first, since faults wait for all that precedes them.
+    """
+    batch = round_of(zones)
+    batch.is_wide = 1
+    last_level = min(zones.deepest, zones.level + max_gap - 1)
+    end = zones.transitions + width
+    while zones.level <= last_level and zones.transitions < end and zones.space.obstacle == 0:
+        expand_next(zones)
+        if 2 * batch.used > _GUARDED_BYTES:
+            break
+    batch.unfinished = PARTS
+    store_release(address_of(batch.untaken), Word(PARTS))
+    return batch.count
+
+
+# Phase 2.
+
+
+@kernel
+def pass_part(zones: ZoneSet, part: int) -> None:
+    """Apply the clock updates to the successors of a part, and offer them to the passed lists."""
+    batch = round_of(zones)
+    store = store_of(zones, part)
+    store.piece = _PIECE * batch.is_wide
+    dbm = store_scratch(store, SUCCESSOR)
+    new = Successor(batch.first_in_part[part])
+    while int(new) != 0:
+        edge = Edge(new.edge)
+        prefetch(zones.passed[new.location.number])
+        prefetch(new.next_in_part)
+        assign_clocks(new.guarded, edge.source.clocks, edge.origins, dbm, new.location.clocks)
+        if new.next_in_part != 0:
+            prefetch_successor(Successor(new.next_in_part))
+        new.cover[0] = pass_zone(zones, store, new, dbm)
+        new = Successor(new.next_in_part)
+
+
+@inline
+def prefetch_successor(new: Successor) -> None:
+    """Prefetch the first cache lines of what a successor needs. The arrays of a record usually follow it."""
+    prefetch(new.edge)
+    prefetch(new.edge + Edge.bytes)
+    for offset in range(0, 448, 64):
+        prefetch(int(new.location) + offset)
+        prefetch(int(new.guarded) + offset)
+
+
+@export
+def take_parts(zones: ZoneSet) -> int:
+    """Do parts of a wide round until none waits, and return their number. Any thread may call this at any time."""
+    batch = round_of(zones)
+    taken = 0
+    untaken = fetch_add(address_of(batch.untaken), -1)
+    while untaken > 0:
+        pass_part(zones, untaken - 1)
+        taken += 1
+        fetch_add(address_of(batch.unfinished), -1)
+        untaken = fetch_add(address_of(batch.untaken), -1)
+    return taken
+
+
+# Phase 3.
+
+
+@inline
+def add_counts(zones: ZoneSet, store: ZoneStore) -> None:
+    """Move the counts of a store to its search."""
+    zones.stored += store.stored
+    zones.reached += store.reached
+    zones.work += store.work
+    store.stored = 0
+    store.reached = 0
+    store.work = 0
+
+
+@inline
+def add_waiting(zones: ZoneSet, zone: Zone, level: int) -> None:
+    """Append a zone to the waiting list of a level."""
+    zone.next_waiting = 0
+    if zones.first_waiting[level] == 0:
+        zones.first_waiting[level] = int(zone)
+    else:
+        Zone(zones.last_waiting[level]).next_waiting = int(zone)
+    zones.last_waiting[level] = int(zone)
+    zones.level = min(zones.level, level)
+    zones.deepest = max(zones.deepest, level)
+
+
+@kernel
+def collect_successor(zones: ZoneSet, new: Successor) -> None:
+    """Append a successor to the waiting list, if it has entered a passed list."""
+    if new.zone == 0:
+        return
+    add_waiting(zones, Zone(new.zone), new.level)
+    if new.outage > zones.longest_outage:
+        zones.longest_outage = new.outage
+        zones.worst = int(new.location)
+
+
+@kernel
+def collect_round(zones: ZoneSet) -> None:
+    """Take over the results of all parts, and empty the round."""
+    batch = round_of(zones)
+    for number in range(batch.count):
+        collect_successor(zones, successor_at(zones, number))
+    for part in range(parts_of(batch)):
+        add_counts(zones, store_of(zones, part))
+        batch.first_in_part[part] = 0
+    batch.count = 0
+    batch.used = 0
+    batch.whole = 0
+
+
+@kernel
+def finish_alone(zones: ZoneSet) -> None:
+    """Do phases 2 and 3 of a round that is not offered to other threads."""
+    for part in range(parts_of(round_of(zones))):
+        pass_part(zones, part)
+    collect_round(zones)
+
+
+@export
+def finish_wide_round(zones: ZoneSet) -> int:
+    """Do the parts that wait, and phase 3. Return 0 if another thread is still at work; then call it again."""
+    batch = round_of(zones)
+    take_parts(zones)
+    for _ in range(_SPINS):
+        if load_acquire(address_of(batch.unfinished)) == 0:
+            collect_round(zones)
+            batch.is_wide = 0
+            return 1
+        spin_hint()
+    return 0
+
+
+# Outside wide rounds.
 
 
 @export
 def expand_zones(zones: ZoneSet, work: int) -> int:
-    """Expand waiting zones, the lowest level first, for about ``work`` units. Return whether any may still wait."""
+    """Expand waiting zones one by one, for about ``work`` units. Return whether any may still wait."""
     end = zones.work + work
     while zones.level <= zones.deepest and zones.work < end and zones.space.obstacle == 0:
-        zone = Zone(zones.first_waiting[zones.level])
-        if int(zone) == 0:
-            zones.level += 1
-            continue
-        zones.first_waiting[zones.level] = zone.next_waiting
-        if zone.level >= 0:
-            expand_zone(zones, zone)
+        expand_next(zones)
+        finish_alone(zones)
     return int(zones.level <= zones.deepest)
+
+
+@export
+def find_cover(zones: ZoneSet, location: Location, dbm: Ints) -> int:
+    """Return the result of ``covering_zone``, with the limit that this search has for an outage."""
+    limit_outage(zones, location)
+    cover = covering_zone(zones, store_of(zones, 0), location, dbm)
+    add_counts(zones, store_of(zones, 0))
+    return cover
+
+
+@export
+def add_zone(zones: ZoneSet, location: Location, dbm: Ints, edge: int, level: int) -> int:
+    """Add a single zone to the passed and waiting lists. The rest is as for ``pass_zone``."""
+    new = successor_at(zones, 0)
+    new.location = location
+    new.edge = edge
+    new.level = min(level, LEVELS - 1)
+    cover = pass_zone(zones, store_of(zones, 0), new, dbm)
+    collect_successor(zones, new)
+    add_counts(zones, store_of(zones, 0))
+    return cover
 
 
 @export
@@ -432,7 +433,8 @@ def admit_races(zones: ZoneSet) -> int:
             continue
         if first_turn(zones, Zone(passed_zones(passed)[0]).location) != ANY_TURN:
             for place in range(passed.count):
-                add_waiting(zones, Zone(passed_zones(passed)[place]))
+                zone = Zone(passed_zones(passed)[place])
+                add_waiting(zones, zone, zone.level)
         zones.takes_races[number] = 1
     return zones.reached
 
@@ -440,17 +442,19 @@ def admit_races(zones: ZoneSet) -> int:
 @export
 def add_root_zones(zones: ZoneSet, sources: Longs, edges: Longs, count: int) -> int:
     """Add zones of another search; or, where an edge is given, their successors."""
+    dbm = scratch_dbm(zones.space, 0)
+    after = scratch_dbm(zones.space, 1)
     for k in range(count):
-        source = Zone(sources[k])
+        location = Zone(sources[k]).location
         edge = Edge(edges[k])
         if zones.space.obstacle != 0:
             break
+        unpack_dbm(packed_dbm(sources[k]), location.clocks, dbm)
         if int(edge) == 0:
-            dbm = scratch_dbm(zones.space, 1)
-            copy_dbm(dbm_of(int(source)), dbm, source.location.clocks)
-            add_zone(zones, source.location, dbm, 0, 0)
-        elif restrict_to_guard(zones, source, edge.label):
-            add_zone(zones, edge.target, dbm_after(zones.space, edge), int(edge), 0)
+            add_zone(zones, location, dbm, 0, 0)
+        elif apply_guard(zones.space, location, edge.label, dbm) != 0:
+            assign_clocks(dbm, location.clocks, edge.origins, after, edge.target.clocks)
+            add_zone(zones, edge.target, after, int(edge), 0)
     return count
 
 
@@ -508,7 +512,7 @@ def first_zone_in(zones: ZoneSet, location: Location, wanted: Ints) -> int:
     found = 0
     zone = zones.newest[location.number]
     while zone != 0:
-        copy_dbm(dbm_of(zone), common, location.clocks)
+        unpack_dbm(packed_dbm(zone), location.clocks, common)
         if intersect(common, wanted, location.clocks):
             found = zone
         zone = Zone(zone).older

@@ -5,7 +5,6 @@ until it has one of them. A loop goes back until these sets stay the same, and f
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from math import inf
 from typing import NamedTuple
 
 import numpy as np
@@ -14,7 +13,7 @@ from conclave.base.deadline import check_deadlines
 from conclave.engines.liveness.graph.csr import Int32Array, Int64Array
 from conclave.engines.zones.kernels_locations import Edge
 from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
-from conclave.engines.zones.kernels_search import Zone
+from conclave.engines.zones.kernels_passed import Zone
 from conclave.engines.zones.search import (
     Approximation,
     ZoneSearch,
@@ -178,12 +177,12 @@ def _path_to(search: ZoneSearch, end: Stay) -> list[Stay] | None:
     space = search.space
     stays = [end]
     has_hulls = search.approximation is Approximation.HULLS
-    later = inf
+    visited = set[int]()
     while address := space.kernels.first_zone_in(search.fields, stays[-1].location, stays[-1].valuations):
         check_deadlines()
-        if has_hulls and address >= later:
+        if has_hulls and address in visited:
             return None
-        later = address
+        visited.add(address)
         if edge := space.record(Zone, address).edge:
             earlier = _before(space, space.record(Edge, edge), stays[-1])
             if earlier is None:

@@ -20,15 +20,15 @@ from conclave.engines.search.memory.allocation import reserve
 from conclave.engines.zones.automaton import Kind
 from conclave.engines.zones.kernels_locations import FAILED, FULL, TOO_MANY_CLOCKS
 from conclave.engines.zones.kernels_matrix import MAX_CLOCKS, UNBOUNDED, Location
+from conclave.engines.zones.kernels_passed import JOINS_BEFORE_WIDENING, RECENT_ZONES, ZoneSet
 from conclave.engines.zones.kernels_search import (
     FAIL,
     FOLLOW,
-    JOINS_BEFORE_WIDENING,
     LEVELS,
+    MAX_WIDTH,
     NOTE,
-    RECENT_ZONES,
+    ROUND_BYTES,
     SKIP,
-    ZoneSet,
 )
 from conclave.engines.zones.races import race_tables
 from conclave.engines.zones.space import ZoneSpace
@@ -38,6 +38,13 @@ _SLICE = 1 << 19
 """The work between two looks at the deadline: some hundredths of a second. A comparison of zones counts as 1."""
 BATCH = 1 << 10
 """The same, in zones."""
+
+_TRANSITIONS_BEFORE_THREADS = 1 << 18
+"""Some tenths of a second."""
+_ZONES_PER_SUCCESSOR = 16
+"""A wide round may expand a zone that it then covers, so it stays narrow beside the stored zones."""
+_MIN_WIDTH = 512
+"""A narrower round is not worth a second thread."""
 
 _FAULT_LEVELS = 1 << 10
 """Faults wait until the zones before them have stopped growing, or all that follows would be searched for each size."""
@@ -104,6 +111,7 @@ class ZoneSearch:
             "action": np.where(labels, actions, SKIP).astype(np.uint8),
             "cost": level_costs(space, fault_levels),
             "is_excluded": is_excluded,
+            "round": reserve(ROUND_BYTES, np.uint8, huge=False),
             "newest": reserve(space.max_locations, np.int64),
             "passed": reserve(space.max_locations, np.int64),
             "first_waiting": reserve(LEVELS, np.int64),
@@ -174,7 +182,8 @@ class ZoneSearch:
             check_deadlines()
             work_before = self.fields.work
             stored_before = self.fields.stored
-            goes_on = bool(self.space.kernels.expand_zones(self.fields, threshold(_SLICE, low=100)))
+            self._expand(threshold(_SLICE, low=100))
+            goes_on = not self.is_finished
             spend(ZONE_COMPARISON, self.fields.work - work_before)
             spend(STORED_ZONE, max(self.fields.stored - stored_before, 0))
             if self.space.fields.obstacle == FULL:
@@ -202,6 +211,24 @@ class ZoneSearch:
         """Begin the next stage of a finished search with ``FEW_RACES``."""
         self._racing_locations = self.space.kernels.admit_races(self.fields)
         self.races += 1
+
+    def _expand(self, work: int) -> None:
+        """Expand waiting zones for about ``work`` units, in wide rounds if the search is large."""
+        space = self.space
+        kernels = space.kernels
+        width = min(self.fields.stored // threshold(_ZONES_PER_SUCCESSOR, low=2), MAX_WIDTH)
+        is_large = self.fields.transitions >= threshold(_TRANSITIONS_BEFORE_THREADS, low=20)
+        if not is_large or width < threshold(_MIN_WIDTH, low=2):
+            kernels.expand_zones(self.fields, work)
+            return
+
+        end = self.fields.work + work
+        while self.fields.work < end and not self.is_finished and not space.fields.obstacle:
+            space.threads.run(
+                lambda: kernels.begin_wide_round(self.fields, width, _FAULT_LEVELS // 2),
+                lambda: kernels.take_parts(self.fields),  # ``self`` keeps the memory for a thread that wakes up late
+                lambda: kernels.finish_wide_round(self.fields),
+            )
 
     def abandon(self) -> None:
         """Let the other searches of the space go on, after a model error or too many clocks have stopped this one."""

@@ -25,7 +25,10 @@ from conclave.engines.zones.automaton import Automaton, Kind, Move
 from conclave.engines.zones.folding import FoldedLinks
 from conclave.engines.zones.kernels_locations import BUCKETS, Space
 from conclave.engines.zones.kernels_matrix import MAX_CLOCKS, Location
+from conclave.engines.zones.kernels_packing import OVERRUN
+from conclave.engines.zones.kernels_passed import Zone
 from conclave.engines.zones.symmetry import Renamed
+from conclave.engines.zones.threads import RoundThreads
 from conclave.semantics.native.assembly import FunctionBuilder, ModuleBuilder
 from conclave.semantics.native.changes import changed_words
 from conclave.semantics.native.compiled import NativeSystem
@@ -63,12 +66,15 @@ class ZoneSpace:
         memory: int,
         renamings: Sequence[Renamed],
         covers_by_inclusion: bool = False,
+        threads: int = 1,
     ) -> None:
         """Compile the automaton, and reserve a heap of ``memory`` bytes.
 
         ``native`` has the steps of the automaton, perhaps without obsolete messages.
         With ``covers_by_inclusion``, each deadline is also the L bound of its clock, so LU simulation is inclusion.
+        Large searches use up to ``threads`` threads, and find the same zones with any number.
         """
+        self.threads = RoundThreads(threads)
         self.automaton = automaton
         self.renamings = renamings
         self.system = native.system
@@ -153,6 +159,13 @@ class ZoneSpace:
         """Return a field, such as ``Zone.location``, of many records."""
         return self.read(addresses + 8 * field.offset)
 
+    def dbm_of(self, zone: int) -> NDArray[np.int32]:
+        """Return a copy of the DBM of the zone of a forward search at an address."""
+        size = self.record(Location, self.record(Zone, zone).location).clocks
+        dbm = np.empty(size**2 + OVERRUN, np.int32)
+        self.kernels.unpack_dbm(zone + Zone.bytes, size, dbm)
+        return dbm[: size**2].reshape(size, size)
+
     def state_of(self, number: int) -> NDArray[np.uint64]:
         """Return the packed state of the location with this number, without the marks of folded links."""
         location = self.record(Location, self.locations[number])
@@ -226,7 +239,7 @@ class ZoneSpace:
             "images": np.zeros(len(self.renamings) * words, np.int64),
             "has_image": np.zeros(len(self.renamings), np.uint8),
             "keys": np.zeros_like(self.renamings[0].old_nodes),
-            "matrices": np.zeros(3 * _MATRIX_BYTES, np.uint8),
+            "matrices": np.zeros(2 * _MATRIX_BYTES, np.uint8),
         }
 
     def _compile(self, description: list[Expr]) -> tuple[JitModule, list[int]]:

@@ -10,7 +10,6 @@ from conclave.engines.search.memory.allocation import reserve
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.kernels_backward import MAX_WORK_BACKWARD
 from conclave.engines.zones.kernels_matrix import Location
-from conclave.engines.zones.kernels_search import Zone
 from conclave.engines.zones.search import BATCH, ZoneSearch
 
 
@@ -33,7 +32,7 @@ def can_always_leave(zones: ZoneGraph, starts: BoolArray, inside: BoolArray, lab
 
     def can_leave(vertex: int) -> bool:
         location = space.record(Location, zones.locations[vertex])
-        dbm = space.array(zones.zones[vertex] + Zone.bytes, location.clocks**2, np.int32).copy()
+        dbm = space.dbm_of(zones.zones[vertex])
         return bool(space.kernels.is_in_union(search.fields, location, dbm, stack))
 
     doubtful = np.flatnonzero(starts).tolist()

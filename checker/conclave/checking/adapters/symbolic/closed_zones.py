@@ -19,7 +19,6 @@ from conclave.engines.timed_smt.locations import cell_widths, location_code
 from conclave.engines.zones.automaton import Automaton, Kind
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.kernels_matrix import Location
-from conclave.engines.zones.kernels_search import Zone
 from conclave.engines.zones.search import Approximation, ZoneSearch, initial_locations
 from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.symmetry import identity
@@ -139,7 +138,7 @@ class ClosedZones:
     def _union(self, zones: Sequence[int], size: int, last_clocks: Sequence[str]) -> str:
         """Return the formula for some zones of ``size`` clocks, projected on the last clocks."""
         kept = [0, *range(size - len(last_clocks), size)]
-        dbms = (self._space.array(zone + Zone.bytes, size**2, np.int32).reshape(size, size) for zone in zones)
+        dbms = map(self._space.dbm_of, zones)
         return any_of(sorted({zone_formula(dbm[kept][:, kept].astype(np.int64), last_clocks) for dbm in dbms}))
 
 

@@ -27,6 +27,7 @@ declare i64 @llvm.vector.reduce.add.v8i64(<8 x i64>)
 declare void @llvm.masked.store.v8i64.p0(<8 x i64>, ptr, i32, <8 x i1>)
 declare <16 x i32> @llvm.masked.load.v16i32.p0(ptr, i32, <16 x i1>, <16 x i32>)
 declare void @llvm.masked.store.v16i32.p0(<16 x i32>, ptr, i32, <16 x i1>)
+declare i32 @llvm.vector.reduce.smin.v16i32(<16 x i32>)
 declare <16 x i32> @llvm.smin.v16i32(<16 x i32>, <16 x i32>)
 declare <16 x i32> @llvm.smax.v16i32(<16 x i32>, <16 x i32>)
 declare <16 x i32> @llvm.sadd.sat.v16i32(<16 x i32>, <16 x i32>)
@@ -206,7 +207,8 @@ def _splat(name: str, value: str) -> str:
 
 
 _LANE_NUMBERS = ", ".join(f"i32 {lane}" for lane in range(LANES))
-_FIRST_LANES = _P + _splat("{r}.n", "{1}") + f"{{r}}.m = icmp slt <16 x i32> <{_LANE_NUMBERS}>, {{r}}.n\n"
+_FIRST_MASK = _splat("{r}.n", "{1}") + f"{{r}}.m = icmp slt <16 x i32> <{_LANE_NUMBERS}>, {{r}}.n\n"
+_FIRST_LANES = _P + _FIRST_MASK
 _INFINITY = "splat (i32 2147483647)"
 
 
@@ -250,6 +252,52 @@ def add_lanes(a: Lanes, b: Lanes) -> Lanes:  # type: ignore[empty-body]
 @_intrinsic("{r}.c = icmp sgt <16 x i32> {0}, {1}\n{r}.m = bitcast <16 x i1> {r}.c to i16\n{r} = zext i16 {r}.m to i64")
 def higher_lanes(a: Lanes, b: Lanes) -> int:  # type: ignore[empty-body]
     """Return the mask of the lanes in which ``a`` exceeds ``b``."""
+
+
+@_intrinsic(
+    _FIRST_MASK + f"{{r}}.s = select <16 x i1> {{r}}.m, <16 x i32> {{0}}, <16 x i32> {_INFINITY}\n"
+    "{r}.v = call i32 @llvm.vector.reduce.smin.v16i32(<16 x i32> {r}.s)\n{r} = sext i32 {r}.v to i64"
+)
+def least_lane(values: Lanes, count: int) -> int:  # type: ignore[empty-body]
+    """Return the lowest number in the first ``count`` lanes."""
+
+
+def _splat_eight(name: str, argument: int) -> str:
+    return (
+        f"{{r}}.{name}t = trunc i64 {{{argument}}} to i32\n"
+        f"{{r}}.{name}o = insertelement <8 x i32> poison, i32 {{r}}.{name}t, i32 0\n"
+        f"{{r}}.{name} = shufflevector <8 x i32> {{r}}.{name}o, <8 x i32> poison, <8 x i32> zeroinitializer\n"
+    )
+
+
+def _permutation(name: str, first: int) -> str:
+    """Return instructions that index eight lanes of argument 1 by ``{r}.k``. LLVM joins them into one, if it can."""
+    prefix = f"{{r}}.{name}"
+    lanes = ", ".join(f"i32 {first + lane}" for lane in range(8))
+    text = f"{prefix}0 = shufflevector <16 x i32> {{1}}, <16 x i32> poison, <8 x i32> <{lanes}>\n"
+    for lane in range(8):
+        text += (
+            f"{prefix}k{lane} = extractelement <8 x i32> {{r}}.k, i32 {lane}\n"
+            f"{prefix}v{lane} = extractelement <8 x i32> {prefix}0, i32 {prefix}k{lane}\n"
+            f"{prefix}{lane + 1} = insertelement <8 x i32> {prefix}{lane}, i32 {prefix}v{lane}, i32 {lane}\n"
+        )
+    return text
+
+
+@_intrinsic(
+    _P
+    + _splat_eight("c", 2)
+    + _splat_eight("w", 3)
+    + "{r}.s = mul <8 x i32> {r}.w, <i32 0, i32 1, i32 2, i32 3, i32 4, i32 5, i32 6, i32 7>\n"
+    "{r}.e = shl <8 x i32> splat (i32 1), {r}.w\n{r}.m = sub <8 x i32> {r}.e, splat (i32 1)\n"
+    "{r}.x = lshr <8 x i32> {r}.c, {r}.s\n{r}.i = and <8 x i32> {r}.x, {r}.m\n"
+    "{r}.k = and <8 x i32> {r}.i, splat (i32 7)\n{r}.h = icmp sgt <8 x i32> {r}.i, splat (i32 7)\n"
+    + _permutation("a", 0)
+    + _permutation("b", 8)
+    + "{r}.v = select <8 x i1> {r}.h, <8 x i32> {r}.b8, <8 x i32> {r}.a8\nstore <8 x i32> {r}.v, ptr {r}.p, align 4"
+)
+def look_up_eight(address: int, table: Lanes, indices: int, width: int) -> None:
+    """Store eight lanes of a table. Their indices have ``width`` bits each, at most 4, with the first the lowest."""
 
 
 @_intrinsic("{r} = udiv i64 {0}, {1}")

@@ -13,6 +13,7 @@ from itertools import chain
 
 import numpy as np
 
+from conclave.base.cores import usable_cores
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.numerals import plural
 from conclave.base.stopwatch import AUDIT, REDUCTIONS, activity
@@ -334,9 +335,10 @@ class ZoneCheck:
     def _new_space(self, native: NativeSystem, memory: int) -> tuple[ZoneSpace, SavedSearch | None]:
         """Return a space, and its place in the checkpoint if the check has one."""
         arguments = self._automaton, native, memory, self._renamings or [identity(self._automaton)]
+        threads = self._request.threads or usable_cores()
         if (checkpoint := active_checkpoint()) is None or self.approximation is not Approximation.NONE:
-            return ZoneSpace(*arguments), None
-        space = ResumableSpace(*arguments)
+            return ZoneSpace(*arguments, threads=threads), None
+        space = ResumableSpace(*arguments, threads=threads)
         return space, SavedSearch(checkpoint, self._request, space, self._may_use_hulls)
 
     def _start_walks(self) -> None:

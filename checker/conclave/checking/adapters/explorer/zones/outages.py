@@ -7,6 +7,7 @@ A loop without a leader makes the time unbounded. Otherwise it is the highest va
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from dataclasses import replace
+from functools import lru_cache
 
 import numpy as np
 
@@ -18,7 +19,6 @@ from conclave.engines.zones.automaton import Kind, Move
 from conclave.engines.zones.following import run_of
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
-from conclave.engines.zones.kernels_search import Zone
 from conclave.engines.zones.loops import LoopQuery
 from conclave.engines.zones.schedule import schedule_to, stay_in
 from conclave.engines.zones.search import BATCH, Approximation, ZoneSearch, has_outage, initial_locations
@@ -138,7 +138,8 @@ class Outages:
         stack = reserve(space.max_locations * Location.bytes, np.uint8)  # a matrix for each zone that there can be
         untied = ZoneGraph(self.search(self.untied, 0))  # with this limit, the time counts from each moment
         asked = np.isin(untied.locations, zones.locations[is_open])
-        late = np.column_stack((untied.locations, untied.zones + Zone.bytes))[asked].tolist()
+        late = np.column_stack((untied.locations, untied.zones))[asked].tolist()
+        rest_of = lru_cache(1)(space.dbm_of)  # each test of a zone goes on with what the last has left of its DBM
 
         timely = ZoneSearch(space, region=zones.region(is_open), outage_limit=longest)
         done = np.zeros_like(edges)
@@ -149,7 +150,7 @@ class Outages:
                 count = min(BATCH, edges.size - k)
                 space.kernels.add_ways_out(timely.fields, edges[k:], count, slots, done[k:], stack)
                 timely.finished()  # it raises if the time or the memory has run out
-            while late and space.kernels.is_in_union(timely.fields, *late[-1], stack):
+            while late and space.kernels.is_in_union(timely.fields, late[-1][0], rest_of(late[-1][1]), stack):
                 late.pop()
         return bool(late)
 
