@@ -198,7 +198,7 @@ def assert_ticks_resume(model, directory, monkeypatch, **fields):
         raise Killed
 
     with monkeypatch.context() as patch, pytest.raises(Killed):
-        patch.setenv(LOW_THRESHOLDS, "1")
+        patch.setattr("conclave.engines.search.exploration._SLICE", 0)
         patch.setattr(Checkpoint, "commit", commit_and_die)
         checked(model, directory, every=0, **fields)
     figures = checked(model, directory).figures

@@ -110,4 +110,4 @@ def _reserve_near(address: int, size: int) -> Int64Array:
         libc.madvise(ctypes.c_void_p(start), length, mmap.MADV_HUGEPAGE)
     memory = (ctypes.c_char * size).from_address(start)
     weakref.finalize(memory, libc.munmap, ctypes.c_void_p(start), length).atexit = False
-    return np.frombuffer(memory, np.int64)
+    return np.frombuffer(memoryview(memory), np.int64)
