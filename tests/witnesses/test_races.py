@@ -120,4 +120,8 @@ def test_only_a_stage_that_adds_nothing_is_exact() -> None:
 
 
 def test_a_loop_that_a_race_leaves_is_no_dead_end() -> None:
-    assert marks(Retries, "no dead end", n=3, slow_links=0, races=0) == marks(Retries, "no dead end", n=3, slow_links=0) == "✓"
+    assert (
+        marks(Retries, "no dead end", n=3, slow_links=0, races=0)
+        == marks(Retries, "no dead end", n=3, slow_links=0)
+        == "✓"
+    )

@@ -116,7 +116,7 @@ def _stages(request: Request, trials: dict[str, Trial]) -> Iterator[Run]:
     question = question.with_listener(on_progress=request.listener.on_progress)
     while True:
         staged = StagedCheck(question, Background())
-        for found in staged.stages():
+        for found in staged.stages(is_logged=True):
             trials |= {name: one for name, one in staged.trials.items() if one.amount >= trials.get(name, one).amount}
             yield found
         overflowing = next((one.trace for one in found.verdicts if one.overflow and one.overflow.size.is_open), None)

@@ -13,10 +13,12 @@ from conclave.checking.adapters.explorer.zones.check import ZoneCheck
 from conclave.checking.adapters.explorer.zones.findings import MANY_ZONES
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.findings import report_finding
+from conclave.checking.asking.log import logged_search
 from conclave.checking.decision import decide, has_run
 from conclave.checking.evidence import Tried
 from conclave.engines.zones.search import Approximation
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.limits import describe_bounds
 from conclave.semantics.results.notes import NeverEnabledNote
 from conclave.semantics.results.verdict import Run, Stop
@@ -52,10 +54,11 @@ class StagedCheck(ZoneCheck):
         tried = [Tried(name, trial) for name, trial in self.trials.items()]
         return decide(result, tried)
 
-    def stages(self) -> Iterator[Run]:
+    def stages(self, is_logged: bool = False) -> Iterator[Run]:
         """Yield a result after each stage, and whenever a property fails within one."""
+        go_on = super().run
         while True:
-            result = super().run()
+            result = logged_search(EXPLORER, lambda _: go_on(), self._request) if is_logged else go_on()
             self._note_trials(result)
             yield _without_dead_rules(result) if self._search.omits_races else result
             if self._is_paused:
