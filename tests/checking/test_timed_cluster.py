@@ -125,6 +125,17 @@ def test_the_runs_of_all_seeds_add_up():
     assert answers.tried == [Tried("ordered", Trial(TrialKind.RUNS_WITH_FAULT, 7))]
 
 
+def test_races_do_not_add_up_and_keep_their_bounds():
+    tried = [Tried("ordered", Trial(TrialKind.RACES, races, "up to term 3")) for races in (1, 2)]
+    answers = Answers()
+    answers.include(Answers(tried=tried))
+    assert answers.tried == tried[1:]
+
+
+def test_a_bound_on_races_works_with_a_cluster(request_for):
+    assert "ordered" in run_engine(request_for("EAGER").with_policy(races=1).with_options(LOCAL)).violated
+
+
 def check_beside(request, monkeypatch, is_over):
     """Check with a main search that decides nothing, and runs out of time once ``is_over`` says so."""
 

@@ -99,7 +99,8 @@ def _relay_job(key: Hashable, events: Iterator[tuple[_Event, object]], channel: 
         for event, content in events:
             channel.send((key, event, content))
     except Exception as problem:
-        channel.send((key, _Event.END, GaveUp(str(problem))))
+        summary = str(problem).rpartition("\n")[2]  # without a traceback
+        channel.send((key, _Event.END, GaveUp(summary)))
     else:
         channel.send((key, _Event.END, None))
 

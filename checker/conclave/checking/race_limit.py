@@ -36,13 +36,12 @@ def with_zones_for_races(request: Request, engine: str) -> Request:
         return request
     if engine not in (AUTO, EXPLORER):
         raise UsageError(f"--races does not work with --engine {engine}: use the default engine")
-    for option in ("checkpoint", "cluster"):
-        if request.options.get(option):
-            raise UsageError(f"--races does not work with --{option}: leave out one of them")
     if can_stall(request.model):
         raise UsageError(f"--races does not work with stalls: give {SLOW_LINKS}=0")
+    if request.options.get("checkpoint"):
+        raise UsageError("--races does not work with --checkpoint: leave out one of them")
     request = request.with_policy(prefers_zones=True)
-    method = time_method(request)
+    method = time_method(request.with_options({**request.options, "cluster": ""}))  # it leaves zones on one machine
     if method.is_by_zones or method.drift is Drift.BUDGET:
         return request
     if method.obstacles:

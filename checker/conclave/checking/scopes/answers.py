@@ -127,11 +127,12 @@ class Answers:
 
 
 def _added_up(tried: Iterable[Tried]) -> list[Tried]:
-    """Join the trials of one kind, which come from different seeds."""
-    amounts = Counter[tuple[str, TrialKind]]()
+    """Join the trials of one kind, which come from different seeds. Runs add up, but bounds on races do not."""
+    amounts = Counter[tuple[str, Trial]]()
     for name, trial in tried:
-        amounts[name, trial.kind] += trial.amount
-    return [Tried(name, Trial(kind, amount)) for (name, kind), amount in amounts.items()]
+        key = name, trial._replace(amount=0)
+        amounts[key] = max(amounts[key], trial.amount) if trial.kind is TrialKind.RACES else amounts[key] + trial.amount
+    return [Tried(name, trial._replace(amount=amount)) for (name, trial), amount in amounts.items()]
 
 
 def _drops_asked_fault(model: Model, answer: WeakerAnswer) -> bool:
