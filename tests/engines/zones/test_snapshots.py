@@ -181,6 +181,22 @@ def test_another_layout_begins_anew(directory, monkeypatch, target, value):
     assert summary(run) == summary(checked(model))
 
 
+def test_a_search_is_saved_before_its_memory_ends(directory, monkeypatch):
+    model = timers(directory)
+    unbroken = checked(model)
+    move_heap = ResumableSpace.move_heap
+
+    def halve_heap(space):
+        move_heap(space)
+        space.fields.limit = space.address + unbroken.figures.memory // 2
+
+    with monkeypatch.context() as patch:
+        patch.setattr(ResumableSpace, "move_heap", halve_heap)
+        assert checked(model, directory).verdicts[0].cause is Cause.MEMORY
+    run = checked(model, directory)
+    assert run.figures.resumed and summary(run) == summary(unbroken)
+
+
 def test_too_little_memory_keeps_the_checkpoint(directory, monkeypatch):
     model = timers(directory)
     checked(model, directory, 2)

@@ -18,8 +18,9 @@ from conclave.engines.zones.audit import Visit
 from conclave.engines.zones.snapshots import ResumableSpace, arrays_of, counters_of
 from conclave.semantics.requests.request import Request
 
-_NEARLY_FULL = 0.9
-"""A full heap has a half-expanded zone, and cannot be saved. So a search is saved at this share of its memory."""
+_SPARE_SLICES = 3
+"""A full heap has a half-expanded zone, and cannot be saved. So a search is saved once it lacks the room for so
+many of its largest slices, which allows for a next slice that is larger."""
 _EXACT = "exact"
 _HULLS = "hulls"
 
@@ -34,6 +35,8 @@ class SavedSearch:
         self._key = repr((space.digest, sorted(request.selection.names), request.tactics.max_states, has_hulls))
         self._snapshot = self._restore_space()
         self._was_nearly_full = False
+        self._memory = space.memory
+        self._largest_slice = 0
         self._is_restoring = bool(self._snapshot)
         self.resumed_at: int | None = self._snapshot.get("zones")
         """The number of zones that were loaded, if any."""
@@ -92,7 +95,9 @@ class SavedSearch:
 
     def save_if_due(self, exact: ZoneFindings, hulls: HullFindings | None) -> None:
         """Save at the interval, and before the memory ends."""
-        is_nearly_full = self._space.memory > _NEARLY_FULL * self._space.capacity
+        self._largest_slice = max(self._largest_slice, self._space.memory - self._memory)
+        self._memory = self._space.memory
+        is_nearly_full = self._memory + _SPARE_SLICES * self._largest_slice > self._space.capacity
         if self._checkpoint.is_due or (is_nearly_full and not self._was_nearly_full):
             self._save(exact, hulls)
         self._was_nearly_full = is_nearly_full
