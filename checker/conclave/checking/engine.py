@@ -5,7 +5,7 @@ cross-checks discover them through ``engines()``.
 """
 
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cache
 from importlib import import_module
@@ -65,6 +65,10 @@ class Engine(ABC):
     def answer(self, request: Request, sized_check: Callable[[Request], Run]) -> Run:
         """Answer a request whose sizes may be open. ``sized_check`` repeats ``check`` until they suffice."""
         return sized_check(request)
+
+    def stages_of_races(self, request: Request) -> Iterator[tuple[int, Run]]:
+        """Yield results for the runs with ever more races, each with their number. Only zones have such stages."""
+        return iter(())
 
     @abstractmethod
     def check(self, request: Request) -> Run:

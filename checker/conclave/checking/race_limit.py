@@ -10,8 +10,9 @@ from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
-from conclave.semantics.results.limits import Limit, LimitKind, limit_of_races
+from conclave.semantics.results.limits import Limit, LimitKind, describe_bounds, limit_of_races
 from conclave.semantics.results.verdict import Run
+from conclave.semantics.results.weaker import Trial, TrialKind
 
 
 def _omits_no_race(found: Run) -> bool:
@@ -23,6 +24,12 @@ FEW_RACES = StandIn(
     Relation.FEWER_RUNS, confirms=Carries.CTL | Carries.PROBABILITY | Carries.TIES, is_exact=_omits_no_race
 )
 """Zones report a dead end or a trap only if no path leads from it to a race that they leave out."""
+
+
+def trials_of(found: Run, races: int) -> dict[str, Trial]:
+    """Return what a stage adds to an unknown. One order of deliveries, or a vacuous proof, is too little to mention."""
+    proofs = (verdict for verdict in found.verdicts if races and verdict.is_proof and not verdict.vacuous)
+    return {one.property: Trial(TrialKind.RACES, races, describe_bounds(one.stated_extent.limits)) for one in proofs}
 
 
 def can_stall(model: Model) -> bool:

@@ -55,7 +55,7 @@ class Answers:
                 self.weaker.setdefault(verdict.property, []).insert(0, _weaker_answer(scope, verdict))
             if scope.stall is None or (has_run(verdict) and _is_branching(request, verdict)):
                 if verdict.outcome is Outcome.VIOLATED and has_run(verdict) and verdict.property not in self.runs:
-                    self._add_replayed(request, found, verdict)
+                    self.add_replayed(request, found, verdict)
             elif has_run(verdict):  # a longer stall may allow a shorter one
                 self.add_run(replace(verdict, is_shortest=False))
             elif self._is_better_proof(scope, verdict):
@@ -66,7 +66,7 @@ class Answers:
         known = self.proofs.get(verdict.property, verdict)
         return verdict.is_proof and (not _names_stall(verdict) or (scope.is_enough and _names_stall(known)))
 
-    def _add_replayed(self, request: Request, result: Run, violation: Verdict) -> None:
+    def add_replayed(self, request: Request, result: Run, violation: Verdict) -> None:
         from conclave.checking.saved.replaying import replay_saved
         from conclave.checking.saved.saved_run import save
 

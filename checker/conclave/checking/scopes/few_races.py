@@ -5,19 +5,19 @@ It refutes. A stage without a violation only accompanies an *unknown*, since the
 
 from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import replace
 
-from conclave.base.deadline import GaveUp, interruptible
+from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking import budgets
-from conclave.checking.asking.background import Background
 from conclave.checking.asking.findings import is_finding
 from conclave.checking.asking.follow_up import follow_up
+from conclave.checking.asking.log import asking_all
 from conclave.checking.asking.search import FoldedSearch
 from conclave.checking.claims import evidence_of
 from conclave.checking.decision import carried
+from conclave.checking.engine import engines
 from conclave.checking.evidence import Tried
-from conclave.checking.race_limit import FEW_RACES, can_stall
+from conclave.checking.race_limit import FEW_RACES, can_stall, trials_of
 from conclave.checking.scopes.answers import Answers
 from conclave.checking.scopes.easier import SHORTER_STALLS
 from conclave.checking.scopes.sequence import EasierScope
@@ -26,6 +26,7 @@ from conclave.checking.time_method import time_method
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.results.weaker import Trial, TrialKind
 
@@ -74,25 +75,40 @@ class _RaceSearch:
         self._trials: dict[str, Trial] = {}
 
     def work(self, check: CheckScope) -> Iterator[Report | Verdict]:
-        for found in _stages(self._question, self._trials):
-            for verdict in found.verdicts:
-                yield from self._take(found, carried(evidence_of(FEW_RACES, self._question, verdict)))
-            yield self._report()
+        checked = 0
+        for races, found in _stages(self._question):
+            yield from self._take_stage(races, found)
+            at_horizon = [one.property for one in found.verdicts if one.cause is Cause.HORIZON]
+            names = [name for name in at_horizon if name not in self._answers.runs]
+            if names and races > checked:  # only a whole check looks beyond the bounds
+                checked = races
+                question = self._question.for_properties(names).with_policy(races=races)
+                with asking_all(_NAME):
+                    beyond = check(question, FoldedSearch())
+                yield from self._take_stage(races, beyond)
         if FEW_RACES.is_exact(found) and not self._drops_stalls and not time_method(self._request).is_by_zones:
             # Zones are within reach, though ticks may not be. A ✓ needs the further questions of a whole check.
             verdicts = check(self._question, FoldedSearch()).verdicts
             self._answers.proofs = {one.property: one for one in verdicts if one.is_proof and not one.bounded_by}
             yield self._report()
 
+    def _take_stage(self, races: int, found: Run) -> Iterator[Report | Verdict]:
+        for name, trial in trials_of(found, races).items():
+            if races >= self._trials.get(name, trial).amount:
+                self._trials[name] = trial
+        for verdict in found.verdicts:
+            yield from self._take(found, carried(evidence_of(FEW_RACES, self._question, verdict)))
+        yield self._report()
+
     def _take(self, found: Run, verdict: Verdict) -> Iterator[Report | Verdict]:
         """Pass on a new run, once it is one of the user's model."""
         answers = self._answers
         if verdict.property in answers.runs or not is_finding(self._question, verdict):
             return
-        if self._drops_stalls:
-            answers.add(self._request, _WITHOUT_STALLS, replace(found, verdicts=(verdict,)))
-        else:
+        if not self._drops_stalls:
             answers.add_run(verdict)
+        elif verdict.outcome is Outcome.VIOLATED:
+            answers.add_replayed(self._request, found, verdict)
         if verdict.property in answers.runs:
             yield answers.runs[verdict.property]
             if verdict.outcome is Outcome.VIOLATED:
@@ -107,18 +123,15 @@ class _RaceSearch:
         return Report(line, set(), set(), to_bytes(kept), to_bytes(None), self._answers.refuted)
 
 
-def _stages(request: Request, trials: dict[str, Trial]) -> Iterator[Run]:
-    """Yield the results of the stages, and keep ``trials`` up to date. If an open size overflows, begin again."""
-    from conclave.checking.adapters.explorer.zones.stages import StagedCheck
+def _stages(request: Request) -> Iterator[tuple[int, Run]]:
+    """Yield the races and the results of the stages. If an open size overflows, begin again."""
     from conclave.checking.sizes.sizing import with_guessed_sizes, with_room_after
 
     question = follow_up(request, with_guessed_sizes(request, request.model), request.properties)
     question = question.with_listener(on_progress=request.listener.on_progress)
     while True:
-        staged = StagedCheck(question, Background())
-        for found in staged.stages(is_logged=True):
-            trials |= {name: one for name, one in staged.trials.items() if one.amount >= trials.get(name, one).amount}
-            yield found
+        for races, found in engines()[EXPLORER].stages_of_races(question):
+            yield races, found
         overflowing = next((one.trace for one in found.verdicts if one.overflow and one.overflow.size.is_open), None)
         if overflowing is None:
             return

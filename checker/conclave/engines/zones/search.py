@@ -8,9 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from enum import Enum, auto
-from typing import Self
+from typing import Any, Self
 
 import numpy as np
+from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.thresholds import threshold
@@ -107,7 +108,7 @@ class ZoneSearch:
         has_few_races = approximation is Approximation.FEW_RACES
         limits_races = has_few_races and not is_further
         fault_levels = 0 if limits_races else _FAULT_LEVELS
-        self._arrays = {
+        self._arrays: dict[str, NDArray[Any]] = {
             "action": np.where(labels, actions, SKIP).astype(np.uint8),
             "cost": level_costs(space, fault_levels),
             "is_excluded": is_excluded,

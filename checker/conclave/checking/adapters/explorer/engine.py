@@ -10,7 +10,7 @@ A search that runs out of time or memory keeps its counterexamples, and leaves e
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -115,6 +115,13 @@ class ExplorerEngine(Engine):
 
             return check_with_zones(request, self._check_states, StagedCheck)
         return check_with_zones(request, self._check_states)
+
+    def stages_of_races(self, request: Request) -> Iterator[tuple[int, Run]]:
+        from conclave.checking.adapters.explorer.zones.stages import StagedCheck
+        from conclave.checking.asking.background import Background
+
+        staged = StagedCheck(request, Background())
+        return ((staged.stage, result) for result in staged.stages(is_logged=True))
 
     def _check_states(self, request: Request) -> Run:
         from conclave.checking.adapters.explorer.tiers import check_in_tiers

@@ -16,13 +16,13 @@ from conclave.checking.asking.findings import report_finding
 from conclave.checking.asking.log import logged_search
 from conclave.checking.decision import decide, has_run
 from conclave.checking.evidence import Tried
+from conclave.checking.race_limit import trials_of
 from conclave.engines.zones.search import Approximation
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.limits import describe_bounds
 from conclave.semantics.results.notes import NeverEnabledNote
 from conclave.semantics.results.verdict import Run, Stop
-from conclave.semantics.results.weaker import Trial, TrialKind
+from conclave.semantics.results.weaker import Trial
 
 _GROWTH = 6
 """Most stages end before they have so many times the zones of the last."""
@@ -40,18 +40,18 @@ class StagedCheck(ZoneCheck):
 
     def __init__(self, request: Request, background: Background) -> None:
         super().__init__(request.with_policy(may_use_hulls=False), background)
-        self._stage = 0
+        self.stage = 0
         self._tested_zones = 0
         self._is_paused = False
-        self.trials: dict[str, Trial] = {}
-        """The last stage in which each property holds."""
 
     def run(self) -> Run:
         """Return the result of the last stage. An unknown says which stage it has passed."""
+        trials: dict[str, Trial] = {}
         for result in self.stages():
+            trials |= trials_of(result, self.stage)
             for verdict in result.verdicts:
                 report_finding(self._request, verdict)
-        tried = [Tried(name, trial) for name, trial in self.trials.items()]
+        tried = [Tried(name, trial) for name, trial in trials.items()]
         return decide(result, tried)
 
     def stages(self, is_logged: bool = False) -> Iterator[Run]:
@@ -59,21 +59,14 @@ class StagedCheck(ZoneCheck):
         go_on = super().run
         while True:
             result = logged_search(EXPLORER, lambda _: go_on(), self._request) if is_logged else go_on()
-            self._note_trials(result)
             yield _without_dead_rules(result) if self._search.omits_races else result
             if self._is_paused:
                 continue
-            is_last = self._stage == self._request.policy.races or not self._search.omits_races
+            is_last = self.stage == self._request.policy.races or not self._search.omits_races
             if is_last or not result.is_complete or result.interrupted or result.lacked_resources:
                 return
-            self._stage += 1
+            self.stage += 1
             self.exact.keep_only_runs()
-
-    def _note_trials(self, result: Run) -> None:
-        """A single order of deliveries, or a vacuous proof, is too little evidence to mention."""
-        for verdict in result.verdicts:
-            if self._stage and verdict.is_proof and not verdict.vacuous:
-                self.trials[verdict.property] = Trial(TrialKind.RACES, self._stage, describe_bounds(verdict.limits))
 
     def _explore(self) -> Stop | None:
         self._is_paused = False
@@ -85,7 +78,7 @@ class StagedCheck(ZoneCheck):
 
     def _result(self, stop: Stop | None) -> Run:
         """If the time ends while an early stage is being decided, its proofs do not answer the request."""
-        if stop is not None and self._search.omits_races and self._stage != self._request.policy.races:
+        if stop is not None and self._search.omits_races and self.stage != self._request.policy.races:
             self.exact.keep_only_runs()
         return super()._result(stop)
 
@@ -99,7 +92,7 @@ class StagedCheck(ZoneCheck):
                 if self._count_runs() > known and not search.has_failed:
                     raise _NewRun
                 yield
-            if search.has_failed or search.races == self._stage or not search.omits_races:
+            if search.has_failed or search.races == self.stage or not search.omits_races:
                 return
             search.admit_race()
 
