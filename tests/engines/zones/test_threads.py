@@ -105,6 +105,13 @@ def test_threads_change_nothing(approximation, helped):
     assert any(task.result() for task in helped)
 
 
+def test_a_round_that_overflows_loses_no_successor(monkeypatch):
+    monkeypatch.delenv(LOW_THRESHOLDS)
+    search = begun(heartbeat(), 1)
+    search.fields.max_successors = 2
+    assert findings(search, 1) == findings(begun(heartbeat(), 1), 1)
+
+
 def test_a_small_search_starts_no_thread(helped, monkeypatch):
     monkeypatch.delenv(LOW_THRESHOLDS)
     findings(begun(heartbeat(), 4), 1)

@@ -101,6 +101,7 @@ class ZoneSet(Struct):
     has_hulls: int  # whether each location keeps one zone, the convex hull of all that reach it
     joins_before_widening: int
     recent_zones: int
+    max_successors: int  # of a round
     outage_limit: int  # where the clock of an outage stops
 
     newest: Longs  # by location: the head of the chain of all its zones, covered ones included

@@ -64,11 +64,13 @@ PARTS = 64
 """Enough to keep some threads equally busy. It is a power of two."""
 MAX_WIDTH = 1 << 13
 """The successors of the widest round. They take some milliseconds, beside which waking a thread costs little."""
-_MAX_SUCCESSORS = 2 * MAX_WIDTH
+MAX_SUCCESSORS = 2 * MAX_WIDTH
 _GUARDED_BYTES = 1 << 22
 """A round takes no further zone once it has used half of either, so that its last zone almost always fits."""
 _PIECE = 1 << 14
 """What a part takes from the heap at once. Threads then rarely write to the same cache line."""
+_PREFETCHED_BYTES = 448
+"""A usual location with its state and the bounds of its clocks. A zone has half as many."""
 _SPINS = 1 << 12
 """About the time of one part. A thread that takes longer has probably lost its core."""
 
@@ -100,7 +102,7 @@ class ZoneRound(Struct, lines=True):
     unfinished: int = cache_padded()
 
 
-_GUARDED = ZoneRound.bytes + _MAX_SUCCESSORS * Successor.bytes
+_GUARDED = ZoneRound.bytes + MAX_SUCCESSORS * Successor.bytes
 _STORES = _GUARDED + _GUARDED_BYTES
 ROUND_BYTES = _STORES + PARTS * STORE_BYTES
 
@@ -134,7 +136,7 @@ def guarded_dbm(zones: ZoneSet, location: Location, label: int) -> int:
     space = zones.space
     batch = round_of(zones)
     needed = 4 * location.clocks * location.clocks
-    if batch.count == _MAX_SUCCESSORS or batch.used + needed > _GUARDED_BYTES:
+    if batch.count == zones.max_successors or batch.used + needed > _GUARDED_BYTES:
         finish_alone(zones)
 
     has_bounds = space.first_bound[label] < space.first_bound[label + 1]
@@ -205,6 +207,7 @@ def expand_zone(zones: ZoneSet, zone: Zone) -> None:
         space.obstacle = FAILED
         return
 
+    prefetch_targets(zones, location)
     unpack_dbm(packed_dbm(int(zone)), location.clocks, scratch_dbm(space, 0))
     round_of(zones).whole = 0
     zone.covers = Longs(allocate(space, 8 * location.fanout))
@@ -237,6 +240,24 @@ def expand_zone(zones: ZoneSet, zone: Zone) -> None:
 
 
 @inline
+def prefetch_waiting(zone: Zone) -> None:
+    """Prefetch the location of a waiting zone, and the zone that waits behind it."""
+    for offset in range(0, _PREFETCHED_BYTES, 64):
+        prefetch(int(zone.location) + offset)
+        prefetch(zone.next_waiting + (offset >> 1))
+
+
+@inline
+def prefetch_targets(zones: ZoneSet, location: Location) -> None:
+    """Prefetch the known targets of a location's edges, so that their cache misses overlap."""
+    for k in range(location.fanout):
+        edge = location.edges[2 * k + zones.is_symmetric]
+        if edge != 0:
+            prefetch(int(Edge(edge).target))
+            prefetch(address_of(Edge(edge).target.number))
+
+
+@inline
 def expand_next(zones: ZoneSet) -> None:
     """Expand the next zone of the current level, unless it is covered; or go on to the next level."""
     zone = Zone(zones.first_waiting[zones.level])
@@ -244,8 +265,8 @@ def expand_next(zones: ZoneSet) -> None:
         zones.level += 1
         return
     zones.first_waiting[zones.level] = zone.next_waiting
-    prefetch(zone.next_waiting)
-    prefetch(zone.next_waiting + 64)
+    if zone.next_waiting != 0:
+        prefetch_waiting(Zone(zone.next_waiting))
     if zone.level >= 0:
         expand_zone(zones, zone)
 
@@ -296,7 +317,7 @@ def prefetch_successor(new: Successor) -> None:
     """Prefetch the first cache lines of what a successor needs. The arrays of a record usually follow it."""
     prefetch(new.edge)
     prefetch(new.edge + Edge.bytes)
-    for offset in range(0, 448, 64):
+    for offset in range(0, _PREFETCHED_BYTES, 64):
         prefetch(int(new.location) + offset)
         prefetch(int(new.guarded) + offset)
 

@@ -172,7 +172,8 @@ def _before(space: ZoneSpace, edge: Edge, later: Stay) -> Stay | None:
 def _path_to(search: ZoneSearch, end: Stay) -> list[Stay] | None:
     """Return the stays from an initial location to ``end``, or None if the search has no run to it.
 
-    Each zone leads back to an older one. Only a hull may have a valuation that neither its edge nor an older zone has.
+    Each zone leads back to an older one. Only a hull may have a valuation that neither its edge nor an older zone has,
+    so the way back may come to the same hull twice.
     """
     space = search.space
     stays = [end]

@@ -26,6 +26,7 @@ from conclave.engines.zones.kernels_search import (
     FAIL,
     FOLLOW,
     LEVELS,
+    MAX_SUCCESSORS,
     MAX_WIDTH,
     NOTE,
     ROUND_BYTES,
@@ -127,6 +128,7 @@ class ZoneSearch:
         self.fields.is_symmetric = len(space.renamings) > 1 and not is_plain
         self.fields.has_hulls = approximation is Approximation.HULLS and not is_exact
         self.fields.joins_before_widening = threshold(JOINS_BEFORE_WIDENING, low=3)
+        self.fields.max_successors = threshold(MAX_SUCCESSORS, low=1000)
         self.fields.recent_zones = threshold(RECENT_ZONES, low=1)
 
     @property
