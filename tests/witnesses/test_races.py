@@ -125,3 +125,9 @@ def test_a_loop_that_a_race_leaves_is_no_dead_end() -> None:
         == marks(Retries, "no dead end", n=3, slow_links=0)
         == "✓"
     )
+
+
+def test_a_stage_leaves_such_a_loop_open() -> None:
+    request = Request(Retries(n=3, slow_links=0), properties=["no dead end"], threads=1, races=0)
+    verdict = StagedCheck(request, Background()).run().verdict("no dead end")
+    assert "whether a loop can be left" in verdict.reason

@@ -4,7 +4,7 @@ from unittest.mock import patch
 
 import pytest
 
-from conclave import check
+from conclave import Var, check, timeout, when, within
 from conclave.base.errors import UsageError
 from conclave.checking.asking.supervisor import Supervisor
 from conclave.checking.dispatch import dispatch
@@ -42,6 +42,26 @@ def test_it_says_that_it_leaves_out_stalls() -> None:
     verdicts = without_memory(Broadcast(latency=50), threads=1)
     assert [verdict.sign for verdict in verdicts] == ["✗", "✗", "?"]
     assert [*map(str, verdicts[2].tried)] == ["no violation with up to 3 races and no stall"]
+
+
+class Bounded(Broadcast):
+    """Goes on without a leader beyond its bound."""
+
+    term = Var(int)
+
+    @timeout(by=None, after=100)
+    def advance(self):
+        when(self.stage == 2)
+        within(self.term < 2)
+        self.term += 1
+
+    def is_leader(self, i):
+        return False
+
+
+def test_it_looks_beyond_a_bound() -> None:
+    _, termination, _ = without_memory(Bounded(n=2, slow_links=0, latency=0.1), threads=1)
+    assert termination.sign == "✗"
 
 
 def test_an_exact_stage_answers_for_ticks() -> None:
