@@ -131,3 +131,11 @@ def test_a_stage_leaves_such_a_loop_open() -> None:
     request = Request(Retries(n=3, slow_links=0), properties=["no dead end"], threads=1, races=0)
     verdict = StagedCheck(request, Background()).run().verdict("no dead end")
     assert "whether a loop can be left" in verdict.reason
+
+
+def test_a_tie_that_further_races_repeat_breaks_no_time_limit() -> None:
+    """Two races allow one split vote. With all races, split votes can repeat, so the limit leaves them out."""
+    asked = {"n": 3, "slow_links": 0, "leader_within": 500, "properties": ["leader within", "recovery"], "threads": 1}
+    bounded, exact = (check("raft-timed", races=races, **asked) for races in (2, None))
+    assert [run.verdict("leader within").sign for run in (bounded, exact)] == ["◐", "✓"]
+    assert str(bounded.failover) == f"at least {exact.failover}"

@@ -165,10 +165,11 @@ class Outages:
         """Return the search whose longest outage is the failover time, and whether it leaves out ties.
 
         Leave the ties out if an outage can repeat them, or they add whole rounds until a bound ends it.
+        If races are missing, these may repeat any tie, so only the time without ties is a lower bound.
         """
         zones = self._zones
         graph = zones.graph
-        if variant_of(self._model).asks_only_untied:
+        if variant_of(self._model).asks_only_untied or (zones.search.omits_races and self._ties.any()):
             return self.search(self.untied), True
         if self._ties.any() and LoopQuery(self._goes_on, is_fair=False).find(zones, self.is_leaderless):
             return self.search(self.untied), True
