@@ -19,6 +19,7 @@ from conclave.checking.asking.search import Check
 from conclave.checking.decision import has_run
 from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Figure, SkippedNearTies, if_cut_short
 from conclave.checking.further.tied_outages import known_figure
+from conclave.checking.questions import longest_stall, with_longer_stall
 from conclave.checking.saved.replaying import replay_of_copy
 from conclave.checking.time_method import time_method
 from conclave.language.data.lifted_bounds import replaces_bounds
@@ -158,4 +159,8 @@ def _explore(check: Check, model: Model, names: list[str], has_zones: bool) -> R
 
 
 def _with_tick(model: Model, tick: float) -> Model:
-    return copy_model(model, parameters={RESOLUTION: tick})
+    """Return a copy with a finer tick. That shortens the default stall, but must not shorten a chosen one."""
+    if variant_of(model).extra_stall >= 0:
+        return copy_model(model, parameters={RESOLUTION: tick})
+    finer = copy_model(model, parameters={RESOLUTION: tick}, variant=replace(variant_of(model), extra_stall=0))
+    return with_longer_stall(finer, longest_stall(model) - longest_stall(finer))

@@ -298,6 +298,8 @@ def _empty_clock(
 
     unit = common_factor({time.value for time in ends + guesses})
     resolution = drifting_resolution(model, exact_tick, unit, max(longest.values(), default=0))
+    if extra_stall < 0:  # it may stem from a copy whose default stall is longer
+        stall = max(stall, resolution)
     latency = exact(model.parameters[LATENCY]) // resolution
     slack = slack_of_real_time(model, resolution)
     waits = {name: time // resolution for name, time in longest.items()}
