@@ -8,6 +8,7 @@ import os
 import time
 from collections.abc import Callable
 
+from conclave.base.deadline import uninterrupted
 from conclave.base.thresholds import threshold
 from conclave.base.waiting import Threads
 
@@ -31,7 +32,8 @@ class RoundThreads:
             self._wake(begin() // threshold(_SUCCESSORS_PER_THREAD, low=1), take_parts)
             _repeat(finish)
         except BaseException:
-            _repeat(finish)
+            with uninterrupted():  # the alarm of a time limit repeats, and so may Ctrl-C
+                _repeat(finish)
             raise
 
     def _wake(self, useful: int, take_parts: Callable[[], int]) -> None:

@@ -119,8 +119,8 @@ class HullFindings(ZoneFindings):
             if self.search.has_failed:
                 raise FullLink(self.failing_run())
         except _NO_RUN:
+            self.is_over = True  # first, since a snapshot may be taken once the obstacle is gone
             self.search.abandon()
-            self.is_over = True
             return
         if self.search.is_finished:
             self.is_over = True
