@@ -203,6 +203,8 @@ RACE_PERIOD_SECONDS = 3.0
 """On busy cores, the stages of races run for one second in so many. That costs a search on the same core a sixth."""
 CORES_FOR_ALL_SEARCHES = 4
 """The user's question, shorter stalls, timed runs and the search up to the first leader then have one each."""
+END_FACTOR = 2.5
+"""A check that has all its states mostly ends within so many times the time that their search has taken."""
 ENOUGH_SECONDS = 30.0
 """After this time, a ◐ for a stall that outlasts the longest timeout ends the check."""
 ZONE_SECONDS_WITH_VIOLATION = 75.0

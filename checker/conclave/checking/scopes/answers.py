@@ -131,7 +131,8 @@ def _added_up(tried: Iterable[Tried]) -> list[Tried]:
     amounts = Counter[tuple[str, Trial]]()
     for name, trial in tried:
         key = name, trial._replace(amount=0)
-        amounts[key] = max(amounts[key], trial.amount) if trial.kind is TrialKind.RACES else amounts[key] + trial.amount
+        is_bound = trial.kind in (TrialKind.RACES, TrialKind.RACES_WITHOUT_STALL)
+        amounts[key] = max(amounts[key], trial.amount) if is_bound else amounts[key] + trial.amount
     return [Tried(name, trial._replace(amount=amount)) for (name, trial), amount in amounts.items()]
 
 

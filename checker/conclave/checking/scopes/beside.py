@@ -95,6 +95,9 @@ class SideSearches:
         """Why the user's question was abandoned."""
         self._refuted_at: float | None = None
         """The time of the first violation."""
+        self._progress = Progress(request.name)
+        self._searching_at = 0.0
+        """The last time at which the user's question did not have all its states."""
 
     def check(self) -> Run:
         try:
@@ -159,7 +162,7 @@ class SideSearches:
     def _watched(self, request: Request, engine: str) -> Run:
         if request.question.is_follow_up:
             return self._ask(request, engine)
-        with self._supervisor.listening(self._abandon_if_enough):
+        with self._supervisor.listening(self._on_poll):
             self._schedule(Progress(request.name))
             watched = request.with_listener(on_progress=self._on_progress) if self._searches else request
             found = self._ask(watched, engine)
@@ -185,16 +188,33 @@ class SideSearches:
         self._supervisor.give_turns()
 
     def _schedule(self, progress: Progress) -> None:
+        self._progress = progress
         situation = self._situation(progress)
+        if not progress.has_all_states:
+            self._searching_at = situation.elapsed
         if situation.elapsed > budgets.SECONDS_ALONE:
             self._spread()
         for search in self._searches:
-            need = Need.NONE if self._is_running_elsewhere(search) else search.need(situation)
-            if search not in self._tasks and need in (Need.SOON, Need.NOW):
+            if search not in self._tasks and self._need(search, situation) in (Need.SOON, Need.NOW):
                 self._add_task(search, int(search.memory_share * self._request.memory))
                 self._supervisor.launch(self._tasks[search])
-            if search in self._tasks and need in (Need.NONE, Need.NOW):
-                self._tasks[search].set_paused(need is Need.NONE)
+        self._pause_or_resume(situation)
+
+    def _on_poll(self) -> None:
+        """Keep to the turns of the searches, since the analysis of a graph reports no progress."""
+        self._pause_or_resume(self._situation(self._progress))
+        self._abandon_if_enough()
+
+    def _pause_or_resume(self, situation: Situation) -> None:
+        for search, task in self._tasks.items():
+            if (need := self._need(search, situation)) in (Need.NONE, Need.NOW):
+                task.set_paused(need is Need.NONE)
+
+    def _need(self, search: SideSearch, situation: Situation) -> Need:
+        is_end_near = self._progress.has_all_states and situation.elapsed < budgets.END_FACTOR * self._searching_at
+        if self._is_running_elsewhere(search) or (is_end_near and search.has_same_scope):
+            return Need.NONE
+        return search.need(situation)
 
     def _situation(self, progress: Progress | None) -> Situation:
         reporting = Counter(search.name for search, value in self._values() if isinstance(value, Report))

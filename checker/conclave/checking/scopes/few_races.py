@@ -47,7 +47,8 @@ def _need(situation: Situation) -> Need:
     if situation.elapsed <= budgets.SECONDS_BEFORE_RACES:
         return Need.NOT_YET
     is_alone = situation.progress.unit == "zone" and SHORTER_STALLS.name not in situation.silent
-    has_core = situation.cores > (1 if is_alone else budgets.CORES_FOR_ALL_SEARCHES)
+    is_long = situation.elapsed > budgets.SECONDS_WITHOUT_ANSWER
+    has_core = situation.cores > (1 if is_alone and is_long else budgets.CORES_FOR_ALL_SEARCHES)
     has_turn = (situation.elapsed - budgets.SECONDS_BEFORE_RACES) % budgets.RACE_PERIOD_SECONDS < 1
     return Need.NOW if has_core or has_turn else Need.NONE
 
@@ -145,4 +146,5 @@ RACES = SideSearch(
     applies=_applies,
     memory_share=budgets.RACES_MEMORY_SHARE,
     seconds_afterwards=budgets.SECONDS_AFTERWARDS,
+    has_same_scope=True,
 )

@@ -104,5 +104,6 @@ RANDOM_RUNS = SideSearch(
     work=_work,
     applies=_applies,
     seconds_afterwards=budgets.SECONDS_AFTERWARDS,
+    has_same_scope=True,
     is_random=True,
 )

@@ -69,6 +69,7 @@ class SideSearch(NamedTuple):
     memory_share: of the limit, while the user's question is being searched.
     seconds_afterwards: how long the check waits for it after that.
     may_end_check: whether its reports can make the user's question needless.
+    has_same_scope: whether it searches some runs of the user's question, to whose complete graph it adds nothing.
     is_random: whether a cluster repeats it with other values of the option ``seed``.
     """
 
@@ -79,4 +80,5 @@ class SideSearch(NamedTuple):
     memory_share: float = 1.0
     seconds_afterwards: float = inf
     may_end_check: bool = False
+    has_same_scope: bool = False
     is_random: bool = False

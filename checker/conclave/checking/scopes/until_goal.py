@@ -165,6 +165,7 @@ ALL_UNTIL_GOAL = SideSearch(
     work=_work,
     applies=_can_end_check,
     seconds_afterwards=budgets.SECONDS_AFTERWARDS,
+    has_same_scope=True,
 )
 """Each property has a goal, so this search can end the check."""
 SOME_UNTIL_GOAL = ALL_UNTIL_GOAL._replace(

@@ -372,6 +372,8 @@ class ZoneCheck:
                 return Stop(Cause.NOT_NEEDED, f"the search reached its limit after {self._count}")
         if self._search.has_failed:
             return self._fail(exact.failing_run())
+        if self._stored > MANY_ZONES:
+            self._report_progress(has_all_states=True)
         exact.decide(self._walks, self._background)
         return None
 
@@ -450,7 +452,7 @@ class ZoneCheck:
         spacing = space.fields.count // _SAMPLES
         return SampledStates(space.native, node, lambda k: space.state_of(k * spacing), _SAMPLES)
 
-    def _report_progress(self) -> None:
+    def _report_progress(self, has_all_states: bool = False) -> None:
         request = self._request
         fields = self._search.fields
         if request.listener.on_progress is not None:
@@ -460,7 +462,8 @@ class ZoneCheck:
             violated = tuple(
                 name for name, verdict in self.exact.verdicts.items() if verdict.outcome is Outcome.VIOLATED
             )
-            request.report_progress(Progress(request.title, *counts, rate, seconds, violated=violated, unit="zone"))
+            progress = Progress(request.title, *counts, rate, seconds, violated=violated, unit="zone")
+            request.report_progress(replace(progress, has_all_states=has_all_states))
         request.deadline.attend()
 
     # The result.
