@@ -160,7 +160,9 @@ def check_beside(request, monkeypatch, is_over):
 def test_this_machine_takes_over_from_a_lost_one(request_for, monkeypatch):
     request = request_for("EAGER")
     violation = run_engine(request).verdict("ordered")
-    monkeypatch.setattr(beside, "SIDE_SEARCHES", [SideSearch("a guess", lambda _: Need.NOW, lambda *_: [violation])])
+    monkeypatch.setattr(
+        beside, "side_searches", lambda _: [SideSearch("a guess", lambda _: Need.NOW, lambda *_: [violation])]
+    )
     streams = Mock(hosts={0: "other"}, problem="a worker was lost")
     monkeypatch.setattr(cluster, "RayStreams", lambda *_: streams)
     tasks = []
@@ -188,8 +190,8 @@ def test_a_wrong_address_is_refused_at_once():
 @pytest.mark.full
 @pytest.mark.usefixtures("_own_home")
 def test_a_run_on_ray_refutes_and_no_process_remains(request_for, monkeypatch):
-    idle = [search._replace(need=lambda _: Need.NONE) for search in beside.SIDE_SEARCHES]
-    monkeypatch.setattr(beside, "SIDE_SEARCHES", idle)
+    idle = [search._replace(need=lambda _: Need.NONE) for search in beside.side_searches(request_for("EAGER"))]
+    monkeypatch.setattr(beside, "side_searches", lambda _: idle)
     started = set()
 
     def is_over(supervisor):

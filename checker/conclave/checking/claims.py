@@ -7,6 +7,7 @@ from conclave.language.model import Model
 from conclave.language.properties import Property, Scope, TemporalProperty
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.election_properties import may_be_trivial
 from conclave.semantics.results.engine_names import BDD, EVERY_N, EXPLORER, POR
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.random_loops import repeats_ties
@@ -30,11 +31,6 @@ def evidence_of(stand_in: StandIn, request: Request, verdict: Verdict, searched:
     if not verdict.is_proof or verdict.vacuous:
         claims &= ~Carries.NON_VACUITY
     return OfStandIn(stand_in, verdict, claims)
-
-
-def may_be_trivial(model: Model) -> bool:
-    """Return whether a model is tested for having steps and leaders at all. The shipped ones are known to."""
-    return not type(model).__module__.startswith("conclave.")
 
 
 def _of_outcome(verdict: Verdict) -> Carries:

@@ -28,13 +28,13 @@ from conclave.checking.further.remarks import remarks
 from conclave.checking.further.shared_counterexamples import shared_counterexamples
 from conclave.checking.knowledge.assumptions import watching_compiler
 from conclave.checking.questions import asks_about_rivals, starves_as_given
-from conclave.checking.race_limit import race_limits, without_needless_bound
 from conclave.checking.timing.urgency import has_clock
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.reuse import reusing_systems
 from conclave.semantics.requests.checker import Checker
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.limits import limit_of_races
 from conclave.semantics.results.missing_run import may_lack_run
 from conclave.semantics.results.verdict import Run
 
@@ -116,12 +116,16 @@ def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask, folded:
     with background, reusing_systems(), watching_compiler(request.model) as compiled:
         _start_at_once(check)
         as_given = check.result = _as_given(check)
-        check.request = without_needless_bound(request, as_given)
+        if request.policy.races is not None:
+            from conclave.checking.race_limit import without_needless_bound
+
+            check.request = without_needless_bound(request, as_given)
         for question in plan_of(check):
             with asking(question.name):
                 check.result = _with_valid_certificates(as_given, _decided(check, question.evidence(check)))
         check.result = _decided(check, shared_counterexamples(check))
-        check.result = decide(check.result, race_limits(check.request))
+        if (races := check.request.policy.races) is not None:  # any verdict may rest on a question that kept to it
+            check.result = decide(check.result, [limit_of_races(races)])
         check.result = with_cutoffs(decide(check.result, remarks(check, compiled)))
 
         if request.question.wider > 1:

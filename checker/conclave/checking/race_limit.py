@@ -1,7 +1,5 @@
 """What a bound on races means for a check. All searches of zones keep to it, and each proof names it."""
 
-from collections.abc import Iterator
-
 from conclave.base.errors import UsageError
 from conclave.checking.evidence import Carries, Relation, StandIn
 from conclave.checking.time_method import Drift, time_method
@@ -10,7 +8,7 @@ from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
-from conclave.semantics.results.limits import Limit, LimitKind, describe_bounds, limit_of_races
+from conclave.semantics.results.limits import LimitKind, describe_bounds
 from conclave.semantics.results.verdict import Run
 from conclave.semantics.results.weaker import Trial, TrialKind
 
@@ -38,8 +36,8 @@ def can_stall(model: Model) -> bool:
 
 
 def with_zones_for_races(request: Request, engine: str) -> Request:
-    """Return a request that prefers zones, if it bounds the races. Raise ``UsageError`` if it cannot have them."""
-    if request.policy.races is None or request.question.is_follow_up:
+    """Return a request that prefers zones, for its bound on races. Raise ``UsageError`` if it cannot have them."""
+    if request.question.is_follow_up:
         return request
     if engine not in (AUTO, EXPLORER):
         raise UsageError(f"--races does not work with --engine {engine}: use the default engine")
@@ -59,11 +57,4 @@ def with_zones_for_races(request: Request, engine: str) -> Request:
 
 def without_needless_bound(request: Request, as_given: Run) -> Request:
     """Return the request for the further questions. After an exact search, a ✓ needs them to be exact, too."""
-    is_needless = request.policy.races is not None and FEW_RACES.is_exact(as_given)
-    return request.with_policy(races=None) if is_needless else request
-
-
-def race_limits(request: Request) -> Iterator[Limit]:
-    """Yield the limit for all verdicts, since each may rest on a further question that has kept to it."""
-    if request.policy.races is not None:
-        yield limit_of_races(request.policy.races)
+    return request.with_policy(races=None) if FEW_RACES.is_exact(as_given) else request

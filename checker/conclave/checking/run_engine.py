@@ -15,7 +15,6 @@ from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import engines
 from conclave.checking.hints.replaced_faults import faults_without_super
 from conclave.checking.plan import follow_plan
-from conclave.checking.race_limit import with_zones_for_races
 from conclave.checking.scopes.beside import SideSearches
 from conclave.checking.time_method import Drift, Fallback, method_of_timed_runs, time_method
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
@@ -36,7 +35,11 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     Raise ``UsageError`` for an unknown engine or option. Exceptions of ``Engine.check`` propagate.
     """
     _validate_options(request, name)
-    request = _with_reductions(with_zones_for_races(request, name), name)
+    if request.policy.races is not None:
+        from conclave.checking.race_limit import with_zones_for_races
+
+        request = with_zones_for_races(request, name)
+    request = _with_reductions(request, name)
     if not request.options.get("checkpoint"):
         return _supervised(request, name)
     from conclave.checking.zone_checkpoint import check_with_checkpoint

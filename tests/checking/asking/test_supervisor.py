@@ -103,7 +103,7 @@ def test_the_violation_of_a_listed_search_is_shown_while_the_main_search_goes_on
             question.listener.on_progress(Progress(""))
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(beside, "SIDE_SEARCHES", [SideSearch("a guess", lambda _: Need.NOW, refute)])
+    monkeypatch.setattr(beside, "side_searches", lambda _: [SideSearch("a guess", lambda _: Need.NOW, refute)])
     monkeypatch.setattr("conclave.checking.run_engine.dispatch", ask)
     result = run_engine(request)
     assert [verdict.property for verdict in shown] == [*result.violated] == ["claim"]

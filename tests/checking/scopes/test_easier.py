@@ -94,9 +94,9 @@ def checked(
         return all_unknown(request, engine, Stop(Cause.MEMORY, join_clauses("out of memory", Remedies(*remedies))))
 
     request = Request(model, threads=threads, is_single=True, on_easier_answer=lines.append)
-    searches = [search for search in beside.SIDE_SEARCHES if has_runs or search is not RANDOM_RUNS]
+    searches = [search for search in beside.side_searches(Request(FOLDS())) if has_runs or search is not RANDOM_RUNS]
     with (
-        patch.object(beside, "SIDE_SEARCHES", searches),
+        patch.object(beside, "side_searches", lambda _: searches),
         patch("conclave.checking.run_engine.dispatch", ask),
         Supervisor(request, lambda: now, gauge).supervising(),
     ):

@@ -57,7 +57,7 @@ def check(monkeypatch, refuted):
                 supervisor.listener()
             return all_unknown(question, name, Stop(Cause.INCONCLUSIVE, "endless"))
 
-        monkeypatch.setattr(beside, "SIDE_SEARCHES", [RANDOM_RUNS])
+        monkeypatch.setattr(beside, "side_searches", lambda _: [RANDOM_RUNS])
         shown = []
         request = Request(
             FOLDS(), threads=2, is_single=True, is_interactive=is_interactive, on_easier_answer=shown.append, **fields

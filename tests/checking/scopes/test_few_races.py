@@ -24,7 +24,7 @@ def without_memory(model, threads):
 
     request = Request(model, properties=("orderly", "termination", "timely"), threads=threads, is_single=True)
     with (
-        patch.object(beside, "SIDE_SEARCHES", [RACES]),
+        patch.object(beside, "side_searches", lambda _: [RACES]),
         patch("conclave.checking.run_engine.dispatch", ask),
         Supervisor(request, lambda: 0.0).supervising(),
     ):

@@ -33,7 +33,7 @@ def checked(model, *names, then=None, threads=2, is_interactive=True):
     request = request.with_policy(prefers_zones=True).with_tactics(widening_seconds=0.01)
     request = request.with_question(is_interactive=is_interactive)
     with (
-        patch.object(beside, "SIDE_SEARCHES", [ALL_UNTIL_GOAL, SOME_UNTIL_GOAL]),
+        patch.object(beside, "side_searches", lambda _: [ALL_UNTIL_GOAL, SOME_UNTIL_GOAL]),
         patch("conclave.checking.run_engine.dispatch", ask),
         Supervisor(request, lambda: 4.5).supervising(),
     ):

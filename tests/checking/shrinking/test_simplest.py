@@ -105,7 +105,7 @@ def test_the_run_of_an_easier_scope_replaces_one_with_a_stall(stalled, is_interr
             raise KeyboardInterrupt
         return stalled
 
-    monkeypatch.setattr(beside, "SIDE_SEARCHES", [SHORTER_STALLS._replace(need=lambda _: Need.NOW)])
+    monkeypatch.setattr(beside, "side_searches", lambda _: [SHORTER_STALLS._replace(need=lambda _: Need.NOW)])
     monkeypatch.setattr("conclave.checking.run_engine.dispatch", ask)
     assert faults(run_engine(request)) == SLIP
 

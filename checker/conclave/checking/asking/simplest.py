@@ -4,7 +4,6 @@ Of two runs with equally many, the one without a stall is simpler. A reader take
 effect of a slow network, and would miss that the algorithm fails on a timely one, too.
 """
 
-from conclave.checking.asking.fault_kinds import kind_of
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.waits import has_fine_ticks
 from conclave.semantics.results.engine_names import SIMULATE
@@ -47,4 +46,6 @@ def _rank(trace: Trace) -> tuple[bool, int, int]:
 
 
 def _faults(trace: Trace, start: int = 0) -> list[str]:
+    from conclave.checking.asking.fault_kinds import kind_of
+
     return [kind_of(trace.model, step.rule) for step in trace.steps[start:] if step.is_fault_of_environment]

@@ -10,7 +10,6 @@ from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.checking.asking.background import Background, Job
 from conclave.checking.asking.search import Check
 from conclave.checking.asking.unknown import memory_note, ran_out_of_memory
-from conclave.checking.beyond.sample import Sample, WalkReport, walks_key
 from conclave.checking.decision import decide
 from conclave.checking.evidence import (
     CutShort,
@@ -28,6 +27,7 @@ from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.widened_model import has_bound
 
 if TYPE_CHECKING:
+    from conclave.checking.beyond.sample import Sample, WalkReport
     from conclave.checking.beyond.unbounded_search import Unbounded
 
 
@@ -59,6 +59,8 @@ def start_first_walks(check: Check) -> None:
     # For LTL the unbounded copy comes first, and may leave nothing to sample.
     if has_bound(model) and all(is_ctl(formula) for _, formula in request.selection.temporal):
         # The guess is that every property will hold up to the horizon.
+        from conclave.checking.beyond.sample import Sample, walks_key
+
         sample = Sample(_testable(request), {}, is_brief=False)
         check.background.start(Job(walks_key(model, sample), model, partial(_first_walks, request, sample)))
 
@@ -123,6 +125,8 @@ def _look_beyond(request: Request, result: Run, background: Background, is_brief
 
 
 def _sample(request: Request, result: Run, names: Collection[str], unbounded: Unbounded, is_covered: bool) -> Sample:
+    from conclave.checking.beyond.sample import Sample
+
     """The properties that the compiler has left out stay in, since the first walks begin before that is known."""
     tested = tuple(name for name in _testable(request) if name in names or name in result.left_out)
     is_bounded = has_bound(result.model) or any(chosen_among(verdict.limits) for verdict in result.verdicts)

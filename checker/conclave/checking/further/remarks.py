@@ -6,7 +6,6 @@ from conclave.base.deadline import Cause
 from conclave.checking.asking.search import Check
 from conclave.checking.evidence import Assumed, Evidence
 from conclave.checking.hints.reachable_parties import assumed_reachable
-from conclave.checking.hints.recovery import recovery_notes
 from conclave.checking.knowledge.assumptions import assumed_knowledge
 from conclave.checking.timing.assumptions import rests_on_timing
 from conclave.checking.timing.urgency import assumed_delays, assumed_urgency
@@ -31,7 +30,10 @@ def remarks(check: Check, compiled: Sequence[CompiledSteps]) -> Iterator[Evidenc
     if limits_duplicates(result.model):  # the verdicts then cover fewer faults than the budget says
         yield ROOM_FOR_DUPLICATES
     yield from (Assumed(proof.property, [*assumed_reachable(check.request.model)]) for proof in check.proofs)
-    yield from recovery_notes(result)
+    if any(verdict.property == "recovery" for verdict in result.verdicts):
+        from conclave.checking.hints.recovery import recovery_notes
+
+        yield from recovery_notes(result)
 
     if check.proofs and Traits.of(result.model).has_editable_rules:
         yield from _common_start(check)

@@ -1,4 +1,4 @@
-"""Runs the ``SIDE_SEARCHES`` beside the user's question, and adds what they find, however the check ends.
+"""Runs the ``side_searches`` beside the user's question, and adds what they find, however the check ends.
 
 To add one, describe it as a ``SideSearch`` and put it into the list. The supervisor gives it a core and memory.
 
@@ -33,13 +33,11 @@ from conclave.checking.evidence import Answer, Carries, SimplerRun
 from conclave.checking.questions import longest_stall
 from conclave.checking.scopes.answers import Answers
 from conclave.checking.scopes.easier import FEWER_NODES, SHORTER_STALLS, SMALLER_SCOPES
-from conclave.checking.scopes.few_races import RACES
-from conclave.checking.scopes.random_runs import RANDOM_RUNS
 from conclave.checking.scopes.side_search import Need, Report, SideSearch, Situation
-from conclave.checking.scopes.until_goal import ALL_UNTIL_GOAL, SOME_UNTIL_GOAL, proofs_of_goals
 from conclave.checking.time_method import time_method
 from conclave.language.data.variant import copy_model
 from conclave.language.timeouts.parameters import LONGEST_STALL
+from conclave.language.timeouts.waits import has_waits
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.progress import Progress
@@ -53,17 +51,25 @@ if TYPE_CHECKING:
     from conclave.checking.asking.cluster import ClusterTasks, RemoteWork
     from conclave.checking.asking.task import Task
 
-SIDE_SEARCHES = [SHORTER_STALLS, RANDOM_RUNS, ALL_UNTIL_GOAL, SOME_UNTIL_GOAL, RACES, FEWER_NODES, SMALLER_SCOPES]
-"""The more valuable come first."""
-
 Plan = Callable[[Request, Ask, FoldedSearch], Run]
 """Takes one scope to its final verdicts."""
 
 _ANSWERED = Stop(Cause.TIME, "the easier scopes have answered")
 
 
+def side_searches(request: Request) -> list[SideSearch]:
+    """Return the searches that may apply, the more valuable first. A model without time is spared their imports."""
+    if not has_waits(request.model):
+        return [SHORTER_STALLS, FEWER_NODES, SMALLER_SCOPES]
+    from conclave.checking.scopes.few_races import RACES
+    from conclave.checking.scopes.random_runs import RANDOM_RUNS
+    from conclave.checking.scopes.until_goal import ALL_UNTIL_GOAL, SOME_UNTIL_GOAL
+
+    return [SHORTER_STALLS, RANDOM_RUNS, ALL_UNTIL_GOAL, SOME_UNTIL_GOAL, RACES, FEWER_NODES, SMALLER_SCOPES]
+
+
 class _Copy(NamedTuple):
-    """A search on the cluster, by its place in ``SIDE_SEARCHES``."""
+    """A search on the cluster, by its place in ``side_searches``."""
 
     place: int
     seed: int | None = None
@@ -80,7 +86,8 @@ class SideSearches:
         self._supervisor = supervisor
         is_plain_search = engine in (AUTO, EXPLORER) and not request.options
         applies = is_plain_search and request.policy.races is None and Traits.of(request.model).has_editable_rules
-        self._searches = [search for search in SIDE_SEARCHES if applies and search.applies(request)]
+        self._all = side_searches(request)
+        self._searches = [search for search in self._all if applies and search.applies(request)]
 
         self._tasks: dict[SideSearch, Task] = {}
         self._cluster: ClusterTasks | None = None
@@ -129,6 +136,10 @@ class SideSearches:
 
     def _with_goals(self, result: Run) -> Run:
         """A proof that the user has seen stands, whatever the user's question has met after the goal."""
+        if not self._reports():
+            return result
+        from conclave.checking.scopes.until_goal import ALL_UNTIL_GOAL, SOME_UNTIL_GOAL, proofs_of_goals
+
         for search, report in self._reports().items():
             if search in (ALL_UNTIL_GOAL, SOME_UNTIL_GOAL):
                 proofs = self._read(report.answers).of_goals
@@ -277,7 +288,7 @@ class SideSearches:
         if cluster is None or not cluster.is_unused or not self._searches:
             return
         first_seed, *seeds = (SEED.default + 1 + k for k in range(budgets.MAX_SEEDS_ON_CLUSTER))
-        places = {SIDE_SEARCHES.index(search): search for search in self._searches}
+        places = {self._all.index(search): search for search in self._searches}
         copies = [_Copy(place, first_seed if search.is_random else None) for place, search in places.items()]
         spare = [_Copy(place, seed) for seed in seeds for place, search in places.items() if search.is_random]
         self._cluster = cluster
@@ -288,14 +299,14 @@ class SideSearches:
 
     @classmethod
     def _work_of_copy(cls, copy: _Copy, engine: str, plan: Plan, ask: Ask, request: Request) -> Iterator[object]:
-        search = SIDE_SEARCHES[copy.place]
+        search = side_searches(request)[copy.place]
         if copy.seed is not None:
             request = request.with_options({**request.options, SEED.name: copy.seed})
         with asking(search.name):
             yield from cls(request, engine, plan, ask, Supervisor(request))._work(search, request.memory)
 
     def _is_running_elsewhere(self, search: SideSearch) -> bool:
-        return self._cluster is not None and self._cluster.is_running_elsewhere(_Copy(SIDE_SEARCHES.index(search)))
+        return self._cluster is not None and self._cluster.is_running_elsewhere(_Copy(self._all.index(search)))
 
     # After it.
 
@@ -377,12 +388,12 @@ class SideSearches:
         copies = {} if self._cluster is None else self._cluster.collect()
         for search in self._searches:
             own = self._tasks[search].collect() if search in self._tasks else []
-            copied = copies.pop(_Copy(SIDE_SEARCHES.index(search)), [])
+            copied = copies.pop(_Copy(self._all.index(search)), [])
             behind, ahead = sorted([copied, own], key=len)
             yield from ((search, value) for value in behind if not isinstance(value, Report))
             yield from ((search, value) for value in ahead)
         for copy, values in copies.items():
-            search = SIDE_SEARCHES[copy.place]
+            search = self._all[copy.place]
             seeded = search._replace(name=f"{search.name}, seed {copy.seed}")
             yield from ((seeded, value) for value in values)
 

@@ -5,7 +5,6 @@ from dataclasses import replace
 from functools import partial
 
 from conclave.base.errors import ModelFault
-from conclave.checking.claims import may_be_trivial
 from conclave.engines.search.exploration import Exploration
 from conclave.language.diagnostics.source_positions import (
     class_position,
@@ -16,7 +15,7 @@ from conclave.language.faults.crashes import Crashes
 from conclave.language.properties import Property
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.advisor import Advisor
-from conclave.semantics.results.last_tick import ends_at_last_tick
+from conclave.semantics.results.election_properties import may_be_trivial
 from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
 from conclave.semantics.results.verdict import Outcome, Run
 from conclave.specs import election
@@ -82,6 +81,8 @@ def _without_leaders(result: Run, holds_nowhere: Callable[[_Condition], bool], w
         return ""
 
     has_steps = result.figures is not None and (result.figures.states > 1 or result.figures.has_zones)
+    from conclave.semantics.results.last_tick import ends_at_last_tick
+
     if warns and has_steps and any(map(ends_at_last_tick, result.verdicts)):
         remedy = f"if an election takes longer, give a larger last_tick; otherwise, {advice.remedy}"
         warn(model, ModelWarning(EMPTY_MODEL, "no node leads before the last tick", remedy, advice.position))

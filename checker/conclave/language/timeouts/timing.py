@@ -6,7 +6,7 @@ answers each question for a model without timeouts, so a caller asks what it nee
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import Any, ClassVar
+from typing import TYPE_CHECKING, Any, ClassVar
 
 from conclave.base.deadline import Cause, GaveUp
 from conclave.base.exact import Time, as_fraction
@@ -18,7 +18,9 @@ from conclave.language.steps import Argument
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, AnyTiming, has_timeouts
 from conclave.language.timeouts.clock import HiddenVariable, RuleTimer, TimedLinks, Timeout
 from conclave.language.timeouts.parameters import has_durations
-from conclave.language.timeouts.resolution import NamedTime
+
+if TYPE_CHECKING:
+    from conclave.language.timeouts.resolution import NamedTime
 
 TIMING = "__timing__"
 """Attribute of a bound model."""
@@ -60,7 +62,7 @@ class Timing:
     """The ticks into which drifting clocks divide the tick of exact ones."""
     slack: int = 0
     """The part of ``latency`` and ``longest_stall`` that stands for drift."""
-    finest: NamedTime | None = None
+    finest: "NamedTime | None" = None
     """The time whose digits ask for the shortest tick."""
     too_long: str = ""
     """Says which time has too many ticks. Such a model can be bound, since a proof for every n ignores them."""

@@ -49,7 +49,6 @@ from conclave.semantics.compiler.symbolic_values import (
 from conclave.semantics.compiler.tabulation import tabulate
 from conclave.semantics.compiler.typed_values import from_plain, integer, truth, unwrap
 from conclave.semantics.frontend.core import Builtin
-from conclave.semantics.results.last_tick import kind_of_bounds_in
 from conclave.semantics.results.limits import Limit
 from conclave.semantics.transitions.expr import Expr, cells_in
 
@@ -67,6 +66,8 @@ def _within(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:
     fixed = (name for name in model.declared_parameters if not isinstance(model.parameters[name], OpenNumber))
     shown = {name: model.declared_parameters[name].show(model.parameters[name]) for name in fixed}
     evaluator.context.reach(node, condition.leaf)
+    from conclave.semantics.results.last_tick import kind_of_bounds_in
+
     if not ignores_bounds(model) and node.position.line not in lifted_lines(model):
         ceilings = " and ".join(f"{slot} <= {limit}" for slot, limit in ceilings_by_slot(model).items())
         text = ceilings or node.arguments[0].at.simplified_text(shown)

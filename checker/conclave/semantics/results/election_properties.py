@@ -159,3 +159,8 @@ def _claims_position(cls: type[Model]) -> Position | None:
 
 
 _CLAIMS_ASSIGNMENT = re.compile(r"\s+claims\s*(:[^=]+)?=")
+
+
+def may_be_trivial(model: Model) -> bool:
+    """Return whether a model is tested for having steps and leaders at all. The shipped ones are known to."""
+    return not type(model).__module__.startswith("conclave.")

@@ -21,7 +21,6 @@ from conclave.language.data.variant import SIZES, VARIANT
 from conclave.language.model import State
 from conclave.semantics.results.verdict import Run
 from conclave.semantics.traces.shown_variables import hidden_names
-from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace
 
 _FORMAT_URL = "https://apalache-mc.org/docs/adr/015adr-trace.html"
@@ -57,6 +56,8 @@ def trace_itf(trace: Trace) -> str:
         {"#meta": {"index": k}, _ACTION_KEY: action, **_variables(trace, state)}
         for k, (state, action) in enumerate(zip(states, actions, strict=True))
     ]
+    from conclave.semantics.traces.time_axis import TimeAxis
+
     for row, time in zip(rows, TimeAxis(trace).times, strict=False):
         row["#meta"]["time"] = time
 
