@@ -125,9 +125,9 @@ def _look_beyond(request: Request, result: Run, background: Background, is_brief
 
 
 def _sample(request: Request, result: Run, names: Collection[str], unbounded: Unbounded, is_covered: bool) -> Sample:
+    """The properties that the compiler has left out stay in, since the first walks begin before that is known."""
     from conclave.checking.beyond.sample import Sample
 
-    """The properties that the compiler has left out stay in, since the first walks begin before that is known."""
     tested = tuple(name for name in _testable(request) if name in names or name in result.left_out)
     is_bounded = has_bound(result.model) or any(chosen_among(verdict.limits) for verdict in result.verdicts)
     return Sample(tested, unbounded.ranges, is_brief=is_covered or result.is_unbounded or not is_bounded)
