@@ -30,6 +30,7 @@ An allowance also has a backstop by the clock, and ``asking/backstops.py`` adds 
 With a time limit, a slow machine may say *unknown* where a fast one has a verdict. Its speed has further effects:
 
 * It decides which easier scopes have an answer when the check ends, and whether the check settles for them.
+* It decides how many runs and races an *unknown* reports, and whether these have found a violation by then.
 * It decides which verdicts a check has when it stops after a violation, and how much *Why* says of a large model.
 * It decides whether ``conclave settings`` finds a formula for the failover.
 * If Z3 does not confirm a proof of ``bdd`` in time, the verdict is *holds*, "not wholly confirmed".
