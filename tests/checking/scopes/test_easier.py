@@ -16,6 +16,7 @@ from conclave.checking.dispatch import dispatch
 from conclave.checking.questions import longest_stall
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes import beside
+from conclave.checking.scopes.few_races import RACES
 from conclave.checking.scopes.random_runs import RANDOM_RUNS
 from conclave.command.show_verdicts import verdicts_text
 from conclave.semantics.requests.progress import Progress
@@ -94,7 +95,9 @@ def checked(
         return all_unknown(request, engine, Stop(Cause.MEMORY, join_clauses("out of memory", Remedies(*remedies))))
 
     request = Request(model, threads=threads, is_single=True, on_easier_answer=lines.append)
-    searches = [search for search in beside.side_searches(Request(FOLDS())) if has_runs or search is not RANDOM_RUNS]
+    searches = [
+        search for search in beside.side_searches(Request(FOLDS())) if has_runs or search not in (RANDOM_RUNS, RACES)
+    ]
     with (
         patch.object(beside, "side_searches", lambda _: searches),
         patch("conclave.checking.run_engine.dispatch", ask),
