@@ -21,10 +21,11 @@ OF_THE_STOP = {"outcome", "cause", "reason", "safeguards", "was_violated"}
 OF_THE_QUESTION = {"property", "doc", "is_almost_sure"}
 OF_THE_WORK = {"engine", "is_beside_explorer", "is_shortest", "scope", "extent", "depth", "seconds"}
 OF_THE_WORK |= {"skips_near_ties", "widening", "needs_wider_limits"}
-OF_AN_UNKNOWN = {"exceeded", "failed_proof", "weaker"}
+OF_AN_UNKNOWN = {"exceeded", "failed_proof", "weaker", "tried"}
 OF_THE_TRACE = {"trace", "position", "beyond", "is_hint"}
 LOST = {"preamble", "vacuous", "is_met_initially", "is_leaderless", "certificate", "why", "false_parts", "overflow"}
 LOST |= {"assumptions", "failover", "is_proved_beyond", "bounded_by", "narrower", "deciding_lines", "brief_why"}
+LOST |= {"may_be_vacuous"}
 
 
 def full_verdict(outcome: Outcome) -> Verdict:
