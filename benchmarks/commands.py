@@ -36,6 +36,15 @@ TABLES = {
             *(f"{name}-tolerant n=5" for name in ("ring", "chang-roberts", "randomized")),
         )
     ],
+    "races": [
+        f"{configuration} slow_links=0 {A_CRASH_AND_A_MINUTE}"
+        for configuration in ("lamport-timed n=5", f"{TIMED}/prevote.py n=5 latency=0.05")
+    ],
+    "threads": [
+        f"raft-timed n=5 latency=5 crashes=1 slow_links=0 {EXPLORER_ONLY} --no-symmetry --exhaustive --seconds 20 "
+        f"--threads {threads}"
+        for threads in (1, 2)
+    ],
     "engines": [
         f"{configuration}{options}"
         for configuration in ("franklin n=6", "lamport n=4", "bully n=4")
@@ -156,6 +165,17 @@ def _main_verdicts(report: Report) -> str:
     return " ".join("◐" if one.get("bounded_by") else marks.get(one["verdict"], "✗") for one in verdicts)
 
 
+def _races(report: Report) -> str:
+    """Return the number of races up to which none of the unknown main properties is violated."""
+    verdicts = (report["properties"][name] for name in MAIN_PROPERTIES)
+    trials = (trial for verdict in verdicts for trial in verdict.get("tried", ()))
+    return str(min((trial["count"] for trial in trials if trial["kind"].startswith("races")), default="–"))
+
+
+def _states_per_second(report: Report) -> str:
+    return page.count(round(report["states"] / report["seconds"]["search"] / 1000) * 1000)
+
+
 def _verdict(report: Report) -> str:
     """Describe the verdict on the one property that the command checks."""
     verdict = next(verdict for name, verdict in report["properties"].items() if name != "no model error")
@@ -164,7 +184,9 @@ def _verdict(report: Report) -> str:
 
 _OF_REDUCTIONS = {"states": _states, "unknown properties": _unknown_properties}
 _COLUMNS = {
-    "five-nodes": {"states": _states, "verdicts": _main_verdicts},
+    "five-nodes": {"states": _states, "verdicts": _main_verdicts, "races": _races},
+    "races": {"verdicts": _main_verdicts, "races": _races},
+    "threads": {"zones per second": _states_per_second},
     "engines": _OF_REDUCTIONS,
     "por": _OF_REDUCTIONS,
     "por-alone": _OF_REDUCTIONS,

@@ -45,6 +45,8 @@ TABLES: dict[str, Callable[[], object]] = {
     "tchecker-largest": tchecker.compare_largest,
     "records": records.compare,
     "five-nodes": partial(commands.print_table, "five-nodes"),
+    "races": partial(commands.print_table, "races"),
+    "threads": partial(commands.print_table, "threads"),
     "engines": partial(commands.print_table, "engines"),
 }
 """Each prints what stands between ``<!-- measured: NAME -->`` and ``<!-- end -->``."""
