@@ -7,7 +7,8 @@ and ``identities.py`` are mixins that several models share.
 To add a model, put a file here; ``conclave list`` finds it, and shows the first paragraph of its class docstring. Its
 expected results are a suite in ``specs/``, and a long proof for every n goes into ``specs/proofs/``.
 
-If a step reads other nodes or links, ``__assumes__`` says what that means, and names the methods that do it.
+If a step reads other nodes or links, ``__assumes__`` says what that means, and names the methods that do it. An
+entry with "" in place of methods is printed with every proof: it names what the model leaves out of the real system.
 
 Users derive from these models, so their names are public. If you add a name to one, list it in
 ``language/compatibility/shipped_additions.py``, so that a subclass which has that name already keeps its meaning.

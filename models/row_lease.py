@@ -1,7 +1,9 @@
 """A lease in a database row, whose ``expires_at`` the nodes write and read by their own wall clocks.
 
-Sources: ShedLock's table of locks has such a row. The margin is the *stasis* of CockroachDB's leases, in which the
-holder has stopped and no other node may take over yet.
+Sources: ShedLock's table of locks has such a row (``SqlStatementsSource``, at commit 014b89c9), but no margin. The
+margin is the *stasis* of CockroachDB's leases (``leases.Status``, at commit 1348de7f), in which the holder has stopped
+and no other node may take over yet. ShedLock extends only a lock that has not expired, but its holder may take an
+expired one anew, with the same effect.
 
 Each node tries to update the row periodically, and succeeds if it is the holder or the lease has expired. The holder
 leads until ``margin`` before the expiry. Times are in milliseconds.
@@ -21,6 +23,11 @@ from conclave import Election, Instant, Map, Optional, Param, Var, timeout
 
 class RowLease(Election):
     """A node writes an expiry time into a row, and leads until its wall clock almost shows that time."""
+
+    __assumes__ = {
+        "a leader stops when its clock says so: no pause or delay comes between that check and its work": "",
+        "a statement takes no time, and the row stores the expiry time without rounding": "",
+    }
 
     ttl = Param(15000, "time that a lease lasts", least=1)
     margin = Param(500, "time before the expiry at which a leader steps down", least=0)

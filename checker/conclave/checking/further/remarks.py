@@ -6,7 +6,7 @@ from conclave.base.deadline import Cause
 from conclave.checking.asking.search import Check
 from conclave.checking.evidence import Assumed, Evidence
 from conclave.checking.hints.reachable_parties import assumed_reachable
-from conclave.checking.knowledge.assumptions import assumed_knowledge
+from conclave.checking.knowledge.assumptions import assumed_knowledge, assumed_omissions
 from conclave.checking.timing.assumptions import rests_on_timing
 from conclave.checking.timing.urgency import assumed_delays, assumed_urgency
 from conclave.checking.verdicts.credits import credits_of
@@ -38,7 +38,7 @@ def remarks(check: Check, compiled: Sequence[CompiledSteps]) -> Iterator[Evidenc
     if check.proofs and Traits.of(result.model).has_editable_rules:
         yield from _common_start(check)
         yield from _timing_by_hand(check)
-        knowledge = [*assumed_knowledge(result.model, compiled)]
+        knowledge = [*assumed_knowledge(result.model, compiled), *assumed_omissions(result.model)]
         yield from (Assumed(proof.property, knowledge) for proof in check.proofs)
 
 

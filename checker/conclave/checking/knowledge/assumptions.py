@@ -68,6 +68,15 @@ def assumed_knowledge(model: Model, compiled: Sequence[CompiledSteps] = ()) -> l
     return list(assumptions)
 
 
+def assumed_omissions(model: Model) -> list[Assumption]:
+    """Return the entries of ``__assumes__`` that name no method, and so apply to every configuration."""
+    return [Assumption(AssumptionKind.NOT_MODELED, text=text) for text, methods in _stated(model) if not methods]
+
+
+def _stated(model: Model) -> list[tuple[str, str]]:
+    return [entry for base in type(model).__mro__ for entry in vars(base).get("__assumes__", {}).items()]
+
+
 def _compile_small(model: Model) -> list[CompiledSteps]:
     """A proof for every n needs no compiled steps, and a large instance would take long."""
     from conclave.semantics.compiler.compile import compile_model
@@ -89,7 +98,7 @@ def _meaning(model: Model, finding: Finding) -> str:
     if finding.use is Use.SUSPECT:
         return f"{'an eventually' if model.parameters['wrong_suspicions'] else 'a'} perfect failure detector"
 
-    stated = [entry for base in type(model).__mro__ for entry in vars(base).get("__assumes__", {}).items()]
+    stated = _stated(model)
     for function, position in zip(reversed(finding.functions), reversed(finding.positions), strict=True):
         if _is_users(position):
             break

@@ -121,7 +121,8 @@ def _covered(model: Model) -> list[str]:
 
 
 def _without_environment(assumptions: list[Assumption]) -> list[Assumption]:
-    return [one for one in assumptions if one.kind not in (AssumptionKind.ENVIRONMENT, AssumptionKind.COMMON_START)]
+    ignored = (AssumptionKind.ENVIRONMENT, AssumptionKind.COMMON_START, AssumptionKind.NOT_MODELED)
+    return [one for one in assumptions if one.kind not in ignored]
 
 
 def _with_old_names(assumption: Assumption, renamed: Mapping[str, str]) -> Assumption:

@@ -22,6 +22,8 @@ from conclave.semantics.results.verdict import Run, Verdict
 _ALL_PROOFS = "*"
 """The key of the assumptions that all proofs of a configuration share."""
 
+_NOT_STORED = (AssumptionKind.COMMON_START, AssumptionKind.NOT_MODELED)
+
 
 def limits_entry(configuration: Configuration, result: Run) -> dict[str, list[str]]:
     """Return the table ``limits`` to record. The explorer's sizes show its bounds, but not its assumptions."""
@@ -117,7 +119,7 @@ def _to_guard(configuration: Configuration, verdict: Verdict, model: Model, with
     """The early timeouts that a configuration states are a part of its question."""
     is_stated = "early_timeouts" in configuration.parameters and not has_unstated_budget(model)
     assumptions = assumptions_of(verdict, model, with_limits)
-    assumptions = [one for one in assumptions if one.kind is not AssumptionKind.COMMON_START]
+    assumptions = [one for one in assumptions if one.kind not in _NOT_STORED]
     if configuration.engine != EXPLORER:
         assumptions = [one for one in assumptions if one.kind is not AssumptionKind.FAIR_CHOICES]
     return [one for one in assumptions if not (is_stated and one.kind is AssumptionKind.EARLY_TIMEOUTS)]

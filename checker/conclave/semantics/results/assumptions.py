@@ -54,6 +54,8 @@ class AssumptionKind(Enum):
     DETECTOR = "suspects"
     REACHABLE = "reachable"
     """The faults of links spare an external process."""
+    NOT_MODELED = "not modeled"
+    """What a shipped model leaves out of its system, and could hide a violation. Suites do not store this."""
     ENVIRONMENT = "environment"
     """Where the environment of actors or programs departs from a real one."""
 
