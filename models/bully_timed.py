@@ -33,6 +33,8 @@ class Kind(Enum):
 class BullyTimed(Election):
     """Bully with heartbeats and durations: a node leads if no higher one answers in time."""
 
+    time_unit = "ms"
+
     period = Param(300, "time between heartbeats", least=1)
     silence = Param(500, "time without a heartbeat after which a node holds an election", least=1)
     answer = Param(300, "time that a node waits for an answer", least=1)

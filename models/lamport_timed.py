@@ -31,6 +31,8 @@ class Kind(Enum):
 class LamportTimed(Election):
     """Election by logical clocks, with heartbeats and durations: the highest claim wins if no node objects in time."""
 
+    time_unit = "ms"
+
     period = Param(300, "time between heartbeats", least=1)
     silence = Param(500, "time without a heartbeat after which a node may become a candidate", least=1)
     jitter = Param(100, "how much longer it may wait", least=0)

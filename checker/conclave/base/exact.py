@@ -1,6 +1,7 @@
 """Times in the author's unit, such as 40.04, with which arithmetic is exact."""
 
 import operator
+import re
 from collections.abc import Callable
 from decimal import Decimal
 from fractions import Fraction
@@ -8,6 +9,8 @@ from typing import Any, TypeAlias
 
 Time: TypeAlias = Any
 """What ``exact`` returns. No static type says that ``//`` of two such numbers is an ``int``."""
+
+_FRACTION = re.compile(r"\b\d{1,30}/[1-9]\d{0,29}\b")
 
 
 class OpenNumber:
@@ -20,13 +23,43 @@ class OpenNumber:
 
 
 class _Exact(float):
-    """Computes as a fraction. As a ``float``, it equals the literal that it prints, and JSON takes it."""
+    """Computes as a fraction. As a ``float``, it equals the literal that ``repr`` prints, and JSON takes it."""
 
     fraction: Fraction
 
     def __repr__(self) -> str:
         digits = Decimal(float.__repr__(self))
         return f"{digits:f}" if digits == self.fraction else str(self.fraction)
+
+    def __str__(self) -> str:
+        """For a reader, a number without an exact decimal is rounded. Files and commands need ``exact_text``."""
+        return rounded_text(self.fraction) if is_rounded(self) else repr(self)
+
+
+def exact_text(value: object) -> str:
+    """Like ``str``, but reading the text back gives the same time, so it may be a fraction."""
+    return repr(value) if isinstance(value, _Exact) else str(value)
+
+
+def is_rounded(time: object) -> bool:
+    """Return whether ``str`` rounds a time."""
+    return isinstance(time, _Exact) and "/" in repr(time)
+
+
+def rounded_text(number: Fraction, decimals: int = 3) -> str:
+    """Write a number with so many decimals. Leading zeros do not count among them."""
+    value = Decimal(number.numerator) / number.denominator
+    return f"{value:.{decimals - min(value.adjusted(), 0)}f}"
+
+
+def with_rounded_times(*stored: str) -> list[str]:
+    """Round the fractions in texts about times, with enough decimals to tell them apart."""
+
+    def rounded(text: str, decimals: int) -> str:
+        return _FRACTION.sub(lambda match: f"about {rounded_text(Fraction(match[0]), decimals)}", text)
+
+    attempts = ([rounded(text, decimals) for text in stored] for decimals in range(3, 25))
+    return next((texts for texts in attempts if len(set(texts)) == len(set(stored))), list(stored))
 
 
 def as_fraction(number: float | Fraction) -> Fraction:

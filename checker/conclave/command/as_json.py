@@ -14,6 +14,7 @@ from conclave.base.errors import Position
 from conclave.base.version import VERSION
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.timers import has_instants
+from conclave.language.units import time_unit_of
 from conclave.semantics.results.cutoffs import Cutoff
 from conclave.semantics.results.election_properties import unclaimed_among
 from conclave.semantics.results.verdict import Bound, Cost, Run, Statistics, Verdict
@@ -48,6 +49,8 @@ def run_as_dict(result: Run) -> dict[str, Any]:
         data["without_leader"] = result.outage.as_dict()
     if result.failover is not None:
         data["without_leader"] = result.failover.as_dict()
+    if unit := time_unit_of(type(result.model)):
+        data["time_unit"] = unit
     if result.chances is not None:
         data["chances"] = chances_as_dict(result.chances)
 

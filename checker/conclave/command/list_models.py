@@ -64,17 +64,22 @@ def _show_every_n(models: Mapping[str, type[Any]]) -> None:
 
 
 def _describe(name: str, model: type[Any]) -> dict[str, Any]:
+    from conclave.language.classes.time_inference import is_time_parameter
+    from conclave.language.units import time_unit_of
     from conclave.semantics.results.election_properties import election_property_names, unclaimed_properties
 
     doc = (inspect.getdoc(model) or "").strip()
     unclaimed = unclaimed_properties(model)
+    unit = time_unit_of(model)
     return {
         "name": name,
         "class": model.__name__,
         "summary": " ".join(doc.split("\n\n")[0].split()),
         "file": inspect.getsourcefile(model),
+        "time_unit": unit,
         "parameters": [
             {"name": p.name, "default": p.show(p.default), "takes": p.describe_values(), "doc": p.doc}
+            | ({"unit": unit} if unit and is_time_parameter(model, p.name) else {})
             for p in model.declared_parameters.values()
         ],
         "rules": list(model.rule_names),
@@ -99,6 +104,19 @@ def _has_no_effect(model: type[Any], name: str) -> bool:
     return False
 
 
+def _remark_on_time(entry: dict[str, Any], model: type[Any]) -> str:
+    from conclave.language.timeouts.parameters import has_durations
+    from conclave.language.timers import declares_timer
+
+    if entry["time_unit"]:
+        return f"unit of time: {entry['time_unit']}; a time may also be given with a unit, as in 500ms, 15s or 1m30s"
+    if hasattr(model, "__conclave_facets__"):
+        return ""
+    if has_durations(model):
+        return 'unit of time: not declared; with time_unit = "ms" in the class, a time may be given as 15s'
+    return "unit of time: ticks of no fixed length" if declares_timer(model.declared_variables) else ""
+
+
 def _show_model(entry: dict[str, Any], model: type[Any]) -> None:
     from conclave.checking.loading.find_model import violated_by_mistake
     from conclave.command.terminal import for_terminal
@@ -113,6 +131,9 @@ def _show_model(entry: dict[str, Any], model: type[Any]) -> None:
         where = " ".join(f"{name}={model.declared_parameters[name].show(value)}" for name, value in failing)
         print(f"\nIt violates {model.shows} where {where}.")
 
+    if remark := _remark_on_time(entry, model):
+        print(f"\n{remark}")
+
     print("\nparameters:")
     inherited = {name for base in model.__mro__ if base.__module__.startswith(_ENVIRONMENT) for name in vars(base)}
     refused = [name for name in model.declared_parameters if name in inherited and _has_no_effect(model, name)]
@@ -120,7 +141,8 @@ def _show_model(entry: dict[str, Any], model: type[Any]) -> None:
     for parameter in sorted(entry["parameters"], key=lambda parameter: parameter["name"] in inherited):
         if parameter["name"] not in refused:
             doc = printable(for_terminal(parameter["doc"]))
-            print(f"  {parameter['name']}={parameter['default']}  {doc} ({parameter['takes']})")
+            unit = f"in {parameter['unit']}, " if "unit" in parameter else ""
+            print(f"  {parameter['name']}={parameter['default']}  {doc} ({unit}{parameter['takes']})")
 
     if refused:  # other parameters may give them an effect
         print(f"\nfaults that have no effect with these defaults: {', '.join(refused)}")

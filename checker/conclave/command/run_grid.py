@@ -1,4 +1,8 @@
-"""``conclave run`` with ranges: checks every cell of a grid as a configuration of a suite, and prints the grid."""
+"""``conclave run`` with ranges: checks every cell of a grid as a configuration of a suite, and prints the grid.
+
+A cell has room only for a sign and a time. All else goes into remarks below the grid, each of which names its cells
+unless it is about all of them.
+"""
 
 import argparse
 import json
@@ -21,6 +25,8 @@ from conclave.command.reports.output import output_formats
 from conclave.command.terminal import colorize, for_terminal, wrap_text
 from conclave.command.write_reports import announce_report, write_file
 from conclave.language.model import Model
+from conclave.language.time_values import UNIT_WARNING
+from conclave.language.units import time_unit_of
 from conclave.regression.suites.check_suites import SuiteOptions
 from conclave.regression.suites.engine_keys import OPTIONS
 from conclave.regression.suites.grid import Cell, Grid
@@ -117,8 +123,10 @@ def _remarks(args: argparse.Namespace, grid: Grid) -> Iterator[str]:
     cells = list(grid.cells.values())
     holding = [cell for cell in cells if cell.outcome is Outcome.HOLDS]
     yield f"{len(holding)} of {plural(len(cells), 'cell')} hold"
-    if any(cell.run is not None and cell.run.failover for cell in cells):
-        yield "a number is the longest time without a leader, from the start or the last leader or fault"
+    timed = [cell.run for cell in cells if cell.run is not None and cell.run.failover]
+    if timed:
+        unit = f" in {unit}" if (unit := time_unit_of(type(timed[0].model))) else ""
+        yield f"a number is the longest time without a leader{unit}, from the start or the last leader or fault"
     if any(cell.run is not None and cell.run.failover and cell.run.failover.excludes_ties for cell in cells):
         yield "if nodes can time out together again and again, it leaves out the failovers in which they do"
 
@@ -169,7 +177,8 @@ def _limits(cell: Cell) -> Iterator[str]:
 
 
 def _warnings(cell: Cell) -> list[str]:
-    return [] if cell.run is None else [f"warning: {warning.problem}" for warning in cell.run.warnings]
+    warnings = () if cell.run is None else cell.run.warnings
+    return [f"warning: {one.words if one.kind == UNIT_WARNING else one.problem}" for one in warnings]
 
 
 def _failures(cell: Cell) -> Iterator[str]:

@@ -19,6 +19,7 @@ from conclave.command.terminal import colorize, fits_terminal, for_terminal, ter
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget
+from conclave.language.units import time_unit_of
 from conclave.semantics.results.election_properties import MAIN_PROPERTIES, election_property_names
 from conclave.semantics.results.model_properties import state_properties, temporal_properties
 from conclave.semantics.results.verdict import Cost, Outcome, Run, Statistics, Verdict
@@ -122,7 +123,8 @@ def _failover_text(result: Run, everything: bool) -> str:
     if failover is None or failover.trace is None or not (everything or failover.time is None):
         return ""
     run = _format_trace(result.verdict("recovery"), failover.trace, everything, diagram=True)
-    return f"the longest time without a leader: {for_terminal(failover.text)}{PARAGRAPH}{run}"
+    length = for_terminal(failover.text_in(time_unit_of(type(result.model))))
+    return f"the longest time without a leader: {length}{PARAGRAPH}{run}"
 
 
 def _hidden_traces_hint(violated: Sequence[Verdict], shown: Sequence[Verdict]) -> str:

@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Collection
 
+from conclave.base.exact import exact_text
 from conclave.base.numerals import plural
 from conclave.base.text import Context, Text, render
 from conclave.command.terminal import colorize, for_terminal, labeled, wrap_text
 from conclave.language.diagnostics.warnings import EMPTY_MODEL, ModelWarning
 from conclave.language.parameter_text import format_title
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.units import time_unit_of
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.election_properties import (
     MAIN_PROPERTIES,
@@ -68,6 +70,7 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
     below = {reason: names for reason, names in unknown.items() if len(names) > 1 or len(reason) > _MAX_REASON}
     below |= {v.reason: unknown[v.reason] for v in verdicts if v.weaker or v.tried or v.property in open_minor}
 
+    unit = time_unit_of(type(result.model))
     # That the model is empty comes first, since it makes the verdicts meaningless.
     lines = [warning_text(w) for w in result.warnings if w.kind == EMPTY_MODEL]
     for verdict in listed:
@@ -77,7 +80,7 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
         for trial in verdict.tried:
             status += f"; {trial}"
         if verdict.reason not in below or verdict.outcome is not Outcome.UNKNOWN:
-            status = Text(status, _proof_text(verdict, verbose) if verdict.is_proof else _finding_text(verdict))
+            status = Text(status, _proof_text(verdict, verbose, unit) if verdict.is_proof else _finding_text(verdict))
         if is_shipped(result):
             status = render(status, Context.SHIPPED_MODEL)
         lines.append(
@@ -105,7 +108,7 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
 
 def _command_for(result: Run, answer: WeakerAnswer) -> str:
     """Return the command that checks an easier scope."""
-    changes = {name: str(value) for name, value in answer.parameters.items()}
+    changes = {name: exact_text(value) for name, value in answer.parameters.items()}
     return f"conclave run {format_title(result.name, {**result.parameters, **changes})}"
 
 
@@ -141,7 +144,7 @@ def mark(outcome: Outcome) -> str:
     return colorize(outcome.sign, outcome)
 
 
-def _proof_text(proof: Verdict, verbose: bool) -> str:
+def _proof_text(proof: Verdict, verbose: bool, unit: str | None) -> str:
     """Return the words after "holds"."""
     text = " with probability 1" if proof.is_almost_sure else ""
     if proof.excludes_ties:
@@ -153,7 +156,7 @@ def _proof_text(proof: Verdict, verbose: bool) -> str:
     if proof.vacuous:
         text = Text(text, ", but vacuously: ", proof.vacuous)
     if proof.failover is not None:
-        text = Text(text, "; longest time without a leader: ", for_terminal(proof.failover.text))
+        text = Text(text, "; longest time without a leader: ", for_terminal(proof.failover.text_in(unit)))
     return text
 
 

@@ -33,6 +33,7 @@ from conclave.language.diagnostics.warnings import warn
 from conclave.language.faults.party_cuts import reject_ignored_cuts
 from conclave.language.network import NetworkView
 from conclave.language.rules import DEFAULT_FAIRNESS, parse_fairness
+from conclave.language.time_values import explaining_units, plain_value, unit_warnings, without_units
 
 __all__ = [
     "InitialKind",
@@ -55,6 +56,8 @@ class Model(Namespace):
 
     ``Model(n=4)`` binds the parameters, and raises ``UsageError`` for an unknown or invalid one. An instance holds one
     state at a time, which rules read and write as attributes of ``self``.
+
+    With ``time_unit = "ms"`` in the class, times may be given with a unit: ``Model(lease="15s")``.
     """
 
     measure_names = MarkedNames(MEASURE)
@@ -76,13 +79,16 @@ class Model(Namespace):
         sizes = parameters.pop(SIZES, {})
         variant = parameters.pop(VARIANT, AS_WRITTEN)
         read_declarations(cls, Model)  # A notebook may have added rules since the class was created.
+        written = {} if is_copy else {name: without_units(cls, name, value) for name, value in parameters.items()}
+        parameters |= {name: plain_value(value) for name, value in written.items()}
         if not (is_copy and is_probed(cls)):  # a parameter keeps its meaning throughout a check
             cls = class_for(cls, Model, parameters)
             object.__setattr__(self, "__class__", cls)
-        bind(self, parameters, sizes, variant)
+        with explaining_units(cls, written):
+            bind(self, parameters, sizes, variant)
 
         _check_environment(self)
-        for warning in (*overriding_warnings(cls), *addition_warnings(cls)):
+        for warning in (*overriding_warnings(cls), *addition_warnings(cls), *unit_warnings(cls, written)):
             warn(self, warning)
 
         first = next(self.initial_states(), None)

@@ -8,10 +8,13 @@ from dataclasses import is_dataclass
 from typing import Any
 
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.exact import exact_text
 from conclave.language.classes.probing import observe_reads
 from conclave.language.diagnostics.mistakes import did_you_mean
 from conclave.language.model import Model
-from conclave.language.params import Parameter
+from conclave.language.params import Parameter, exact_number
+from conclave.language.time_values import explaining_units, plain_value, without_units
+from conclave.language.timeouts.rates import DRIFT_RATE, RATE_UNITS, has_rate_parameter
 
 _OPTIONS = ("property", "engine", "seconds", "report")
 """Options of the command line that are easily taken for parameters."""
@@ -33,9 +36,11 @@ def parse_parameters(model: type[Model], assignments: Sequence[str]) -> dict[str
             raise UsageError(f"{model.__name__} has no parameter {name}; the option is written --{name} {text}")
         if re.fullmatch(r"\d+,(\w+=.*)?", text) and isinstance(_parameter(model, name).default, int):
             raise UsageError(f"{assignment}: separate parameters by spaces, without commas")
+        if name == "drift" and text.endswith(tuple(RATE_UNITS)) and has_rate_parameter(model):
+            raise UsageError(f"drift is a time, and {text} is a rate: write {DRIFT_RATE}={text}")
         if name in values:
             raise UsageError(f"parameter {name} is given twice")
-        values[name] = _parameter(model, name).parse(text)
+        values[name] = _value(model, name, text)
     return parameters_from_keywords(model, getattr(model, "where", None) or {}) | values
 
 
@@ -43,19 +48,25 @@ def parameters_from_table(model: type[Model], table: Mapping[str, Any]) -> dict[
     """Convert a table of a suite file; raise ``UsageError`` for a value that does not fit the model."""
     values: dict[str, Any] = {}
     for name, value in table.items():
-        parameter = _parameter(model, name)
-        is_text = isinstance(value, str) or parameter.unlimited  # Only "unlimited" may mean UNLIMITED.
-        values[name] = parameter.parse(str(value)) if is_text else parameter.accept(value)
+        is_text = _parameter(model, name).unlimited  # Only "unlimited" may mean UNLIMITED.
+        values[name] = _value(model, name, exact_text(value) if is_text else value)
     return values
 
 
 def parameters_from_keywords(model: type[Model], given: Mapping[str, Any]) -> dict[str, Any]:
     """Convert Python keyword arguments, which may be ``UNLIMITED``; raise ``UsageError`` for an invalid one."""
-    values: dict[str, Any] = {}
-    for name, value in given.items():
-        parameter = _parameter(model, name)
-        values[name] = parameter.parse(value) if isinstance(value, str) else parameter.accept(value)
-    return values
+    return {name: _value(model, name, value) for name, value in given.items()}
+
+
+def _value(model: type[Model], name: str, given: Any) -> Any:
+    """Convert text or a Python value. Text may still be out of range, which binding the model finds."""
+    parameter = _parameter(model, name)
+    value = without_units(model, name, given)
+    with explaining_units(model, {name: exact_number(value) if isinstance(value, str) else value}):
+        if isinstance(value, str):
+            return parameter.parse(value)
+        accepted = parameter.accept(plain_value(value))
+    return accepted if value is given else value  # it may have the mark of ``as_intended``
 
 
 def _parameter(model: type[Model], name: str) -> Parameter:
@@ -64,6 +75,8 @@ def _parameter(model: type[Model], name: str) -> Parameter:
     if name in declared:
         return declared[name]
     hint = did_you_mean(name.lower(), declared)
+    if (short := name.lower().removeprefix("max_").removeprefix("clock_")) in declared:
+        hint = f"; did you mean {short}?"
     if name == "leader_within":
         hint = "; in a Program, declare leader_within = Param(3); in an Election, give the timeouts after="
     if name in ("start_within", "drift_rate"):

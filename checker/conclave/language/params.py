@@ -14,7 +14,7 @@ from fractions import Fraction
 from typing import Any, TypeVar, overload
 
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
-from conclave.base.exact import as_fraction, exact
+from conclave.base.exact import as_fraction, exact, exact_text
 from conclave.language.data import types
 from conclave.language.data.expressions import Expression
 from conclave.language.diagnostics.source_positions import current_position, local_name_of, mistake_here
@@ -24,6 +24,8 @@ T = TypeVar("T")
 UNLIMITED = -1
 """The budget of a fault that can occur any number of times."""
 
+TIME_UNIT = "time_unit"
+"""The attribute by which a model declares its unit. Any value that is no unit of ``units.py`` is the model's own."""
 
 INT_LIMIT = 1 << 31
 """Exclusive bound on the magnitude of numeric parameters, as for all integer types."""
@@ -36,6 +38,8 @@ class Parameter(Expression):
 
     is_time = False
     """It takes decimals, even if its default is whole."""
+    time: bool | None = None
+    """Whether the author says that it is a time in the model's unit; see ``classes/time_inference.py``."""
     is_rate = False
     """It is the ``drift_rate`` of the clocks."""
     is_of_wall_clocks = False
@@ -77,6 +81,10 @@ class Parameter(Expression):
     def text(self) -> str:
         """The parameter's name, which is available even while the class body is still executing."""
         return self.name or local_name_of(self) or "the parameter"
+
+    @property
+    def is_number(self) -> bool:
+        return type(self.default) in (int, Fraction)
 
     def __get__(self, model: Any, owner: type) -> Any:
         return self if model is None else model.parameters[self.name]
@@ -175,7 +183,7 @@ class Parameter(Expression):
             return ",".join(str(part) for part in value)
         if self.unlimited and value == UNLIMITED:
             return "unlimited"
-        return str(exact(value) if isinstance(value, Fraction) and abs(value) < INT_LIMIT else value)
+        return exact_text(exact(value) if isinstance(value, Fraction) and abs(value) < INT_LIMIT else value)
 
 
 def exact_number(value: Any) -> Fraction | None:
@@ -183,10 +191,10 @@ def exact_number(value: Any) -> Fraction | None:
     if isinstance(value, int | Fraction):
         return None if isinstance(value, bool) else Fraction(value)
     # An exponent of four digits is refused: the exact fraction would have thousands of digits, or far more.
-    if not isinstance(value, float | Decimal | str) or re.search(r"[eE][+-]?[\d_]{4}", str(value)):
+    if not isinstance(value, float | Decimal | str) or re.search(r"[eE][+-]?[\d_]{4}", exact_text(value)):
         return None
     try:
-        return Fraction(str(value))
+        return Fraction(exact_text(value))
     except (ValueError, ZeroDivisionError):
         return None
 
@@ -259,11 +267,17 @@ class PerNodeParameter(Parameter):
 
 @overload
 def Param(
-    default: T, doc: str = "", *, least: int | None = None, most: int | None = None, unlimited: bool = False
+    default: T,
+    doc: str = "",
+    *,
+    least: int | None = None,
+    most: int | None = None,
+    unlimited: bool = False,
+    time: bool | None = None,
 ) -> T: ...
 @overload
 def Param(
-    default: T, doc: str = "", *, per: Any, least: int | None = None, most: int | None = None
+    default: T, doc: str = "", *, per: Any, least: int | None = None, most: int | None = None, time: bool | None = None
 ) -> tuple[T, ...]: ...
 def Param(
     default: Any,
@@ -273,6 +287,7 @@ def Param(
     least: int | None = None,
     most: int | None = None,
     unlimited: bool = False,
+    time: bool | None = None,
 ) -> Any:
     """Declare a parameter of a model, with its default (which fixes its type) and a description.
 
@@ -284,6 +299,8 @@ def Param(
     unlimited: whether "unlimited" (``UNLIMITED``) is accepted too.
     per: with ``per=Node``, each node has its own value, ``self.patience[i]``. Write ``patience=6,3``, or one value for
         all nodes.
+    time: whether it is a time in the model's ``time_unit``, and so takes values such as ``15s``. By default, it is one
+        if the model gives it to ``after=``, adds it to a time, or compares it with one.
     """
     is_ratio = isinstance(default, float | Fraction) and exact_number(default) is not None
     if not is_ratio and not isinstance(default, bool | int | str | tuple | Enum):
@@ -301,6 +318,11 @@ def Param(
             raise mistake_here(f"Param({default!r}, per={per!r})", "give the value of one node: Param(4, per=Node)")
         parameter = PerNodeParameter(per, as_fraction(default) if is_ratio else default, doc, least, most, unlimited)
         parameter.is_time = is_ratio
+
+    if time is not None and (not isinstance(time, bool) or not parameter.is_number):
+        remedy = 'write time=True on a number, and declare the unit in the class: time_unit = "ms"'
+        raise mistake_here(f"Param({default!r}, time={time!r})", remedy)
+    parameter.time = time
 
     try:
         parameter.accept(default)

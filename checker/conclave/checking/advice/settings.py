@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from conclave.base.errors import ConclaveError
-from conclave.base.exact import Time, exact
+from conclave.base.exact import Time, exact, exact_text
 from conclave.checking.advice.suggestion import Suggestion
 from conclave.checking.shrinking.changes import Change
 from conclave.checking.timing.lost_races import Race, lost_race
@@ -30,7 +30,7 @@ def change_setting(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugg
     # A little more patience costs the least, but much more would slow down every failover.
     factors = {name: value / trace.model.parameters[name] for name, value in found.items()}
     name = max(found, key=lambda name: (1 < factors[name] <= 2, factors[name] < 1))
-    label = f"{name}={found[name]}"
+    label = f"{name}={exact_text(found[name])}"
     text = f"{label} just avoids this race; real clocks and delays need a further margin"
     yield Suggestion(text, Change(((name, found[name]),)), label, is_guess=True)
 

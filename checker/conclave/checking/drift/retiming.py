@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import Any
 
 from conclave.base.deadline import check_deadlines
-from conclave.base.exact import as_fraction, exact
+from conclave.base.exact import as_fraction, exact, exact_text
 from conclave.checking.decision import has_run
 from conclave.checking.questions import has_default_stall
 from conclave.checking.saved.replaying import replay_saved
@@ -189,7 +189,7 @@ class _Schedule:
         """Yield the faults first, since nothing may be due before the last tick."""
 
         def lasting(ticks: int, rule: str, **arguments: str) -> SavedStep:
-            return SavedStep(rule, {**arguments, TIME: str(ticks * self._timing.resolution)})
+            return SavedStep(rule, {**arguments, TIME: exact_text(ticks * self._timing.resolution)})
 
         real = lengths[None]
         for node in self._nodes:

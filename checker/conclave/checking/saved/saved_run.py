@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from conclave.base.errors import UsageError
+from conclave.base.exact import exact_text
 from conclave.language.data.counters import has_absolute_counters
 from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.model import Model, Rule
@@ -123,7 +124,7 @@ def saved_step(model: Model, rule: Rule, step: Step) -> SavedStep:
         is_number = is_count or not argument.is_shown
         arguments[argument.name] = int(argument.value) if is_number else argument.type.show(argument.value)
     if rule.timing is Pace.TICK and has_waits(model):
-        arguments[TIME] = str(ticks_of(step) * timing_of(model).resolution)
+        arguments[TIME] = exact_text(ticks_of(step) * timing_of(model).resolution)
     return SavedStep(step.rule, arguments)
 
 

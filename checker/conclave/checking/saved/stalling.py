@@ -3,7 +3,7 @@
 from dataclasses import replace
 from math import ceil
 
-from conclave.base.exact import Time
+from conclave.base.exact import Time, exact_text
 from conclave.base.text import join_sentences
 from conclave.checking.questions import longest_stall
 from conclave.checking.saved.replaying import replay_saved
@@ -50,8 +50,8 @@ def _with_stall(saved: SavedRun, prefix: Trace) -> SavedRun | None:
         wait = before.pop()
         passed = ticks_of(prefix.steps[-1].step)
         rest = saved_ticks(model, wait) - passed
-        before.append(SavedStep(wait.rule, {TIME: str(passed * timing.resolution)}))
-        after = [SavedStep(wait.rule, {TIME: str(rest * timing.resolution)}), *after] if rest else after
+        before.append(SavedStep(wait.rule, {TIME: exact_text(passed * timing.resolution)}))
+        after = [SavedStep(wait.rule, {TIME: exact_text(rest * timing.resolution)}), *after] if rest else after
     return replace(saved, steps=[*before, saved_step(model, rules[stall.step.rule], stall.step), *after])
 
 

@@ -6,6 +6,7 @@ from dataclasses import replace
 from fractions import Fraction
 
 from conclave.base.errors import ConclaveError, UsageError
+from conclave.base.exact import as_fraction
 from conclave.checking.saved.saved_run import TIME, SavedRun, SavedStep
 from conclave.language.data.variant import ClockSetting, copy_model, variant_of
 from conclave.language.faults.skew import OFFSET, OFFSET_VARIABLES, is_clock_step, with_offsets
@@ -78,4 +79,4 @@ def _time_of(step: SavedStep) -> Fraction:
 
 
 def _tick_length(model: Model) -> Fraction:
-    return Fraction(str(timing_of(model).resolution))
+    return as_fraction(timing_of(model).resolution)

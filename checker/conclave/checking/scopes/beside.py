@@ -15,6 +15,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from conclave.base.deadline import ENDINGS, Cause, GaveUp, deferring_first_ctrl_c, interruptible
+from conclave.base.exact import exact_text
 from conclave.checking import budgets
 from conclave.checking.asking.attempt import Attempt
 from conclave.checking.asking.findings import is_finding, report_finding
@@ -346,7 +347,7 @@ class SideSearches:
         easier = {proof.bounded_by for proof in self._found.proofs.values()}
         if not any(verdict.bounded_by in easier for verdict in result.bounded.values()):
             return result
-        stall = f"{LONGEST_STALL}={longest_stall(self._request.model)}"
+        stall = f"{LONGEST_STALL}={exact_text(longest_stall(self._request.model))}"
         delays = describe_delays(self._request.model)
         notes = [f"the search of longer {delays} has not ended; to go on with them, give {stall}"]
         if self._stop is _ANSWERED and self._supervisor.elapsed > budgets.ENOUGH_SECONDS:

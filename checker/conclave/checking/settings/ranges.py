@@ -7,10 +7,11 @@ from fractions import Fraction
 from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.base.exact import exact
+from conclave.base.exact import exact, exact_text
 from conclave.language.model import Model
 from conclave.language.parameter_text import parameters_from_keywords, parse_parameters
 from conclave.language.params import exact_number
+from conclave.language.time_values import explaining_units, range_in_model_unit, written_time
 
 Box = dict[str, tuple[Fraction, Fraction]]
 """The lowest and the highest value of each open parameter."""
@@ -44,7 +45,7 @@ def split_keywords(model: type[Model], keywords: Mapping[str, Any]) -> tuple[dic
             continue
         is_per_node = hasattr(model.declared_parameters[name], "expand")
         if isinstance(value, tuple | list) and not is_per_node:
-            box[name] = _parse_range(model, name, "..".join(map(str, value)))
+            box[name] = _parse_range(model, name, "..".join(map(written_time, value)))
         elif isinstance(value, str) and ".." in value:
             box[name] = _parse_range(model, name, value)
     fixed = {name: value for name, value in keywords.items() if name not in box}
@@ -64,7 +65,7 @@ def _parse_range(model: type[Model], name: str, text: str) -> tuple[Fraction, Fr
         raise UsageError(f"{assignment} has a step, but all values are checked: write {assignment.partition(':')[0]}")
 
     first, _, last = text.partition("..")
-    low, high = map(exact_number, (first, last))
+    low, high = map(exact_number, range_in_model_unit(model, name, [first, last]))
     if low is None or high is None or "..." in text:
         raise UsageError(f"{assignment} is no range: give two numbers, as in {name}=100..400")
     if low > high:
@@ -76,7 +77,8 @@ def _parse_range(model: type[Model], name: str, text: str) -> tuple[Fraction, Fr
     if max(*low.as_integer_ratio(), *high.as_integer_ratio()) > _LARGEST:
         raise UsageError(f"{assignment} has too many digits: round its ends, or count time in another unit")
     for end in (low, high):
-        parameter.accept(exact(end))
+        with explaining_units(model, {name: end}):
+            parameter.accept(exact(end))
     return low, high
 
 
@@ -96,7 +98,7 @@ class Commands:
     fixed: Mapping[str, str]
 
     def at(self, setting: Mapping[str, Any], properties: Sequence[str]) -> str:
-        return self._command({name: str(exact(value)) for name, value in setting.items()}, properties)
+        return self._command({name: exact_text(exact(value)) for name, value in setting.items()}, properties)
 
     def grid(self, box: Box, properties: Sequence[str]) -> str:
         """Return the command for a grid with a few values of each range."""
@@ -107,7 +109,7 @@ class Commands:
             step = Fraction(f"{float(high - low) / steps:.1g}") if steps > 1 else high - low
             if is_whole:
                 step = max(step, Fraction(1))
-            ranges[name] = f"{exact(low)}..{exact(high)}" + (f":{exact(step)}" if step != 1 else "")
+            ranges[name] = f"{exact(low)!r}..{exact(high)!r}" + (f":{exact(step)!r}" if step != 1 else "")
         return self._command(ranges, properties)
 
     def _command(self, changes: Mapping[str, str], properties: Sequence[str]) -> str:

@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from types import FunctionType
 from typing import Any
 
+from conclave.base.exact import exact_text
 from conclave.language.classes.marks import RULE_MARK, put_mark
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.model import Model
@@ -55,7 +56,7 @@ class Change:
         """Return text such as ``with crashes=0``."""
         parts = []
         if self.budgets:
-            parts.append("with " + " ".join(f"{name}={value}" for name, value in self.budgets))
+            parts.append("with " + " ".join(f"{name}={exact_text(value)}" for name, value in self.budgets))
         if self.removed:
             parts.append(f"without {join_with_and(self.removed)}")
         return " and ".join(parts)

@@ -1,7 +1,7 @@
 """Election by heartbeats: a node leads when it has not heard from a higher one for a while.
 
 Describe the algorithm here, for a reader who does not know it. This one is a starting point: the lower a node is, the
-longer it waits, so the heartbeat of the first to lead reaches the others in time. Durations are in milliseconds.
+longer it waits, so the heartbeat of the first to lead reaches the others in time.
 
 It assumes that no message takes longer than the latency. Nodes may crash. Then
 
@@ -27,9 +27,11 @@ class Kind(Enum):
 class MyElection(Election):
     """The highest live node leads, and sends heartbeats."""
 
+    time_unit = "ms"  # so that a command may say patience=1.5s
+
     period = Param(100, "time between heartbeats")
     patience = Param(300, "silence after which the highest node leads")
-    stagger = Param(150, "how much longer each lower node waits")
+    stagger = Param(150, "how much longer each lower node waits", time=True)
     latency = Param(50)
     slow_links = Param(0)  # Delete this line if your algorithm has to survive late messages.
 

@@ -1,4 +1,4 @@
-"""Conditions as an operator would write them. No number is rounded."""
+"""Conditions as an operator would write them."""
 
 from __future__ import annotations
 

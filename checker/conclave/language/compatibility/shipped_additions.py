@@ -19,6 +19,7 @@ from typing import Any
 from conclave.base.annotations import copy_annotations
 from conclave.base.syntax import first_line
 from conclave.language.classes.referenced_names import names_in
+from conclave.language.params import TIME_UNIT
 
 GAINED: dict[str, dict[str, int | None]] = {
     "conclave.models.bully": {"cut_links": 0},
@@ -38,7 +39,8 @@ GUARDED_TREE = "__conclave_guarded_tree__"
 
 def names_gained_by(cls: type) -> list[str]:
     """Return the new names that a class defines itself, if it is a shipped model."""
-    return [name for name in GAINED.get(cls.__module__, ()) if name in vars(cls)]
+    common = [TIME_UNIT] if cls.__module__.startswith("conclave.models.") else []  # no function uses it
+    return [name for name in (*GAINED.get(cls.__module__, ()), *common) if name in vars(cls)]
 
 
 def guard_uses(cls: type, names: Collection[str]) -> None:

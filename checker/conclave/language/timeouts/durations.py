@@ -47,7 +47,7 @@ def endless_range(shortest: float) -> EndlessRange:
     remedy = f"""let a timeout end the shortest wait, and let a plain rule, which may take any time, do the work:
         has_waited = Map(Election.Node, bool)
 
-        @timeout(i=Election.Node, after={shortest})
+        @timeout(i=Election.Node, after={shortest!r})
         def wait(self, i):
             when(YOUR_GUARD and not self.has_waited[i])
             self.has_waited[i] = True

@@ -11,7 +11,7 @@ from math import gcd, lcm
 from typing import Any, NamedTuple
 
 from conclave.base.errors import Position, UsageError, with_position
-from conclave.base.exact import Time, as_fraction, exact
+from conclave.base.exact import Time, as_fraction, exact, exact_text
 from conclave.language.timeouts.parameters import (
     AUTOMATIC,
     LATENCY,
@@ -85,5 +85,5 @@ def choose_resolution(model: Any, times: Collection[NamedTime]) -> Time:
     if has_instants(model) and given != 1:
         raise UsageError(f"{RESOLUTION}= does not work with an Instant, since a clock shows every unit: leave it out")
     if any(numbers) and common % given:
-        raise UsageError(f"{RESOLUTION}={given} does not divide all durations: give a factor of {common}")
+        raise UsageError(f"{RESOLUTION}={given} does not divide all durations: give a factor of {exact_text(common)}")
     return given

@@ -234,7 +234,7 @@ def baseline_from_original(name: str, parameters: Mapping[str, Any], is_new: boo
         expect={verdict.property: verdict.outcome for verdict in result.verdicts},
         never=tuple(dead_rules(blank, result) or ()),
         vacuous=tuple(verdict.property for verdict in result.verdicts if verdict.vacuous),
-        without_leader=str(result.failover or "") if is_by_zones else "",
+        without_leader=result.failover.stored if result.failover and is_by_zones else "",
         recorded_with=RULES_VERSION,
         limits=limits_entry(replace(blank, engine=AUTO), result),
     )

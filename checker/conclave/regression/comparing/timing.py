@@ -6,6 +6,7 @@ from contextlib import nullcontext, suppress
 from dataclasses import replace
 
 from conclave.base.deadline import GaveUp, interruptible
+from conclave.base.exact import exact_text, with_rounded_times
 from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.dispatch import dispatch
@@ -140,7 +141,8 @@ def changed_failover(old: Run, new: Run) -> Iterator[Figure]:
     after = new.within_first_limits().failover
     if before is not None and after is not None and before != after:
         is_slower = before.is_exact and before.time is not None and (after.time is None or after.time > before.time)
-        yield Figure("longest time without a leader", str(before), f"{after} (slower)" if is_slower else str(after))
+        old_text, new_text = with_rounded_times(before.stored, after.stored)
+        yield Figure("longest time without a leader", old_text, f"{new_text} (slower)" if is_slower else new_text)
 
 
 def with_measured_durations(change: VersionChange, old: Request, new: Request) -> VersionChange:
@@ -160,7 +162,8 @@ def changed_durations(old: Model, new: Model) -> Iterator[Figure]:
     """States count ticks, so they stay the same if all durations are doubled."""
     before = _durations(old)
     after = _durations(new)
-    return (Figure(name, text, after[name]) for name, text in before.items() if after.get(name, text) != text)
+    changed = (name for name, text in before.items() if after.get(name, text) != text)
+    return (Figure(name, *with_rounded_times(before[name], after[name])) for name in changed)
 
 
 def _durations(model: Model) -> dict[str, str]:
@@ -172,7 +175,7 @@ def _durations(model: Model) -> dict[str, str]:
     by_rule: dict[str, list[str]] = {}
     for timer in clock.timers.values():
         if timer.duration is not None and timer.timeout.has_deadline:
-            ends = dict.fromkeys(str(ticks * clock.resolution) for ticks in timer.duration)
+            ends = dict.fromkeys(exact_text(ticks * clock.resolution) for ticks in timer.duration)
             by_rule.setdefault(timer.timeout.rule.name, []).append(" to ".join(ends))
     texts = {f"the duration of {name}": ", ".join(dict.fromkeys(each)) for name, each in by_rule.items()}
-    return {**texts, "the resolution of time": str(clock.resolution)}
+    return {**texts, "the resolution of time": exact_text(clock.resolution)}

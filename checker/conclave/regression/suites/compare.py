@@ -26,7 +26,7 @@ from conclave.regression.suites.evidence import (
     is_unrefuted,
     skipped_properties,
 )
-from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic, compared, unchecked
+from conclave.regression.suites.ledger import WITHOUT_LEADER, Entry, Ledger, Status, Topic, compared, unchecked
 from conclave.regression.suites.limits import count_zones
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import NO_VIOLATION_FOUND, SIZES, UNTIL, Configuration
@@ -194,10 +194,14 @@ def _detail_entries(configuration: Configuration, result: Run, verdict: Verdict)
 
     if name == _RECOVERY and configuration.without_leader:
         failover = verdict.failover
-        actual = str(failover or "nothing counted")
-        if configuration.may_predate("0.10.0") and failover and failover.length == configuration.without_leader:
+        actual = "nothing counted" if failover is None else failover.stored
+        if (
+            configuration.may_predate("0.10.0")
+            and failover
+            and actual == configuration.without_leader + failover.caveat
+        ):
             actual = configuration.without_leader  # no figure of these versions included a tie
-        yield compared(Topic.COST, "longest time without a leader", configuration.without_leader, actual, name)
+        yield compared(Topic.COST, WITHOUT_LEADER, configuration.without_leader, actual, name)
 
     if verdict.vacuous and name not in configuration.vacuous:
         actual = f'that it holds only vacuously: {verdict.vacuous}; if that is fine, write vacuous = ["{name}"]'

@@ -13,6 +13,7 @@ from conclave.base.exact import exact
 from conclave.base.text import Text
 from conclave.language.model import Model
 from conclave.language.parameter_text import parse_parameters
+from conclave.language.time_values import as_intended, has_unit, range_in_model_unit, shown_as_given
 from conclave.language.timeouts.rates import RATE_UNITS
 from conclave.regression.suites.evidence import skipped_properties
 from conclave.regression.suites.result import SuiteResult
@@ -26,6 +27,7 @@ MAX_CELLS = 1000
 
 _NUMBER = r"\d(?:_?\d){0,9}(?:\.\d{1,10})?"
 _RANGE = re.compile(rf"(-?{_NUMBER})\.\.(-?{_NUMBER})(?::({_NUMBER}))?")
+_PARTS = re.compile(r"([^:]+?)\.\.([^:]+)(?::([^:]+))?")
 
 Point = tuple[float, ...]
 """A value of each range."""
@@ -34,19 +36,28 @@ Point = tuple[float, ...]
 def parse_ranges(model: type[Model], assignments: Sequence[str]) -> dict[str, list[float]]:
     """Return the ranges among the assignments. Raise ``UsageError`` for a wrong one, or for too many cells."""
     ranges = {}
+    with_units = set()
     for assignment in assignments:
         name, _, text = assignment.partition("=")
         default = getattr(model.declared_parameters.get(name), "default", None)
         if ".." not in text or not isinstance(default, int | Fraction) or type(default) is bool:
             continue  # a word may contain dots
         unit = _unit_of(text) if model.declared_parameters[name].is_rate else ""
-        match = _RANGE.fullmatch(text.replace(unit, ""))
+        numbers = text.replace(unit, "")
+        if (parts := _PARTS.fullmatch(text)) and not unit:
+            numbers = _converted(model, name, [part for part in parts.groups() if part is not None])
+            if any(map(has_unit, parts.groups())):
+                with_units.add(name)
+        match = _RANGE.fullmatch(numbers)
         if match is None or float(match[3] or 1) == 0:
             raise UsageError(f"{assignment} is no range: write {name}=2..5, or with a step, {name}=100..400:50")
         first, last, step = (exact(Fraction(number or 1)) for number in match.groups())
         if first > last:
-            turned = f"{last}{unit}..{first}{unit}{match.string[match.end(2) :]}"
+            turned = _PARTS.sub(lambda ends: f"{ends[2]}..{ends[1]}{ends.string[ends.end(2) :]}", text)
+            turned = f"{last}{unit}..{first}{unit}{match.string[match.end(2) :]}" if unit else turned
             raise UsageError(f"{assignment} is reversed: write {name}={turned}")
+        if match[3] is None and name in with_units and first != last:
+            raise UsageError(f"{assignment} needs a step, as in {name}=10s..15s:1s")
         if match[3] is None and (last - first) % 1:
             raise UsageError(f"{assignment} needs a step, as in {name}=0.1..0.5:0.1")
         scale = exact(RATE_UNITS.get(unit, 1))
@@ -56,7 +67,14 @@ def parse_ranges(model: type[Model], assignments: Sequence[str]) -> dict[str, li
     if count > MAX_CELLS:
         problem = f"the ranges have {count} cells, and at most {MAX_CELLS} are checked"
         raise UsageError(f"{problem}: add a step, as in 100..400:50")
-    return {name: [first + k * step for k in range(length)] for name, (first, step, length) in ranges.items()}
+    values = {name: [first + k * step for k in range(length)] for name, (first, step, length) in ranges.items()}
+    return values | {name: [as_intended(model, name, time) for time in values[name]] for name in with_units}
+
+
+def _converted(model: type[Model], name: str, parts: Sequence[str]) -> str:
+    """Return a range without units of time."""
+    first, last, *step = range_in_model_unit(model, name, parts)
+    return ":".join([f"{first}..{last}", *step])
 
 
 def _unit_of(rates: str) -> str:
@@ -144,10 +162,9 @@ class Grid:
 
     def configurations(self, model: type[Model]) -> Iterator[Configuration]:
         """Yield one for each cell. Raise ``UsageError`` for a value that a parameter never takes."""
-        declared = model.declared_parameters
         for index, cell in enumerate(self.cells.values()):
             values = parse_parameters(model, cell.assignments)
-            parameters = {name: declared[name].show(declared[name].accept(value)) for name, value in values.items()}
+            parameters = {name: shown_as_given(model, name, value) for name, value in values.items()}
             yield Configuration(Path("ranges"), index, self.model, cell.label, parameters)
 
     @property

@@ -4,7 +4,10 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from enum import Enum, auto
 
+from conclave.base.exact import with_rounded_times
 from conclave.semantics.results.verdict import Outcome
+
+WITHOUT_LEADER = "longest time without a leader"
 
 
 class Topic(Enum):
@@ -62,7 +65,10 @@ class Entry:
         return is_refuted and self.status is Status.DIFFERS
 
     def __str__(self) -> str:
-        return f"{self.subject}: expected {self.expected}, found {self.actual}"
+        expected, actual = self.expected, self.actual
+        if self.subject == WITHOUT_LEADER:
+            expected, actual = with_rounded_times(expected, actual)
+        return f"{self.subject}: expected {expected}, found {actual}"
 
 
 @dataclass(frozen=True)

@@ -19,6 +19,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from conclave.base.errors import UsageError
+from conclave.base.exact import with_rounded_times
 from conclave.base.replace_file import replace_file
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION
@@ -51,7 +52,10 @@ class _Change(NamedTuple):
     new: Any
 
     def __str__(self) -> str:
-        return f"{' '.join(self.path)}: {self._format(self.old)} -> {self._format(self.new)}"
+        texts = [self._format(self.old), self._format(self.new)]
+        if self.path[0] in ("without_leader", "limits"):
+            texts = with_rounded_times(*texts)
+        return f"{' '.join(self.path)}: {' -> '.join(texts)}"
 
     def _format(self, value: Any) -> str:
         if value is None:
@@ -257,7 +261,7 @@ def _with_results(configuration: Configuration, result: Run) -> Configuration:
         sizes=sizes_entry(result),
         machine=Traits.of(result.model).machine_version,
         counterexamples=counterexample_lengths(result) if configuration.engine in (EXPLORER, BDD) else {},
-        without_leader=str(result.failover or ""),
+        without_leader="" if result.failover is None else result.failover.stored,
         durations=dict(result.durations),
         bounds=bounds_entry(result) or configuration.bounds,
         chances=configuration.chances if result.chances is None else chances_entry(configuration, result),

@@ -412,6 +412,9 @@ class Evaluator(ABC):
             value = value.base
 
         remedy = "compute with numbers only"
+        if isinstance(value, Method):
+            is_clock = value.name in ("now", "monotonic")
+            remedy = f"call it: write self.{value.name}(i)" if is_clock else f"call it, as in {value.name}(...)"
         if isinstance(value, Value):
             value_type = without_optional(value.type)
             if isinstance(value_type, (types.IntType, types.BoolType)) or is_int_enum(value_type):

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from enum import Enum
 from fractions import Fraction
 
-from conclave.base.exact import exact
+from conclave.base.exact import exact, exact_text
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.traces.trace_text import join_with_and
 
@@ -92,7 +92,7 @@ class Assumption:
         """Such as "ties stop stand" or "timing 3". What follows a colon is not compared."""
         if self.kind is LimitKind.WITHIN:  # its subject is a digest
             return ", ".join([f"{self.name}: {self.text}", *self.names])
-        return self.name if self.covered is None else f"{self.name} {self.covered}"
+        return self.name if self.covered is None else f"{self.name} {exact_text(self.covered)}"
 
     def __str__(self) -> str:
         if self.condition:

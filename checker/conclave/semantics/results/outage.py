@@ -6,6 +6,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from conclave.base.exact import exact_text, is_rounded
 from conclave.base.text import Context, Phrase, Text, join_clauses
 from conclave.semantics.traces.timeline import format_seconds
 from conclave.semantics.traces.trace import Trace
@@ -107,15 +108,26 @@ class Failover:
     def text(self) -> str:
         return Text(self.length, self.caveat)
 
+    def text_in(self, unit: str | None) -> str:
+        return Text(self.length, f" {unit}" if unit and self.time is not None else "", self.caveat)
+
     @property
     def length(self) -> str:
+        return self._length(f"about {self.time}" if is_rounded(self.time) else str(self.time))
+
+    @property
+    def stored(self) -> str:
+        """The text that a suite records, whose time is exact."""
+        return self._length(exact_text(self.time)) + self.caveat
+
+    def _length(self, time: str) -> str:
         if self.has_forced_ties:
             return Text("not bounded, since ", _FORCED_TIES)
         if self.time is None:
             return "unbounded"
         if self.is_upper_bound:
-            return f"at most {self.time}"
-        return str(self.time) if self.is_exact else f"at least {self.time}"
+            return f"at most {time}"
+        return time if self.is_exact else f"at least {time}"
 
     @property
     def caveat(self) -> str:
