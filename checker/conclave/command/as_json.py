@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.base.errors import Position
 from conclave.base.version import VERSION
+from conclave.checking.faults.untried import untried_in
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.timers import has_instants
 from conclave.language.units import time_unit_of
@@ -63,6 +64,8 @@ def run_as_dict(result: Run) -> dict[str, Any]:
     data["warnings"] = [warning_as_dict(warning) for warning in result.warnings]
     data["not_claimed"] = unclaimed_among(type(result.model), [*data["properties"]])
     data["not_checked"] = dict(result.left_out)
+    untried = untried_in(result)
+    data["untried_faults"] = None if untried is None else untried.as_dict()
     data["version"] = VERSION
     return data
 

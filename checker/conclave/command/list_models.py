@@ -50,7 +50,7 @@ def run(args: argparse.Namespace) -> int:
         if args.mistakes:
             print("\nconclave run NAME --diagram shows what comes of one; conclave list NAME says where it was made.")
         else:
-            print("\nconclave list NAME shows the parameters of one; conclave run NAME n=3 checks it.")
+            print("\nconclave list NAME shows the parameters of one; conclave run NAME n=3 crashes=1 checks it.")
     return EXIT_OK
 
 
@@ -60,11 +60,12 @@ def _show_every_n(models: Mapping[str, type[Any]]) -> None:
     width = max(map(len, models))
     for name, model in models.items():
         print(f"{name:<{width}}  {translation_error(model()) or 'can be translated'}", flush=True)
-    print("\nWhat can be translated may be proved: conclave run NAME --engine every-n --property uniqueness.")
+    print("\nWhat can be translated may be proved: conclave run NAME crashes=1 --engine every-n --property uniqueness.")
 
 
 def _describe(name: str, model: type[Any]) -> dict[str, Any]:
     from conclave.language.classes.time_inference import is_time_parameter
+    from conclave.language.faults.survived import survived_faults
     from conclave.language.units import time_unit_of
     from conclave.semantics.results.election_properties import election_property_names, unclaimed_properties
 
@@ -82,6 +83,7 @@ def _describe(name: str, model: type[Any]) -> dict[str, Any]:
             | ({"unit": unit} if unit and is_time_parameter(model, p.name) else {})
             for p in model.declared_parameters.values()
         ],
+        "survives": survived_faults(model),
         "rules": list(model.rule_names),
         "claims": [name for name in election_property_names(model) if name not in unclaimed],
         "not claimed": unclaimed,
@@ -133,6 +135,9 @@ def _show_model(entry: dict[str, Any], model: type[Any]) -> None:
 
     if remark := _remark_on_time(entry, model):
         print(f"\n{remark}")
+    if entry["survives"] is not None and not violated_by_mistake(model):
+        faults = " ".join(f"{name}={value}" for name, value in entry["survives"].items())
+        print(f"\nIt is meant to survive {faults or 'no fault'}.")
 
     print("\nparameters:")
     inherited = {name for base in model.__mro__ if base.__module__.startswith(_ENVIRONMENT) for name in vars(base)}

@@ -48,7 +48,8 @@ def run(args: argparse.Namespace) -> int:
 
     width = max(len(file.format(module)) for file in _FILES)
     print("\n".join(f"{file.format(module):<{width}}  {purpose}" for file, purpose in _FILES.items()))
-    print(f"\nTry:\n  conclave run {module}.py n=3 --watch\n  conclave check {module}.toml\n  pytest test_{module}.py")
+    print(f"\nTry:\n  conclave run {module}.py n=3 crashes=1 --watch")
+    print(f"  conclave check {module}.toml\n  pytest test_{module}.py")
     return EXIT_OK
 
 

@@ -27,7 +27,7 @@ from conclave.checking.asking.simplest import is_timed_run
 from conclave.checking.engine import engines, with_total_time
 from conclave.checking.run_engine import run_engine
 from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
-from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration, add_verbose
+from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration, add_verbose, options_to_repeat
 from conclave.command.since_last import PreviousCheck, add_watch, summarize
 from conclave.command.write_reports import add_outputs, announce_report, check_targets, write_file, write_run
 from conclave.language.classes.marks import MEASURE, marked_names
@@ -327,8 +327,12 @@ def _suggest_every_n(request: Request, result: Run) -> Run:
         if translation_error(request.model) is not None:
             return result
 
+    from conclave.checking.faults.untried import untried_faults
+
+    untried = untried_faults(request.model, is_for_every_n=True)
+    faults = [] if untried is None else untried.added_to([])
     purpose = Phrase("this can be asked for every n", {Context.TERMINAL: "to prove it for every n"})
-    hint = Text(purpose, f": --engine every-n --property {shlex.quote(names[0])}")
+    hint = Text(purpose, f": {shlex.join(['--engine', EVERY_N, '--property', names[0], *faults])}")
     return replace(result, notes=(*result.notes, hint))
 
 
@@ -374,8 +378,7 @@ def _print(args: argparse.Namespace, result: Run, printed: Collection[str]) -> N
         shown = replace(result, verdicts=tuple(shown_verdicts(result, args.property, args.verbose or args.all)))
         if shown.bounded:
             _remark_on_limits(args, shown)
-        if result.holds and args.engine != EVERY_N:
-            _suggest_faults(args, result)
+        _suggest_faults(args, result)
 
 
 def _remark_on_limits(args: argparse.Namespace, result: Run) -> None:
@@ -394,11 +397,19 @@ def _remark_on_limits(args: argparse.Namespace, result: Run) -> None:
 
 
 def _suggest_faults(args: argparse.Namespace, result: Run) -> None:
-    """Say that a model which holds was checked without any of its faults."""
+    """Name the faults that the proofs leave out. After a violation, that needs no commands."""
+    from conclave.checking.faults.untried import untried_in
     from conclave.command.terminal import labeled
-    from conclave.regression.faults.faults import has_no_fault
 
-    if has_no_fault(result.model):
-        selection = [word for name in args.property for word in ("--property", name)]
-        command = shlex.join(["conclave", "faults", args.model, *args.parameters, *selection])
-        print(labeled("next", f"no fault was tried; to try one of each: {command}"))
+    untried = untried_in(result)
+    if untried is None:
+        return
+    lines = [untried.text]
+    if not result.violated:
+        if command := untried.command("run", args.model, args.parameters, options_to_repeat(args)):
+            lines.append(f"to check that: {command}")
+        if untried.is_faultless:
+            selection = [word for name in args.property for word in ("--property", name)]
+            table = shlex.join(["conclave", "faults", args.model, *args.parameters, *selection])
+            lines.append(f"to try one fault of each kind: {table}")
+    print(labeled("next", *lines))

@@ -16,10 +16,11 @@ from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
+from conclave.checking.faults.untried import untried_in
 from conclave.checking.loading.find_model import violated_by_mistake
 from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.command.as_json import cutoffs_as_list, run_as_dict
-from conclave.command.common import EXIT_FAILED, EXIT_OK
+from conclave.command.common import EXIT_FAILED, EXIT_OK, options_to_repeat
 from conclave.command.progress import ProgressCounter, load_kernels
 from conclave.command.reports.output import output_formats
 from conclave.command.terminal import colorize, for_terminal, wrap_text
@@ -35,7 +36,7 @@ from conclave.semantics.requests.memory_limit import default_memory, parse_memor
 from conclave.semantics.results.covering import describe_limits
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
-from conclave.semantics.results.verdict import VACUOUS_SIGN, Outcome
+from conclave.semantics.results.verdict import VACUOUS_SIGN, Outcome, Verdict
 
 _ABOUT_ONE_RUN = ("plan", "all", "diagram", "debug", "save", "show", "hide")
 _MAX_NAMED = 3
@@ -133,34 +134,58 @@ def _remarks(args: argparse.Namespace, grid: Grid) -> Iterator[str]:
     yield from _grouped(holding, _scope)
     if args.require_proof and (bounded := [cell for cell in cells if cell.bounded_by]):
         yield f"--require-proof: no proof without limits in {plural(len(bounded), 'cell')}"
-    yield from _assumed(holding)
+    yield from _folded(holding, "covered", _faults)
+    yield from _folded(holding, "assumed", _assumptions)
     yield from _grouped(holding, _limits)
     yield from _grouped([cell for cell in cells if cell.failures], _failures)
     unknown = [cell for cell in cells if cell.outcome is Outcome.UNKNOWN]
     yield from _grouped(unknown, lambda cell: [f"? {cell.obstacle}"])
     yield from _grouped(cells, _warnings)
     if (border := grid.at_border()) is not None:
-        options = ["--property", border.failures[0].property, *["--bounded"] * args.bounded]
-        options += ["--wider", str(args.wider)] * (args.wider > 1)
-        options += ["--races", str(args.races)] * (args.races is not None)
-        options += ["--engine", args.engine] if args.engine else []
+        options = options_to_repeat(args, border.failures[0].property)
         yield f"a counterexample: {shlex.join(['conclave', 'run', grid.model, *border.assignments, *options])}"
+    yield from _untried(args, grid, holding)
+
+
+def _untried(args: argparse.Namespace, grid: Grid, holding: list[Cell]) -> Iterator[str]:
+    """Name the faults that the cells leave out. Of times that follow the ranges, the last cell has the longest."""
+    found = {cell.label: untried for cell in holding if cell.run is not None and (untried := untried_in(cell.run))}
+    by_finding = {untried.finding: untried for untried in found.values()}
+    texts = {label: by_finding[untried.finding].text for label, untried in found.items()}
+    yield from _grouped(holding, lambda cell: [texts[cell.label]] if cell.label in texts else [])
+    if len(found) == len(holding) > 0:  # otherwise the ranges have the faults
+        untried = found[holding[-1].label]
+        if command := untried.command("run", grid.model, grid.assignments, options_to_repeat(args)):
+            yield f"to check that: {command}"
 
 
 def _scope(cell: Cell) -> list[str]:
     return [f"{cell.sign} holds {describe_cutoffs(cell.bounded_by)}"] if cell.bounded_by else []
 
 
-def _assumed(cells: list[Cell]) -> Iterator[str]:
-    """Assumptions that differ only in their numbers share a line."""
-    proofs = {cell.label: [v for v in cell.run.verdicts if v.is_proof] for cell in cells if cell.run is not None}
-    phrases = {
-        label: [for_terminal(a.phrase) for v in own for a in v.assumptions if a.phrase] for label, own in proofs.items()
-    }
+def _proofs(cell: Cell) -> list[Verdict]:
+    return [] if cell.run is None else [verdict for verdict in cell.run.verdicts if verdict.is_proof]
+
+
+def _faults(cell: Cell) -> list[str]:
+    """Return the faults that all proofs of a cell cover. ``_scope`` has the early timeouts of a ◐."""
+    settings = [proof.extent.setting for proof in _proofs(cell)]
+    phrases = [[*setting.faults, setting.early_timeouts] for setting in settings]
+    shared = [phrase for phrase in next(iter(phrases), []) if phrase and all(phrase in own for own in phrases)]
+    return [", ".join(shared)] if shared else []
+
+
+def _assumptions(cell: Cell) -> list[str]:
+    return [for_terminal(one.phrase) for proof in _proofs(cell) for one in proof.assumptions if one.phrase]
+
+
+def _folded(cells: list[Cell], label: str, phrases_of: Callable[[Cell], list[str]]) -> Iterator[str]:
+    """Phrases that differ only in their numbers share a line."""
+    phrases = {cell.label: phrases_of(cell) for cell in cells}
     forms = {phrase: re.sub(r" \d[\d.]*\b", " …", phrase) for own in phrases.values() for phrase in own}
     counts = Counter(forms.values())
     shared = {phrase: f"{form}, depending on the cell" for phrase, form in forms.items() if counts[form] > 1}
-    return _grouped(cells, lambda cell: [f"{cell.sign} assumed: {shared.get(one, one)}" for one in phrases[cell.label]])
+    return _grouped(cells, lambda cell: [f"{cell.sign} {label}: {shared.get(one, one)}" for one in phrases[cell.label]])
 
 
 def _limits(cell: Cell) -> Iterator[str]:
@@ -201,4 +226,4 @@ def _as_dict(cell: Cell) -> dict[str, Any]:
     data = {"cell": cell.label, "outcome": cell.outcome.value, "reason": "" if cell.failures else cell.obstacle}
     if cell.run is not None:
         data |= run_as_dict(simplify_traces(cell.run, may_search=False))
-    return data | {"bounded_by": cutoffs_as_list(cell.bounded_by)}
+    return data | {"faults": "".join(_faults(cell)), "bounded_by": cutoffs_as_list(cell.bounded_by)}

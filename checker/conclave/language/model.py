@@ -31,6 +31,7 @@ from conclave.language.diagnostics.mistakes import did_you_mean
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.diagnostics.warnings import warn
 from conclave.language.faults.party_cuts import reject_ignored_cuts
+from conclave.language.faults.survived import SURVIVES, declare_survived_faults
 from conclave.language.network import NetworkView
 from conclave.language.rules import DEFAULT_FAIRNESS, parse_fairness
 from conclave.language.time_values import explaining_units, plain_value, unit_warnings, without_units
@@ -70,8 +71,11 @@ class Model(Namespace):
     def __init_subclass__(cls, **keywords: Any) -> None:
         if "fair" in keywords:
             setattr(cls, DEFAULT_FAIRNESS, parse_fairness(keywords.pop("fair"), cls.__name__))
+        survived = keywords.pop(SURVIVES, None)
         super().__init_subclass__(**keywords)
         read_declarations(cls, Model)
+        if survived is not None:
+            declare_survived_faults(cls, survived)
 
     def __init__(self, **parameters: Any) -> None:
         cls = type(self)

@@ -6,10 +6,10 @@ import tomllib
 import pytest
 
 from conclave import UNLIMITED, Election, Instant, Map, Param, Party, Var, invariant, reachable, timeout
+from conclave.checking.faults.faults import faults_of, in_units_of
 from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
 from conclave.errors import ModelMistake, UsageError
-from conclave.regression.faults.faults import faults_of, in_units_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.scope_text import describe_faults
 

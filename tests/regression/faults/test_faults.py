@@ -17,9 +17,9 @@ import pytest
 
 from conclave import check, check_faults
 from conclave.base.errors import UsageError
+from conclave.checking.faults.faults import faults_of, pairs_of
 from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
-from conclave.regression.faults.faults import faults_of, pairs_of
 from conclave.semantics.results.verdict import Outcome
 
 HEADER = "from conclave import *\n\n\nclass Tank(Model):\n    level = Var(Range(20))\n"

@@ -13,6 +13,7 @@ from typing import Any
 import pytest
 
 from conclave import check, check_faults
+from conclave.checking.faults.faults import faults_of, switched_off
 from conclave.checking.loading.find_model import find_model, shipped_models
 from conclave.checking.sizes.sizing import fit_sizes
 from conclave.command.main import main
@@ -20,7 +21,6 @@ from conclave.language.faults.clocks import Clocks
 from conclave.language.faults.links import UnreliableLinks
 from conclave.language.model import Model
 from conclave.language.timers import has_instants
-from conclave.regression.faults.faults import faults_of, switched_off
 from conclave.regression.faults.job import _provisional
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.request import Request

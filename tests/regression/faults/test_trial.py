@@ -5,9 +5,9 @@ from itertools import permutations
 
 import pytest
 
+from conclave.checking.faults.faults import NO_FAULT
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.regression.faults.faults import NO_FAULT
 from conclave.regression.faults.job import Report
 from conclave.regression.faults.rows import FaultRow, Violation, caveat_of
 from conclave.regression.faults.trial import SWEEP_SHARE, Job, RowState, Trial

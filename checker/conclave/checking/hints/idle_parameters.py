@@ -57,16 +57,25 @@ def with_idle_parameters(result: Run) -> Run:
 def idle_parameters(result: Run) -> dict[str, str]:
     """Return the reason for each parameter that differs from its default in vain."""
     model = result.model
-    declared = model.declared_parameters
-    given = [name for name in model.__given__ if name in declared and model.parameters[name] != declared[name].default]
+    unnoticed = Advisor.of(model).idle_faults() if result.is_complete and not Traits.of(model).has_live_runs else {}
+    reasons = unnoticed | idle_in_model(model)
+    return {name: reasons[name] for name in _changed(model) if reasons.get(name)}
+
+
+def idle_in_model(model: Model) -> dict[str, str]:
+    """Return those of the ``idle_parameters`` that need no search."""
+    reasons = {}
     if Traits.of(model).has_editable_rules:
         source = _Source(type(model))
-        reasons = {name: next(_reasons(model, name, source), "") for name in given}
-    else:
-        reasons = Advisor.of(model).idle_faults() if result.is_complete and not Traits.of(model).has_live_runs else {}
-        if not model.parameters["crashes"] and not model.parameters.get("sigterms") and not _has_party_crashes(model):
-            reasons["restarts"] = "no process crashes without crashes="
-    return {name: reasons[name] for name in given if reasons.get(name)}
+        reasons = {name: next(_reasons(model, name, source), "") for name in _changed(model)}
+    elif not model.parameters["crashes"] and not model.parameters.get("sigterms") and not _has_party_crashes(model):
+        reasons["restarts"] = "no process crashes without crashes="
+    return {name: reasons[name] for name in _changed(model) if reasons.get(name)}
+
+
+def _changed(model: Model) -> list[str]:
+    declared = model.declared_parameters
+    return [name for name in model.__given__ if name in declared and model.parameters[name] != declared[name].default]
 
 
 class _Source:

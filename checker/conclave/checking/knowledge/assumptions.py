@@ -47,7 +47,7 @@ def watching_compiler(model: Model) -> Iterator[list[CompiledSteps]]:
 
 
 def assumed_knowledge(model: Model, compiled: Sequence[CompiledSteps] = ()) -> list[Assumption]:
-    compiled = compiled or _compile_small(model)
+    compiled = compiled or compile_small(model)
     if not compiled:
         text = "steps read only what their node can know; that is not checked, since the model does not compile"
         return [Assumption(AssumptionKind.READS, text=text)]
@@ -77,7 +77,7 @@ def _stated(model: Model) -> list[tuple[str, str]]:
     return [entry for base in type(model).__mro__ for entry in vars(base).get("__assumes__", {}).items()]
 
 
-def _compile_small(model: Model) -> list[CompiledSteps]:
+def compile_small(model: Model) -> list[CompiledSteps]:
     """A proof for every n needs no compiled steps, and a large instance would take long."""
     from conclave.semantics.compiler.compile import compile_model
 

@@ -7,6 +7,7 @@ therefore embedded as images and always use the light theme.
 import base64
 from collections.abc import Sequence
 
+from conclave.checking.faults.untried import untried_in
 from conclave.command.reports.evidence import outcome_badge, probability_section, trace_caption
 from conclave.command.reports.false_parts import false_parts_markup
 from conclave.command.reports.markup import EMPTY, Markup, element, join, resource
@@ -34,6 +35,8 @@ def run_html(run: Run) -> str:
     ]
 
     notes = [paragraph(f"Note: {note}") for note in run.remarks]
+    if (untried := untried_in(run)) is not None:
+        notes.append(paragraph(f"Note: {untried.text}"))
     probabilities = EMPTY if run.chances is None else probability_section(run.chances)
     verdicts = [element("strong", run.title), element("table", *table), warning_boxes(run.warnings)]
     return _with_styles(join([*verdicts, probabilities, *notes, *diagrams]))

@@ -11,6 +11,7 @@ from collections.abc import Sequence
 from conclave.base.errors import Position
 from conclave.base.numerals import format_count, plural
 from conclave.base.text import join_clauses
+from conclave.checking.faults.untried import untried_in
 from conclave.command.reports.evidence import (
     evidence_body,
     evidence_page,
@@ -44,12 +45,14 @@ def run_report(run: Run) -> str:
     explorer = embedded_explorer(run)
     rows = map(_verdict_row, run.verdicts, section_ids)
     chips = map(property_chip, run.verdicts, section_ids)
+    untried = untried_in(run)
     body = element(
         "main",
         element("h1", run.title),
         paragraph(doc_summary(type(run.model).__doc__ or ""), "muted"),  # an inherited one describes another class
         element("nav", *chips, class_="chips"),
         warning_boxes(run.warnings),
+        EMPTY if untried is None else paragraph(f"Note: {untried.text}"),
         EMPTY if run.chances is None else probability_section(run.chances),
         _evidence_sections(run, section_ids, explorer),
         element("h2", "What was checked"),

@@ -18,6 +18,7 @@ from conclave.base.scheduler import FIRST_TURN_SECONDS
 from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.cutoffs import with_cutoffs
 from conclave.checking.engine import engines
+from conclave.checking.faults.faults import Fault, has_timed_links, rules_of, switched_off
 from conclave.checking.hints.idle_parameters import idle_parameters
 from conclave.checking.loading.find_model import violated_by_mistake
 from conclave.checking.questions import asks_about_rivals
@@ -31,7 +32,6 @@ from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import TooManyTicks
 from conclave.language.timeouts.waits import without_fine_ticks
-from conclave.regression.faults.faults import Fault, has_timed_links, rules_of, switched_off
 from conclave.regression.faults.rows import FaultRow, Violation, caveat_of, command_line, overall
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.progress import Progress

@@ -18,7 +18,7 @@ from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interrupti
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.scheduler import Scheduler
 from conclave.base.worker import Worker, wait_for_message
-from conclave.regression.faults import faults
+from conclave.checking.faults import faults
 from conclave.regression.faults.job import Question, Report, RowCheck, import_engines
 from conclave.regression.faults.plan import FaultPlan
 from conclave.regression.faults.rows import FaultRow, FaultTable

@@ -6,15 +6,16 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from conclave.base.deadline import Deadline
+from conclave.checking.faults import faults
+from conclave.checking.faults.faults import NO_FURTHER_FAULT
 from conclave.language.diagnostics.warnings import sorted_warnings
 from conclave.language.timeouts.rivals import rival_timing
-from conclave.regression.faults import faults
-from conclave.regression.faults.faults import NO_FURTHER_FAULT
 from conclave.regression.faults.job import RECORD
 from conclave.regression.faults.plan import FaultPlan
 from conclave.regression.faults.rows import FaultRow, FaultTable, Violation, telling
 from conclave.regression.faults.trial import Trial
 from conclave.semantics.results.verdict import Outcome
+from conclave.systems.programs.program import SHARED_PARTY
 
 _NO_SWITCH = "it is never enabled with these parameters; give those that allow it"
 
@@ -94,7 +95,8 @@ def _notes(plan: FaultPlan, rows: list[FaultRow]) -> list[str]:
         notes.append(f"every row has these faults, for which Conclave finds no parameter: {', '.join(permanent)}")
 
     is_shipped = plan.question.cls.__module__.startswith("conclave.models.")  # the user cannot edit it
-    if not is_shipped and (immortal := faults.immortal_parties(plan.model)):
+    immortal = [title for name, title in faults.immortal_parties(plan.model).items() if name != SHARED_PARTY]
+    if immortal and not is_shipped:
         remedy = "declare reboots = Param(0), and write Party(..., crashes=reboots, restarts=reboots)"
         notes.append(f"{' and '.join(immortal)} cannot crash; to try that, {remedy}")
     return notes

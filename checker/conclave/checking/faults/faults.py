@@ -45,7 +45,6 @@ from conclave.language.timeouts.waits import longest_waits, own_timers
 from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.scope_text import belongs_to_environment
-from conclave.systems.programs.program import SHARED_PARTY
 
 
 @dataclass(frozen=True)
@@ -101,7 +100,7 @@ GENERAL = (
 )
 """The faults of the environment. The common ones come first, since rows get their time in this order."""
 
-_STAGGERED_START = Fault("staggered start", {START_WITHIN: 1})
+STAGGERED_START = Fault("staggered start", {START_WITHIN: 1})
 _CLOCK_RATE = Fault("clock rate", {DRIFT_RATE: Fraction(1, 100)})
 _SKEW_SHARE = 10
 """A row's skew is the longest wait divided by this."""
@@ -115,7 +114,6 @@ _OFF = {
     "links": Topology.ALL,
     PARTIAL_SENDS: False,
 }
-_ENVIRONMENT = ("conclave.language.", "conclave.systems.actors.", "conclave.systems.programs.")
 _MAX_CHOSEN = 3
 """Of the possible switches of one fault, up to this many are combined in every way, and then all together.
 
@@ -136,7 +134,7 @@ def faults_of(cls: type[Model]) -> list[Fault]:
     faults = [fault for fault in GENERAL if general >= fault.values.keys()]
     faults += [Fault(_TIMING[name], {name: 1}) for name in default_timing(cls)]
     if has_start_parameter(cls):
-        faults.append(_STAGGERED_START)
+        faults.append(STAGGERED_START)
     if has_rate_parameter(cls):
         faults.append(_CLOCK_RATE)
     if has_skew_parameter(cls):
@@ -186,7 +184,7 @@ def fits(model: Model, fault: Fault) -> bool:
 
 def in_units_of(model: Model, fault: Fault) -> Fault:
     """A drift of 1 among durations in milliseconds would be harmless, and would make each millisecond a tick."""
-    if fault == _STAGGERED_START:
+    if fault == STAGGERED_START:
         return Fault(fault.name, {START_WITHIN: _longest_wait(model)})
     if SKEW in fault.values and has_skew_parameter(model):
         return replace(fault, values={**fault.values, SKEW: _skew_to_try(model)})
@@ -216,13 +214,6 @@ def accepts(parameter: Parameter, value: Any) -> bool:
     except UsageError:
         return False
     return True
-
-
-def has_no_fault(model: Model) -> bool:
-    """Return whether a model has faults, and its parameters allow none of them."""
-    off = switched_off(type(model))
-    is_off = all(model.parameters[name] == value for name, value in off.items())
-    return bool(off) and is_off and not permanent_faults(model)
 
 
 def why_refused(cls: type[Model], given: Mapping[str, Any], fault: Fault) -> str:
@@ -267,14 +258,14 @@ def permanent_faults(model: Model) -> list[str]:
     return names
 
 
-def immortal_parties(model: Model) -> list[str]:
-    """Return the titles of the parties that no parameter can make crash."""
+def immortal_parties(model: Model) -> dict[str, str]:
+    """Return the titles of the parties that no parameter can make crash, by name."""
     cls = type(model)
-    return [
-        party.title
+    return {
+        name: party.title
         for name, party in cls.declared_parties.items()
-        if name != SHARED_PARTY and not _budgets(cls, party.crashes) and not party_argument(party, "crashes", model)
-    ]
+        if not _budgets(cls, party.crashes) and not party_argument(party, "crashes", model)
+    }
 
 
 def pairs_of(faults: list[Fault]) -> Iterator[tuple[Fault, Fault, Fault]]:
@@ -288,9 +279,15 @@ def pairs_of(faults: list[Fault]) -> Iterator[tuple[Fault, Fault, Fault]]:
                 yield pair, first, second
 
 
+def _is_built_in(definition: Any) -> bool:
+    """Return whether a class or method belongs to the environment of a model, an actor or a program."""
+    module: str = definition.__module__
+    return module.startswith("conclave.") and not module.startswith(("conclave.models.", "conclave.specs."))
+
+
 def _general_parameters(cls: type[Model]) -> set[str]:
     """Return the parameters of the environment's faults that have their usual meaning in a model."""
-    inherited = {name for base in cls.__mro__ if base.__module__.startswith(_ENVIRONMENT) for name in vars(base)}
+    inherited = {name for base in cls.__mro__ if _is_built_in(base) for name in vars(base)}
     names = inherited & cls.declared_parameters.keys() & _OFF.keys()
     if not cls.declared_parties:
         names.discard(PARTY_CUTS)
@@ -363,7 +360,7 @@ def _of_networks(cls: type[Model]) -> Iterator[Fault]:
 
 def _of_rules(cls: type[Model]) -> Iterator[Fault]:
     for name in filter(lambda name: _is_fault(cls, name), cls.rule_names):
-        is_own = not getattr(cls, name).__module__.startswith(_ENVIRONMENT)
+        is_own = not _is_built_in(getattr(cls, name))
         if is_own and (names := _possible_switches(cls, name)):
             yield from _choices(cls, name.replace("_", " "), names[:1], names, name)
 

@@ -1,0 +1,238 @@
+"""Names the faults that a check has left out although the model is meant to survive them.
+
+Start with ``untried_faults``. A model may declare these faults (``language/faults/survived.py``); otherwise they follow
+from what it uses. One fault that can happen is enough to keep most checks from reassuring. A lease, though, fails only
+if several come together, so a model with clocks hears of each that is missing. No verdict depends on any of this.
+"""
+
+import shlex
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+
+from conclave.base.errors import ModelMistake, UsageError
+from conclave.checking.faults.clock_reads import MONOTONIC, WALL, clocks_read
+from conclave.checking.faults.faults import (
+    STAGGERED_START,
+    Fault,
+    faults_of,
+    has_timed_links,
+    in_units_of,
+    permanent_faults,
+    switched_off,
+)
+from conclave.checking.hints.idle_parameters import idle_in_model, idle_parameters
+from conclave.checking.questions import default_timing
+from conclave.checking.timing.common_start import assumed_start
+from conclave.language.coordination import Coordination
+from conclave.language.faults.party_cuts import PARTY_CUTS
+from conclave.language.faults.skew import CLOCK_STEPS, SKEW
+from conclave.language.faults.survived import survived_faults
+from conclave.language.model import Model
+from conclave.language.parameter_text import instantiate
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS
+from conclave.language.timeouts.parameters import SLOW_LINKS, START_WITHIN, has_start_parameter
+from conclave.language.timeouts.rates import DRIFT_RATE
+from conclave.language.timeouts.waits import has_phases
+from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.results.advisor import Advisor
+from conclave.semantics.results.assumptions import DEFAULT_START
+from conclave.semantics.results.engine_names import EVERY_N
+from conclave.semantics.results.verdict import Run
+
+NOTHING_TRIED = "no fault was tried"
+_ONLY_TIMING = {SLOW_LINKS: "only a slow link was tried", EARLY_TIMEOUTS: "only early timeouts were tried"}
+_PARTLY_TRIED = "not every fault was tried"
+_CLOCK_FAULTS = {WALL: (SKEW, CLOCK_STEPS), MONOTONIC: (DRIFT_RATE,)}
+"""The parameters that affect the readings of each clock."""
+
+
+@dataclass(frozen=True)
+class UntriedFaults:
+    """What a check lacks. Values are text, as on the command line.
+
+    finding: what the check has tried; empty if it lacks only the ``start``.
+    is_declared: whether the model itself names the ``faults``.
+    start: the window within which the nodes should start, if they poll.
+    """
+
+    finding: str
+    faults: Mapping[str, str]
+    is_declared: bool
+    start: Mapping[str, str]
+    is_faultless: bool
+    """Whether the check has no fault that can happen, apart from the default ones of timing."""
+
+    @property
+    def parameters(self) -> dict[str, str]:
+        return {**self.faults, **self.start}
+
+    @property
+    def text(self) -> str:
+        clauses = [self.finding] if self.finding else []
+        if self.faults:
+            subject = "the model is meant to" if self.is_declared else "such a model should"
+            clauses.append(f"{subject} survive {' '.join(_assignments(self.faults))}")
+        if self.start:
+            clauses.append(f"the nodes poll, so let them start apart with {' '.join(_assignments(self.start))}")
+        return "; ".join(clauses)
+
+    def added_to(self, assignments: Sequence[str]) -> list[str]:
+        """Return the assignments of a command line with these parameters. A range stays, and a value gives way."""
+        given = dict(assignment.partition("=")[::2] for assignment in assignments)
+        added = {name: value for name, value in self.parameters.items() if ".." not in given.get(name, "")}
+        return _assignments(given | added)
+
+    def command(self, subcommand: str, model: str, assignments: Sequence[str], options: Sequence[str] = ()) -> str:
+        """Return the command that repeats a check with these parameters; empty if they add nothing."""
+        completed = self.added_to(assignments)
+        return shlex.join(["conclave", subcommand, model, *completed, *options]) if completed != [*assignments] else ""
+
+    def as_dict(self) -> dict[str, object]:
+        return {"text": self.text, "parameters": self.parameters, "no_fault": self.is_faultless}
+
+
+def untried_faults(model: Model, idle: Collection[str] = (), is_for_every_n: bool = False) -> UntriedFaults | None:
+    """Return what a ✓ for this configuration lacks, if anything.
+
+    idle: the parameters that a search has found to have no effect.
+    is_for_every_n: whether to keep to the parameters that a proof for every n accepts.
+    """
+    configuration = _Configuration(model, idle)
+    if not configuration.off:
+        return None
+
+    is_faultless = not configuration.tried and not permanent_faults(model)
+    if not is_faultless and not has_phases(model):
+        return None
+    faults = configuration.missing(is_faultless)
+    if is_for_every_n:
+        faults.pop(DRIFT_RATE, None)
+    start = {} if is_for_every_n else _start_window(model)
+    finding = configuration.finding(is_faultless) or (_PARTLY_TRIED if faults else "")
+    if not finding and not start:
+        return None
+    return UntriedFaults(finding, faults, configuration.declared is not None, start, is_faultless)
+
+
+def untried_in(result: Run) -> UntriedFaults | None:
+    """Like ``untried_faults``, for a result. One without a proof reassures nobody."""
+    proofs = [verdict for verdict in result.verdicts if verdict.is_proof]
+    if not proofs:
+        return None
+    is_for_every_n = any(proof.engine == EVERY_N and not proof.is_beside_explorer for proof in proofs)
+    return untried_faults(result.model, idle_parameters(result), is_for_every_n)
+
+
+def faults_to_add(model: Model) -> dict[str, str]:
+    """Return the parameters that a command which Conclave proposes for this configuration should also have."""
+    untried = untried_faults(model)
+    return {} if untried is None else untried.parameters
+
+
+class _Configuration:
+    """The faults of a bound model."""
+
+    def __init__(self, model: Model, idle: Collection[str]) -> None:
+        self._model = model
+        self._cls = type(model)
+        self.off = switched_off(self._cls)
+        self.declared = survived_faults(self._cls)
+
+        useless = {START_WITHIN, *idle, *idle_in_model(model)}  # a start is no fault
+        defaults = default_timing(self._cls)
+        if SLOW_LINKS in defaults and not has_timed_links(model):
+            useless.add(SLOW_LINKS)
+        on = [name for name, off in self.off.items() if model.parameters[name] != off and name not in useless]
+        self._default_timing = [name for name in on if name in defaults and model.parameters[name] == defaults[name]]
+        self._chosen = [name for name in on if name not in self._default_timing]
+
+    @property
+    def tried(self) -> list[str]:
+        return [name for name in self._chosen if name not in self._beside_clock]
+
+    @cached_property
+    def _clocks(self) -> set[str]:
+        return clocks_read(self._model)
+
+    @cached_property
+    def _beside_clock(self) -> list[str]:
+        """The faults of one clock in a model that reads only the other."""
+        chosen = {name: clock for clock, names in _CLOCK_FAULTS.items() for name in names if name in self._chosen}
+        return [name for name, clock in chosen.items() if self._clocks and clock not in self._clocks]
+
+    def finding(self, is_faultless: bool) -> str:
+        if self._beside_clock:
+            (clock,) = self._clocks
+            return f"{self._beside_clock[0]} does not affect {clock}(), the only clock that the model reads"
+        if not is_faultless:
+            return ""
+        return _ONLY_TIMING[self._default_timing[0]] if self._default_timing else NOTHING_TRIED
+
+    def missing(self, is_faultless: bool) -> dict[str, str]:
+        """Return the faults to survive that are off, and that have an effect with the other parameters."""
+        if self.declared is not None:
+            return self._usable(self.declared)
+        faults = self._usable(dict(self._typical()))
+        return self._usable({"crashes": "1"}) if is_faultless and not faults else faults
+
+    def _typical(self) -> Iterator[tuple[str, str]]:
+        """A clock matters only once the leader fails to renew, so its fault comes with one that causes this."""
+        model = self._model
+        has_store = self._accepts({PARTY_CUTS: "1"})
+        if has_store:
+            yield PARTY_CUTS, "1"
+        elif isinstance(model, Coordination):
+            yield "cuts", "1"
+        if WALL in self._clocks or (MONOTONIC in self._clocks and not has_store):
+            yield "pauses", "1"
+        for fault in faults_of(self._cls):
+            if (WALL in self._clocks and [*fault.values] == [SKEW]) or (
+                MONOTONIC in self._clocks and [*fault.values] == [DRIFT_RATE]
+            ):
+                yield from _shown(model, fault).items()
+
+    def _usable(self, faults: Mapping[str, str]) -> dict[str, str]:
+        usable: dict[str, str] = {}
+        for name, value in faults.items():
+            if self._is_off(name) and self._accepts({**usable, name: value}):
+                usable[name] = value
+        return usable
+
+    def _is_off(self, name: str) -> bool:
+        parameter = self._cls.declared_parameters.get(name)
+        return parameter is not None and self._model.parameters[name] == self.off.get(name, parameter.default)
+
+    def _accepts(self, faults: Mapping[str, str]) -> bool:
+        """Return whether the model takes these parameters, too, and each has an effect."""
+        model = self._model
+        advisor = Advisor.of(model)
+        known = self.off.keys() | (self.declared or {}).keys()
+        if not known >= faults.keys() or faults.keys() & {*advisor.refused_faults, *advisor.idle_faults()}:
+            return False
+        if not Traits.of(model).has_editable_rules:  # binding would execute the user's code
+            return True
+        try:
+            values = {name: model.declared_parameters[name].parse(text) for name, text in faults.items()}
+            changed = instantiate(self._cls, {**{name: model.parameters[name] for name in model.__given__}, **values})
+        except (UsageError, ModelMistake):
+            return False
+        return faults.keys().isdisjoint(idle_in_model(changed))
+
+
+def _start_window(model: Model) -> dict[str, str]:
+    """Nodes poll if their timers run from the start, and they send each other no messages."""
+    if not has_start_parameter(type(model)):
+        return {}
+    nodes = range(model.parameters["n"])
+    are_linked = any(links.has_link(i, j) for links in model.networks.values() for i in nodes for j in nodes)
+    return {} if are_linked or DEFAULT_START not in assumed_start(model) else _shown(model, STAGGERED_START)
+
+
+def _shown(model: Model, fault: Fault) -> dict[str, str]:
+    values = in_units_of(model, fault).values
+    return {name: model.declared_parameters[name].show(value) for name, value in values.items()}
+
+
+def _assignments(values: Mapping[str, str]) -> list[str]:
+    return [f"{name}={value}" for name, value in values.items()]

@@ -1,0 +1,43 @@
+"""The faults that a model is meant to survive: ``class Mine(Election, survives="crashes=1 partitions=1")``.
+
+The declaration changes no verdict. It is a keyword of the class, so it takes no name from the model.
+"""
+
+from typing import Any
+
+from conclave.base.errors import UsageError
+from conclave.language.diagnostics.mistakes import did_you_mean
+from conclave.language.diagnostics.source_positions import mistake_here
+
+SURVIVES = "survives"
+_DECLARED = "__survives__"
+_REMEDY = f'write parameters as on the command line: {SURVIVES}="crashes=1 partitions=1", or {SURVIVES}="" for none'
+
+
+def declare_survived_faults(cls: Any, text: object) -> None:
+    """Raise ``ModelMistake`` unless the text assigns valid values to parameters of the class."""
+    subject = f"{SURVIVES}={text!r} on {cls.__name__}"
+    if not isinstance(text, str):
+        raise mistake_here(f"{subject} is no string", _REMEDY)
+
+    for assignment in text.split():
+        name, equals, value = assignment.partition("=")
+        if not equals or not name:
+            raise mistake_here(f"{subject}: {assignment} is not of the form name=value", _REMEDY)
+        if name not in cls.declared_parameters:
+            hint = did_you_mean(name, cls.declared_parameters)
+            raise mistake_here(f"{subject}: the model has no parameter {name}{hint}", _REMEDY)
+        try:
+            cls.declared_parameters[name].parse(value)
+        except UsageError as error:
+            raise mistake_here(f"{subject}: {error}", _REMEDY) from None
+    setattr(cls, _DECLARED, text)
+
+
+def survived_faults(cls: Any) -> dict[str, str] | None:
+    """Return the values as text, by parameter; None if neither the class nor a base declares any."""
+    text: str | None = getattr(cls, _DECLARED, None)
+    if text is None:
+        return None
+    assignments = (assignment.partition("=") for assignment in text.split())
+    return {name: value for name, _, value in assignments if name in cls.declared_parameters}
