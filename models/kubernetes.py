@@ -34,6 +34,7 @@ class Kubernetes(Election):
     renew_deadline = Param(2, "ticks that a leader tries to renew before it gives up", least=1)
     retry_period = Param(1, "ticks between two renewals", least=1)
     outages = Param(0, "times in a run that the API server does not answer a node for a while", least=0, unlimited=True)
+    __party_cuts__ = "outages"  # commands and suites call it party_cuts
 
     holder = Var(Optional(Election.Node))  # as the record says
     has_seen = Map(Election.Node, Bool)  # the record is unchanged since the node last read it

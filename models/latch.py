@@ -87,7 +87,7 @@ class Latch(Coordination):
         """At most one client is told that a file is deleted."""
         return sum(self.has_event[i] for i in self.Node) <= 1
 
-    # Uniqueness for every n: conclave run latch cuts=unlimited --engine every-n --property uniqueness
+    # Uniqueness for every n: conclave run latch party_cuts=unlimited --engine every-n --property uniqueness
 
     @lemma
     def the_first_file_is_the_leaders(self) -> bool:

@@ -74,7 +74,7 @@ class Lock(Coordination):
     def leader_of(self, i: int) -> int | None:
         return i if self.is_leader(i) else None
 
-    # Uniqueness for every n: conclave run lock cuts=unlimited --engine every-n --property uniqueness
+    # Uniqueness for every n: conclave run lock party_cuts=unlimited --engine every-n --property uniqueness
 
     @lemma
     def the_record_names_the_leader(self) -> bool:

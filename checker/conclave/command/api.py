@@ -91,6 +91,7 @@ def check(
     from conclave.checking.sizes.sizing import suggest_sizes
     from conclave.command.plain_results import with_plain_strings
     from conclave.command.reports import notebook  # noqa: F401  # registers the notebook display
+    from conclave.language.compatibility.former_names import as_given
     from conclave.language.diagnostics.warnings import emit_warnings
     from conclave.semantics.native.kernels.load_kernels import load_kernels
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
@@ -128,7 +129,8 @@ def check(
 
         with supervisor.supervising():
             notes += advise(request, result)
-    return with_plain_strings(replace(result, notes=tuple(notes)), Run, Verdict)
+    result = replace(result, notes=tuple(notes), parameters=as_given(result.parameters))
+    return with_plain_strings(result, Run, Verdict)
 
 
 def _take_setting(cls: type[Model], keywords: dict[str, Any], name: str, default: Any) -> Any:

@@ -69,11 +69,12 @@ def run(args: argparse.Namespace) -> int:
     # Loading may mean compiling the kernels or a program's libraries, which does not count against --seconds.
     with deadline.paused():
         cls = find_model(args.model)
+        written = (assignment.partition("=")[0].strip() for assignment in args.parameters)
         question = Question(
             cls,
             args.model,
             parse_parameters(cls, args.parameters),
-            given=frozenset(assignment.partition("=")[0].strip() for assignment in args.parameters),
+            given=frozenset(map(cls.declared_parameters.present_name, written)),
             properties=tuple(args.property),
             renderers=_renderers(args),
             records=args.suite is not None,

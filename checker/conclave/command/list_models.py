@@ -72,6 +72,7 @@ def _describe(name: str, model: type[Any]) -> dict[str, Any]:
     doc = (inspect.getdoc(model) or "").strip()
     unclaimed = unclaimed_properties(model)
     unit = time_unit_of(model)
+    declared = model.declared_parameters
     return {
         "name": name,
         "class": model.__name__,
@@ -81,7 +82,8 @@ def _describe(name: str, model: type[Any]) -> dict[str, Any]:
         "parameters": [
             {"name": p.name, "default": p.show(p.default), "takes": p.describe_values(), "doc": p.doc}
             | ({"unit": unit} if unit and is_time_parameter(model, p.name) else {})
-            for p in model.declared_parameters.values()
+            | ({"alias": declared.former} if declared.present_name(declared.former) == p.name else {})
+            for p in declared.values()
         ],
         "survives": survived_faults(model),
         "rules": list(model.rule_names),
@@ -141,6 +143,7 @@ def _show_model(entry: dict[str, Any], model: type[Any]) -> None:
 
     print("\nparameters:")
     inherited = {name for base in model.__mro__ if base.__module__.startswith(_ENVIRONMENT) for name in vars(base)}
+    inherited -= {model.declared_parameters.present_name(model.declared_parameters.former)}
     refused = [name for name in model.declared_parameters if name in inherited and _has_no_effect(model, name)]
     # The model's own parameters come first.
     for parameter in sorted(entry["parameters"], key=lambda parameter: parameter["name"] in inherited):

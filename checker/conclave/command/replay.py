@@ -35,6 +35,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.show import violations_text
     from conclave.command.show_verdicts import mark
     from conclave.command.terminal import wrap_text
+    from conclave.language.compatibility.former_names import as_given
     from conclave.language.parameter_text import instantiate, parameters_from_table, parse_parameters, shown_parameters
     from conclave.semantics.results.verdict import Outcome, Run
 
@@ -43,8 +44,9 @@ def run(args: argparse.Namespace) -> int:
     name = changes.pop(0) if changes and "=" not in changes[0] else saved.model
     cls = find_model(name)
     parse_parameters(cls, changes)  # raises if one is invalid
-    kept = saved.parameters_for(cls)
-    model = instantiate(cls, parameters_from_table(cls, kept | dict(change.split("=", 1) for change in changes)))
+    renamed = cls.declared_parameters.renamed
+    texts = renamed(saved.parameters_for(cls)) | renamed(dict(change.split("=", 1) for change in changes))
+    model = instantiate(cls, parameters_from_table(cls, texts))
 
     replayed = replay_saved(model, saved)
     found = () if replayed.verdict is None else (replayed.verdict,)
@@ -62,7 +64,7 @@ def run(args: argparse.Namespace) -> int:
         answer = "still violated" if verdict.outcome is Outcome.VIOLATED else verdict.outcome.value
 
     if args.json:
-        data = {"model": name, "parameters": result.parameters, "property": saved.property, "result": answer}
+        data = {"model": name, "parameters": as_given(result.parameters), "property": saved.property, "result": answer}
         details = {"reason": reason, "verdict": None if verdict is None else verdict_as_dict(verdict)}
         print(json.dumps(data | details, indent=2))
     elif verdict is not None:

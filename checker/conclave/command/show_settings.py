@@ -8,6 +8,7 @@ from conclave.command.as_json import cutoffs_as_list
 from conclave.command.show_scope import join_lines
 from conclave.command.show_verdicts import warning_text
 from conclave.command.terminal import colorize, labeled, wrap_text
+from conclave.language.compatibility.former_names import as_given
 
 _COMMAND_INDENT = " " * 11
 
@@ -35,7 +36,7 @@ def settings_as_dict(result: SafeSettings) -> dict[str, Any]:
     clauses = [{"text": one.text, "any_of": _inequalities(result, one.faces)} for one in result.clauses or ()]
     return {
         "model": result.model,
-        "parameters": result.parameters,
+        "parameters": as_given(result.parameters),
         "properties": result.properties,
         "box": result.box,
         "requirements": result.requirements,

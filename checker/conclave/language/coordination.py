@@ -52,9 +52,9 @@ class Coordination(Election):
     * ``read(i)`` returns the holder in the record. ``compare_and_set(i, holder)`` replaces it unless the record was
       written since the client read it, and ``write(holder)`` replaces it unconditionally.
 
-    A client that loses its connection (``cuts``) keeps its session if it reconnects within ``session_timeout`` ticks,
-    which the service and the client count on separate clocks. ``holds_session(i)`` is whether the client may assume
-    that its session is alive. Override ``on_lost``, ``on_back`` and ``on_expired`` to react to these events.
+    A client that loses its connection (``party_cuts``) keeps its session if it reconnects within ``session_timeout``
+    ticks, which the service and the client count on separate clocks. ``holds_session(i)`` is whether the client may
+    assume that its session is alive. Override ``on_lost``, ``on_back`` and ``on_expired`` to react to these events.
 
     The service itself never fails: it represents a replicated service that has a majority.
     """
@@ -63,6 +63,7 @@ class Coordination(Election):
     margin = Param(0, "ticks before that at which a client gives up its session", least=0)
     lock_delay = Param(0, "ticks that nobody gets the record after the session of its holder has ended", least=0)
     cuts = Param(0, "times in a run that a client loses its connection", least=0, unlimited=True)
+    __party_cuts__ = "cuts"  # commands and suites call it party_cuts
 
     Session = Range(Election.n)
     Place = Range(Election.n * _FILES_PER_CLIENT)

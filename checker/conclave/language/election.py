@@ -114,7 +114,7 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
 
     def __awaits_connection__(self: Any) -> bool:
         """Return whether a node is cut off from an external process or a service, and is bound to reach it again."""
-        may_be_cut = self.__has_party_cuts__ and self.party_cuts != 0
+        may_be_cut = self.__has_party_cuts__ and not self.__has_own_cuts__ and self.party_cuts != 0
         return bool(may_be_cut and any(any(self.party_is_cut[i].values()) for i in self.Node))
 
     def is_leader(self, i: int) -> bool:

@@ -41,7 +41,8 @@ def parse_parameters(model: type[Model], assignments: Sequence[str]) -> dict[str
         if name in values:
             raise UsageError(f"parameter {name} is given twice")
         values[name] = _value(model, name, text)
-    return parameters_from_keywords(model, getattr(model, "where", None) or {}) | values
+    supplied = parameters_from_keywords(model, getattr(model, "where", None) or {})
+    return supplied | model.declared_parameters.renamed(values)
 
 
 def parameters_from_table(model: type[Model], table: Mapping[str, Any]) -> dict[str, Any]:
@@ -50,12 +51,13 @@ def parameters_from_table(model: type[Model], table: Mapping[str, Any]) -> dict[
     for name, value in table.items():
         is_text = _parameter(model, name).unlimited  # Only "unlimited" may mean UNLIMITED.
         values[name] = _value(model, name, exact_text(value) if is_text else value)
-    return values
+    return model.declared_parameters.renamed(values)
 
 
 def parameters_from_keywords(model: type[Model], given: Mapping[str, Any]) -> dict[str, Any]:
     """Convert Python keyword arguments, which may be ``UNLIMITED``; raise ``UsageError`` for an invalid one."""
-    return {name: _value(model, name, value) for name, value in given.items()}
+    values = {name: _value(model, name, value) for name, value in given.items()}
+    return model.declared_parameters.renamed(values)
 
 
 def _value(model: type[Model], name: str, given: Any) -> Any:

@@ -74,7 +74,7 @@ class Partitions(Crashes):
     def reaches(self, i: int, j: int) -> bool:
         """Return whether messages from ``i`` currently get to ``j``."""
         if i not in self.Node or j not in self.Node:
-            if self.__has_party_cuts__ and self.party_cuts != 0:
+            if self.__has_party_cuts__ and not self.__has_own_cuts__ and self.party_cuts != 0:
                 return not is_cut(self, i, j) and not is_cut(self, j, i)
             return True
         is_there = self.has_link(i, j) if self.__has_has_link__ else Partitions.has_link(self, i, j)

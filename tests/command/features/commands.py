@@ -182,7 +182,7 @@ def list_model(version: Version) -> None:
 def _other_faults_off(version: Version) -> list[str]:
     """The rows that have nothing to do with the feature would only take time."""
     faults = (
-        "crashes restarts pauses losses partitions wrong_suspicions cuts delays duplicates broken_links cut_links "
+        "crashes restarts pauses losses partitions wrong_suspicions delays duplicates broken_links cut_links "
         "party_cuts hangs preemptions late_starts start_within drift drift_rate skew"
     )
     declared = find_model(version.model).declared_parameters

@@ -12,9 +12,10 @@ def kind_of(model: Model, rule: Rule) -> str:
     if rule.name.startswith("crash_in_") and belongs_to_environment(rule):  # an actor crashes within a step
         return "crashes"
     if rule.network is None:
-        return rule.bound or budget_parameter(rule.name, model.declared_parameters) or rule.name
+        declared = model.declared_parameters
+        return declared.present_name(rule.bound or budget_parameter(rule.name, declared) or rule.name)
     name = "losses" if rule.action is RuleAction.LOSE else "duplicates"
-    declared = getattr(model.declared_variables.get(rule.network), name, None)
-    if isinstance(declared, Parameter):
-        return declared.name
+    budget = getattr(model.declared_variables.get(rule.network), name, None)
+    if isinstance(budget, Parameter):
+        return budget.name
     return name if model.parameters.get(name) == getattr(model.networks[rule.network], name) else rule.name

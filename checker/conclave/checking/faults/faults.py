@@ -151,7 +151,11 @@ def faults_of(cls: type[Model]) -> list[Fault]:
     crash, restart = (by_parameters.get((name,)) for name in ("crashes", "restarts"))
     if crash and restart:
         faults[faults.index(restart)] = Fault("crash and restart", {**crash.values, **restart.values})
-    return faults
+    return [replace(fault, values=_by_present_names(cls, fault.values)) for fault in faults]
+
+
+def _by_present_names(cls: type[Model], values: Mapping[str, Any]) -> dict[str, Any]:
+    return {cls.declared_parameters.present_name(name): value for name, value in values.items()}
 
 
 def switched_off(cls: type[Model]) -> dict[str, Any]:
@@ -163,6 +167,7 @@ def switched_off(cls: type[Model]) -> dict[str, Any]:
         for name in set(_switches(cls, fault.rule) if fault.rule else fault.values) - values.keys():
             default = cls.declared_parameters[name].default
             values[name] = FIFO if isinstance(default, type(FIFO)) else type(default)(0)
+    values = _by_present_names(cls, values)
     return {name: off for name, off in values.items() if accepts(cls.declared_parameters[name], off)}
 
 
@@ -237,10 +242,11 @@ def has_timed_links(model: Model) -> bool:
 
 def rules_of(model: Model, fault: Fault) -> list[str]:
     """Return the rules by which a fault is known to happen. Some faults, such as reordering, have none."""
+    present_name = model.declared_parameters.present_name
     return [
         rule.name
         for rule in model.rules
-        if rule.name == fault.rule or _ACTION_BUDGETS.get(rule.action, rule.bound) in fault.values
+        if rule.name == fault.rule or present_name(_ACTION_BUDGETS.get(rule.action, rule.bound or "")) in fault.values
     ]
 
 
@@ -288,7 +294,7 @@ def _is_built_in(definition: Any) -> bool:
 def _general_parameters(cls: type[Model]) -> set[str]:
     """Return the parameters of the environment's faults that have their usual meaning in a model."""
     inherited = {name for base in cls.__mro__ if _is_built_in(base) for name in vars(base)}
-    names = inherited & cls.declared_parameters.keys() & _OFF.keys()
+    names = {name for name in inherited & _OFF.keys() if name in cls.declared_parameters}
     if not cls.declared_parties:
         names.discard(PARTY_CUTS)
     if has_instants(cls):
@@ -300,8 +306,8 @@ def _budgets(cls: type[Model], argument: Any) -> list[str]:
     """Return the parameters that stand for the budget of a party or a network. In ``n - 1``, n is none."""
     if isinstance(argument, Parameter):
         return [argument.name] if argument.name != "n" else []
-    names = declaration_dependencies(argument) & cls.declared_parameters.keys()
     declared = cls.declared_parameters
+    names = set(map(declared.present_name, declaration_dependencies(argument)))
     budgets = [name for name in declared if name in names and _is_off_by_default(declared[name])]
     return sorted(budgets, key=lambda name: _is_flag(declared[name]))
 
@@ -388,13 +394,13 @@ def _possible_switches(cls: type[Model], fault: str) -> list[str]:
     mentioned = [*names_in(getattr(cls, fault).__code__), fault]
     read = dict.fromkeys(name for part in mentioned for name in sorted(_parameters_read(cls, [part])))
     general = _general_parameters(cls)
-    own = [declared[name] for name in read if name not in general]
-    possible = [parameter for parameter in own if _is_off_by_default(parameter) or parameter.unlimited]
-    return [parameter.name for parameter in sorted(possible, key=_is_flag)]
+    own = [name for name in read if name not in general]
+    possible = [name for name in own if _is_off_by_default(declared[name]) or declared[name].unlimited]
+    return sorted(possible, key=lambda name: _is_flag(declared[name]))
 
 
 def _parameters_read(cls: type[Model], rules: list[str]) -> set[str]:
     """Return the parameters that rules read, directly or as the size or initial value of a variable."""
     names = reachable_names(cls, rules)
     variables = [variable for name, variable in cls.declared_variables.items() if name in names]
-    return (names | declaration_dependencies(variables)) & cls.declared_parameters.keys()
+    return {name for name in names | declaration_dependencies(variables) if name in cls.declared_parameters}

@@ -23,7 +23,7 @@ from conclave.language.faults.partial_sends import (
     asks_for_partial_sends,
     last_sent_variables,
 )
-from conclave.language.faults.party_cuts import PARTY_CUTS, has_party_cuts
+from conclave.language.faults.party_cuts import PARTY_CUTS, can_lose_store, has_party_cuts
 from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.language.partitions import Partitions
@@ -50,8 +50,14 @@ def with_idle_parameters(result: Run) -> Run:
         if name not in warned:
             assignment = f"{name}={model.declared_parameters[name].show(model.parameters[name])}"
             problem = f"{assignment} has no effect on {type(model).__name__}: {reason}"
-            warnings.append(ModelWarning(NO_EFFECT, problem, "leave it out", parameter=name))
+            warnings.append(ModelWarning(NO_EFFECT, problem, _remedy(model, name), parameter=name))
     return replace(result, warnings=(*result.warnings, *warnings))
+
+
+def _remedy(model: Model, name: str) -> str:
+    if name in _LINK_FAULTS and can_lose_store(type(model)) and not model.parameters[PARTY_CUTS]:
+        return f"to cut a node off from its store, write {PARTY_CUTS}=1 in its place"
+    return "leave it out"
 
 
 def idle_parameters(result: Run) -> dict[str, str]:
@@ -122,12 +128,15 @@ def _stops_a_node(node: ast.AST) -> bool:
 
 def _reasons(model: Model, name: str, source: _Source) -> Iterator[str]:
     parameter = model.declared_parameters[name]
+    if name == PARTY_CUTS and model.__has_own_cuts__:
+        return
     owners = [base for base in type(model).__mro__ if name in vars(base)]
     if isinstance(parameter, TimeParameter):
         if name == SLOW_LINKS and model.parameters[name] and not model.networks:
             yield "it has no network"
         if name == LONGEST_OUTAGE and not timing_of(model).outages:
-            yield "it limits only partitions=, broken_links=, party_cuts= and the crash of a Party that restarts"
+            cuts = "the cut from a Party" if model.__has_own_cuts__ else "party_cuts="
+            yield f"it limits only partitions=, broken_links=, {cuts} and the crash of a Party that restarts"
     elif parameter.is_rate or parameter.is_of_wall_clocks:
         return
     elif all(map(is_user_class, owners)):

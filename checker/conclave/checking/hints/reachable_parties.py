@@ -16,7 +16,8 @@ def assumed_reachable(model: Model) -> Iterator[Assumption]:
     has_cut_links = model.__has_cut_links__ and model.cut_links
     links_fail = model.partitions or model.broken_links or has_cut_links or model.links is Topology.ANY
     if links_fail and isinstance(model, Coordination) and not model.cuts:
-        yield _reachable("the service", "when links between nodes fail; cuts=1 cuts a node off from it")
+        name = model.declared_parameters.present_name("cuts")
+        yield _reachable("the service", f"when links between nodes fail; {name}=1 cuts a node off from it")
 
     for party in model.declared_parties.values():
         member = party.resolve(model.parameters, model).first

@@ -138,9 +138,11 @@ def parameter_values(cls: type[Declarations], given: Mapping[str, Any]) -> dict[
 
 
 def _bind_parameters(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int], variant: Variant) -> None:
+    declared = model.declared_parameters
+    given = declared.without_former_name(given)
     open_values = {name: value for name, value in given.items() if isinstance(value, OpenNumber)}
     fixed = {name: value for name, value in given.items() if name not in open_values}
-    values = parameter_values(type(model), fixed) | open_values
+    values = declared.with_former_name(parameter_values(type(model), fixed) | open_values)
     if hasattr(type(model), IS_PROBE):
         values = WatchedValues(type(model), values)
     if sizes:
@@ -148,7 +150,7 @@ def _bind_parameters(model: BoundModel, given: Mapping[str, Any], sizes: Mapping
     if variant != AS_WRITTEN:
         values[VARIANT] = variant
     vars(model).update(parameters=values, __given__=tuple(given), __open__={}, _resolved={}, _sent=[])
-    for name, parameter in model.declared_parameters.items():
+    for name, parameter in declared.items():
         if isinstance(parameter, PerNodeParameter):
             values[name] = parameter.expand(model)
     vars(model)["party_type"] = all_parties_type(model)

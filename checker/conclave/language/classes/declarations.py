@@ -26,6 +26,7 @@ from conclave.language.classes.marks import (
 from conclave.language.classes.overriding import declaration_position
 from conclave.language.classes.referenced_names import names_in
 from conclave.language.compatibility.additions import is_shadowed, resolve_additions
+from conclave.language.compatibility.former_names import ParameterTable, parameter_table
 from conclave.language.data import domains
 from conclave.language.data.domains import Domain
 from conclave.language.data.sizes import nested_declarations
@@ -57,7 +58,7 @@ _OVERRIDABLE = ("check_parameters", "check_environment", "forget_party", "wake_p
 class Declarations:
     """The declarations of a model class and its bases, in order. They do not depend on parameter values."""
 
-    declared_parameters: ClassVar[dict[str, Parameter]] = {}
+    declared_parameters: ClassVar[ParameterTable] = ParameterTable()
     declared_variables: ClassVar[dict[str, Domain[Any]]] = {}
     declared_parties: ClassVar[dict[str, Parties]] = {}
     rule_names: ClassVar[tuple[str, ...]] = ()
@@ -66,6 +67,8 @@ class Declarations:
     temporal_names: ClassVar[tuple[str, ...]] = ()
     lemma_names: ClassVar[tuple[str, ...]] = ()
     __has_instants__: ClassVar[bool] = False
+    __has_own_cuts__: ClassVar[bool] = False
+    """Whether ``party_cuts`` limits a fault of the model, and not the built-in one."""
 
 
 def read_declarations(cls: type[Declarations], root: type) -> None:
@@ -124,9 +127,10 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
                 problem = "is_alive is no method, but the environment asks it as one"
                 raise mistake_here(problem, "write def is_alive(self, i): return self.alive[i]")
 
-    cls.declared_parameters = parameters
     cls.declared_variables = variables | budget_variables(cls, tuple(marked[RULE_MARK]), parameters)
     cls.declared_parties = parties
+    cls.declared_parameters = parameter_table(cls, parameters)
+    cls.__has_own_cuts__ = bool(cls.declared_parameters.former)
     names = {kind: tuple(methods) for kind, methods in marked.items()}
     setattr(cls, MARKED, names)
     cls.rule_names = names[RULE_MARK]

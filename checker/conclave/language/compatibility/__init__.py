@@ -13,6 +13,8 @@ override. No part of this package has an effect on a model without such a clash,
 ``shipped_additions``
     For subclasses of shipped models, such as ``Raft``. People read and copy these models, so their text has no flags:
     this module inserts the tests when a subclass needs them.
+``former_names``
+    For models that lose their store by a fault of their own. It makes that fault's parameter and ``party_cuts`` one.
 
 ``stored_sizes`` is for files: it translates the keys under which checkpoints and certificates name a variant.
 ``conclave.language.additions`` is for copies of shipped models that import ``added`` from there.

@@ -7,20 +7,27 @@ from collections.abc import Iterator
 from itertools import product
 from typing import Any
 
-from conclave.base.errors import UsageError
+from conclave.base.errors import IdleParameter, UsageError
 from conclave.language.classes.bound_rules import Rule, RuleParameter
+from conclave.language.compatibility.former_names import PARTY_CUTS as PARTY_CUTS
 from conclave.language.data.domains import Bool, Domain, Map, Range, Var
 from conclave.language.data.types import BoolType, IntType, MapType, Type
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import Fairness, RuleKind, when
 
-PARTY_CUTS = "party_cuts"
 IS_CUT = "party_is_cut"
 _LEFT = "party_cuts_left"
 
 
 def has_party_cuts(model: Any) -> bool:
-    return getattr(type(model), "__has_party_cuts__", False) and bool(model.parameters.get(PARTY_CUTS))
+    """Return whether the built-in fault is on."""
+    is_built_in = getattr(type(model), "__has_party_cuts__", False) and not model.__has_own_cuts__
+    return is_built_in and bool(model.parameters.get(PARTY_CUTS))
+
+
+def can_lose_store(cls: Any) -> bool:
+    """Return whether ``party_cuts`` cuts a node off from something, by the built-in fault or by the model's own."""
+    return getattr(cls, "__has_party_cuts__", False) and bool(cls.declared_parties or cls.__has_own_cuts__)
 
 
 def cut_variables(model: Any) -> Iterator[tuple[str, Type, Any]]:
@@ -28,7 +35,7 @@ def cut_variables(model: Any) -> Iterator[tuple[str, Type, Any]]:
     if not has_party_cuts(model):
         return
     if model.party_type is None:
-        raise UsageError(f"{PARTY_CUTS} has no effect on {type(model).__name__}: it has no Party")
+        raise IdleParameter(f"{PARTY_CUTS} has no effect on {type(model).__name__}: it has no Party")
     for name in (IS_CUT, _LEFT, cut_from_party.__name__, reconnect_party.__name__):
         if hasattr(type(model), name):
             raise UsageError(f"{PARTY_CUTS} needs the name {name}, and {type(model).__name__} has its own; rename that")

@@ -40,4 +40,5 @@ def survived_faults(cls: Any) -> dict[str, str] | None:
     if text is None:
         return None
     assignments = (assignment.partition("=") for assignment in text.split())
-    return {name: value for name, _, value in assignments if name in cls.declared_parameters}
+    declared = cls.declared_parameters
+    return {declared.present_name(name): value for name, _, value in assignments if name in declared}

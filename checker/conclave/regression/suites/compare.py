@@ -252,10 +252,11 @@ def _default_entries(configuration: Configuration, result: Run) -> Iterator[Entr
         name: declared[name].show(result.model.parameters[name]) for name in declared
     }
     gone = {}
-    for name, expected in configuration.defaults.items():
+    given = declared.renamed(configuration.parameters)
+    for name, expected in declared.without_former_name(configuration.defaults).items():
         if name not in values:
             gone[name] = expected
-        elif name not in configuration.parameters:
+        elif name not in given:
             yield compared(Topic.COVERAGE, f"the default of {name}", expected, values[name])
     if gone:
         yield from _renamed_default_entries(configuration, result, gone)
@@ -264,7 +265,8 @@ def _default_entries(configuration: Configuration, result: Run) -> Iterator[Entr
 def _renamed_default_entries(configuration: Configuration, result: Run, gone: Mapping[str, str]) -> Iterator[Entry]:
     """Match the parameters that are ``gone`` with new ones that have the same values, in the same order."""
     present = defaults_of(configuration, result.model, has_sizes=True)
-    added = {name: value for name, value in present.items() if name not in configuration.defaults}
+    recorded = result.model.declared_parameters.without_former_name(configuration.defaults)
+    added = {name: value for name, value in present.items() if name not in recorded}
     later = list(added)
     unmatched = {}
     for name, expected in gone.items():

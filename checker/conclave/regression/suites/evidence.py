@@ -42,10 +42,10 @@ def defaults_of(configuration: Configuration, model: Model, has_sizes: bool) -> 
     """Return the parameters that the suite leaves to the model's author. Sizes miss those of properties."""
     classes = [*dict.fromkeys([*type(model).__mro__, *AuthorCode.of(model).source_classes()])]
     own = {name for cls in classes if is_user_class(cls) for name in vars(cls)}
-    names = (own | {"n"}) - configuration.parameters.keys()
+    declared = model.declared_parameters
+    names = {*map(declared.present_name, own), "n"} - {*map(declared.present_name, configuration.parameters)}
     if has_sizes or configuration.engine == EVERY_N:
         names.discard("n")
-    declared = model.declared_parameters
     faults = {name: count for name, count in declared_faults(model).items() if count != "0" and not has_sizes}
     return faults | {name: declared[name].show(model.parameters[name]) for name in declared if name in names}
 

@@ -25,7 +25,7 @@ def suites_for(model: type[Model], extra: Sequence[Suite] = ()) -> list[Suite]:
 
     shipped = [read_suite(path) for path in suite_files() if read_toml(path).get("model") == name_of(model)]
     named = {name for suite in shipped for config in suite.configurations for name in config.parameters}
-    if named <= model.declared_parameters.keys():
+    if all(name in model.declared_parameters for name in named):
         return shipped
     return []
 

@@ -184,11 +184,12 @@ def _own_budget_phrases(model: Model) -> Iterator[str]:
     for rule in _own_faults(model):
         if rule.bound is None or not rule.is_bounded or rule.bound in described:
             continue
-        budget = model.parameters[rule.bound]
+        name = model.declared_parameters.present_name(rule.bound)
+        budget = model.parameters[name]
         if budget:
-            yield f"{rule.name} at most {plural(budget, 'time')} (limited by {rule.bound})"
+            yield f"{rule.name} at most {plural(budget, 'time')} (limited by {name})"
         elif not rule.function.__module__.startswith("conclave."):  # shipped models turn most faults off
-            yield f"no {rule.name} ({rule.bound}=0)"
+            yield f"no {rule.name} ({name}=0)"
 
 
 def effective_faults(model: Model) -> list[str]:
@@ -272,6 +273,8 @@ def _parameter_phrases(model: Model, method: Method) -> list[str]:
         budget_parameter(override.name, model.declared_parameters) for override in suppressed_steps(type(model))
     }
     covered = {*effective_faults(model), *(suppressed - {rule.bound for rule in model.rules}), "order", "links"}
+    if model.declared_parameters.former in covered:
+        covered.add(PARTY_CUTS)
     if budget_of(model):
         covered.add(EARLY_TIMEOUTS)
     if start_window(model):

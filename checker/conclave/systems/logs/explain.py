@@ -16,6 +16,7 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
 from conclave.language.data.counters import ABSOLUTE_SPREAD, map_counters
 from conclave.language.faults.links import depends_on_parameter
+from conclave.language.faults.party_cuts import PARTY_CUTS
 from conclave.language.model import Model, State
 from conclave.language.params import UNLIMITED
 from conclave.semantics.interpreter.parties import node_type
@@ -144,10 +145,12 @@ def parameters_for(model: type[Model], logs: Logs, chosen: Mapping[str, Any]) ->
 
     faults = {name: UNLIMITED for name, param in model.declared_parameters.items() if param.unlimited}
     faults |= {name: 0 for name in RARE_FAULTS if name in faults}
+    if model.__has_own_cuts__ and PARTY_CUTS in faults:  # logs show the steps of the model's own fault
+        faults[PARTY_CUTS] = UNLIMITED
     nodes = {"n": len(logs.nodes)} if "n" in model.declared_parameters else {}
     if "losses" in faults and not depends_on_parameter(model(**nodes), "losses", UNLIMITED):
         del faults["losses"]
-    return faults | nodes | dict(logs.parameters) | dict(chosen)
+    return faults | nodes | model.declared_parameters.renamed(logs.parameters) | dict(chosen)
 
 
 def explain(model: Model, logs: Logs, missing: int = 0) -> Explanation:

@@ -274,7 +274,7 @@ def _read(members: MemberLogs) -> Logs:
                 member.stop("crash", "restart")
         parsers.append(member)
 
-    parameters = {"hangs": UNLIMITED, "outages": UNLIMITED, "hand_overs": UNLIMITED}
+    parameters = {"hangs": UNLIMITED, "party_cuts": UNLIMITED, "hand_overs": UNLIMITED}
     logs = build_logs(parsers, members.missing, parameters, evidence(members))
     notes = (*logs.notes, *_describe_demotions(members))
     return replace(logs, notes=notes, needs_order=True, hint=_describe_contention(members))
