@@ -8,7 +8,7 @@ import re
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from conclave.base.errors import ModelMistake, Position, UsageError
+from conclave.base.errors import IdleParameter, ModelMistake, Position, UsageError
 from conclave.language.data.domains import Bool, Map
 from conclave.language.data.initial_values import InitialValues
 from conclave.language.data.types import (
@@ -50,7 +50,7 @@ def instant_variables(model: Any) -> dict[str, HiddenVariable]:
     if not timing_of(model).has_durations:
         raise UsageError(f"an Instant needs durations: give {EARLY_TIMEOUTS}=unlimited in place of any")
     if model.parameters.get("drift"):
-        raise UsageError("drift= does not work with an Instant: give the drift as a rate, as in drift_rate=1%")
+        raise IdleParameter("drift= does not work with an Instant: give the drift as a rate, as in drift_rate=1%")
 
     single = HiddenVariable(INSTANT, Bool, ORIGIN)
     variables = {START_OF_RUN: single, WALL_CLOCK: single}
