@@ -1,7 +1,7 @@
 """What operators ask of an election: that a healthy leader is left alone, and that a failover is fast.
 
 Unlike the properties in ``election.py``, these are checked only on request: ``stability`` if it is claimed or named,
-and ``leader within`` if the parameter ``leader_within`` has a value.
+``no deposal`` if it is named, and ``leader within`` if the parameter ``leader_within`` has a value.
 """
 
 from functools import reduce
@@ -9,10 +9,21 @@ from operator import and_
 from typing import Any
 
 from conclave.language.election import Election, can_hear, has_lasting_cuts
-from conclave.language.formulas.formula import FALSE, Formula, atom, eventually_always, step, weak_until
+from conclave.language.formulas.formula import (
+    FALSE,
+    Formula,
+    always,
+    atom,
+    eventually_always,
+    implies,
+    step,
+    weak_until,
+)
 from conclave.language.properties import LeftOut, in_every_state, left_out, temporal, told_by
 from conclave.language.rules import RuleKind
 from conclave.specs.election import after_last_fault, follows, goals_of_recovery, has_no_rival, leads, who_follows_whom
+
+_NO_FOLLOWERS = "the model has no leader_of(i), which says whom a node follows"
 
 
 @temporal(
@@ -29,23 +40,40 @@ def stability(m: Election) -> Formula | LeftOut:
     many leaders.
     """
     if type(m).leader_of is Election.leader_of:
-        return left_out("the model has no leader_of(i), which says whom a node follows")
+        return left_out(_NO_FOLLOWERS)
 
-    is_followed, _ = goals_of_recovery(m)
     # A tie of timeouts without a length stops as faults do, but excuses nothing.
     faults = [rule.name for rule in m.rules if rule.kind is RuleKind.FAULT and not (rule.expiry and rule.expiry.is_tie)]
     fault = step(*faults) if faults else FALSE
     parts = []
     for i in m.Node:
-        followed: Formula = atom(is_followed, arguments=(i,))
-        if m.__has_start_window__:
-            followed &= atom(all_have_started)
+        followed = followed_by_all(m, i)
         leading = atom(stays_in_office, arguments=(i,))
         in_the_end = after_last_fault(m, eventually_always(leading) | eventually_always(~followed))
         if isinstance(in_the_end, LeftOut):
             return in_the_end
         parts += [weak_until(~followed | weak_until(leading, fault), fault), in_the_end]
     return reduce(and_, parts)
+
+
+@temporal(
+    otherwise="a leader that all follow is deposed",
+    told_by=lambda m: who_follows_whom(m),
+    witness=lambda m: atom(goals_of_recovery(m)[1]),
+    lacking="no leader is ever followed by all",
+)
+def no_deposal(m: Election) -> Formula | LeftOut:
+    """A leader that all follow is never deposed, not even by a fault."""
+    if type(m).leader_of is Election.leader_of:
+        return left_out(_NO_FOLLOWERS)
+    parts = [always(implies(followed_by_all(m, i), always(atom(stays_in_office, arguments=(i,))))) for i in m.Node]
+    return reduce(and_, parts)
+
+
+def followed_by_all(m: Election, leader: int) -> Formula:
+    is_followed, _ = goals_of_recovery(m)
+    followed = atom(is_followed, arguments=(leader,))
+    return followed & atom(all_have_started) if m.__has_start_window__ else followed
 
 
 def all_have_started(m: Election) -> bool:

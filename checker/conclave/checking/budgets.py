@@ -156,6 +156,9 @@ FULL_TRIALS = 2
 TRIAL_STATES = 500_000
 """Bounds the memory of a trial."""
 
+DEPOSAL_WORK = 6.0
+"""For the faults that depose a leader although *stability* holds. Each takes about a second to compile."""
+
 # Shrinking. With lower limits, more counterexamples keep a needless fault.
 
 SHRINKING_SEARCHES = 8

@@ -85,6 +85,7 @@ def check(
     """
     from conclave.base.deadline import Deadline
     from conclave.checking.asking.supervisor import Supervisor
+    from conclave.checking.faults.deposals import with_deposals
     from conclave.checking.hints.idle_parameters import with_idle_parameters
     from conclave.checking.run_engine import run_engine
     from conclave.checking.shrinking.simplification import simplify_traces
@@ -121,6 +122,7 @@ def check(
     supervisor = Supervisor(single)
     with supervisor.supervising():
         result = with_idle_parameters(run_engine(single, engine))
+    result = with_deposals(request, result)
     result = simplify_traces(suggest_sizes(request, result), None, deadline)
     emit_warnings(result.warnings)
     notes = [*result.notes, *_notes_on_where(bound)]

@@ -11,7 +11,7 @@ import json
 import shlex
 import sys
 import time
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Iterator
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -40,6 +40,7 @@ from conclave.language.timeouts.parameters import start_window
 from conclave.language.timeouts.waits import has_drifting_timers
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.requests.widening import FACTORS
+from conclave.semantics.results.election_properties import STABILITY
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER
 from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, Run
 from conclave.semantics.traces.trace import Trace
@@ -256,6 +257,10 @@ def _with_hints(args: argparse.Namespace, request: Request, result: Run) -> Run:
         from conclave.checking.sizes.sizing import suggest_sizes
 
         result = suggest_sizes(request, result)
+    if STABILITY in request.selection.names:
+        from conclave.checking.faults.deposals import with_deposals
+
+        result = with_deposals(request, result)
     if args.engine in (None, AUTO, EXPLORER):
         result = _suggest_every_n(request, result)
     return result
@@ -373,43 +378,39 @@ def _print(args: argparse.Namespace, result: Run, printed: Collection[str]) -> N
     else:
         from conclave.command.show import show_run
         from conclave.command.show_verdicts import shown_verdicts
+        from conclave.command.terminal import labeled
 
         show_run(result, args.all, args.diagram, printed, args.property, args.verbose)
         shown = replace(result, verdicts=tuple(shown_verdicts(result, args.property, args.verbose or args.all)))
-        if shown.bounded:
-            _remark_on_limits(args, shown)
-        _suggest_faults(args, result)
+        if shown.bounded and args.require_proof:
+            print(labeled("failed", f"--require-proof: no proof without limits for {', '.join(shown.bounded)}"))
+        if steps := labeled("next", *_wider_limits(args, shown), *_further_faults(args, result)):
+            print(steps)
 
 
-def _remark_on_limits(args: argparse.Namespace, result: Run) -> None:
-    from conclave.command.terminal import labeled
-
-    if args.require_proof:
-        print(labeled("failed", f"--require-proof: no proof without limits for {', '.join(result.bounded)}"))
+def _wider_limits(args: argparse.Namespace, result: Run) -> Iterator[str]:
     cutoffs = (cutoff for verdict in result.bounded.values() for cutoff in verdict.bounded_by)
     if any(cutoff.can_be_widened for cutoff in cutoffs) and args.engine != EVERY_N:
         reached = max(verdict.widening for verdict in result.bounded.values())
         wider = f"--wider {FACTORS[0] * max(reached, args.wider)}"
-        print(labeled("next", f"{BOUNDED_SIGN} says nothing beyond the limits on its line; {wider} searches further"))
-    elif args.races is not None:
-        more = f"--races {args.races + 1}"
-        print(labeled("next", f"{BOUNDED_SIGN} says nothing beyond the limits on its line; {more} searches further"))
+        yield f"{BOUNDED_SIGN} says nothing beyond the limits on its line; {wider} searches further"
+    elif result.bounded and args.races is not None:
+        yield f"{BOUNDED_SIGN} says nothing beyond the limits on its line; --races {args.races + 1} searches further"
 
 
-def _suggest_faults(args: argparse.Namespace, result: Run) -> None:
+def _further_faults(args: argparse.Namespace, result: Run) -> Iterator[str]:
     """Name the faults that the proofs leave out. After a violation, that needs no commands."""
     from conclave.checking.faults.untried import untried_in
-    from conclave.command.terminal import labeled
 
     untried = untried_in(result)
     if untried is None:
         return
-    lines = [untried.text]
-    if not result.violated:
-        if command := untried.command("run", args.model, args.parameters, options_to_repeat(args)):
-            lines.append(f"to check that: {command}")
-        if untried.is_faultless:
-            selection = [word for name in args.property for word in ("--property", name)]
-            table = shlex.join(["conclave", "faults", args.model, *args.parameters, *selection])
-            lines.append(f"to try one fault of each kind: {table}")
-    print(labeled("next", *lines))
+    yield untried.text
+    if result.violated:
+        return
+    if command := untried.command("run", args.model, args.parameters, options_to_repeat(args)):
+        yield f"to check that: {command}"
+    if untried.is_faultless:
+        selection = [word for name in args.property for word in ("--property", name)]
+        table = shlex.join(["conclave", "faults", args.model, *args.parameters, *selection])
+        yield f"to try one fault of each kind: {table}"

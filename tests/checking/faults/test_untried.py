@@ -8,6 +8,7 @@ import pytest
 
 from conclave import Election, Instant, Map, Network, Param, Party, Var, invariant, receive, rule, timeout
 from conclave.checking.faults.untried import faults_to_add, untried_faults
+from conclave.checking.loading.find_model import find_model
 from conclave.errors import ModelMistake
 
 LEASE = """
@@ -185,3 +186,8 @@ def test_the_json_and_the_page_of_a_run_say_it(conclave):
     _, output = conclave("run bully n=2 --property uniqueness --json --report page.html")
     assert json.JSONDecoder().raw_decode(output)[0]["untried_faults"]["parameters"] == {"crashes": "1"}
     assert "no fault was tried" in Path("page.html").read_text()
+
+
+def test_a_parameter_is_not_given_under_both_of_its_names():
+    kubernetes = find_model("kubernetes")
+    assert "outages=0" not in untried_faults(kubernetes(outages=0)).added_to(["outages=0"])

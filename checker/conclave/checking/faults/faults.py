@@ -101,7 +101,8 @@ GENERAL = (
 """The faults of the environment. The common ones come first, since rows get their time in this order."""
 
 STAGGERED_START = Fault("staggered start", {START_WITHIN: 1})
-_CLOCK_RATE = Fault("clock rate", {DRIFT_RATE: Fraction(1, 100)})
+CLOCK_RATE = Fault("clock rate", {DRIFT_RATE: Fraction(1, 100)})
+CLOCK_SKEW = Fault("clock skew", {SKEW: 1})
 _SKEW_SHARE = 10
 """A row's skew is the longest wait divided by this."""
 
@@ -136,9 +137,9 @@ def faults_of(cls: type[Model]) -> list[Fault]:
     if has_start_parameter(cls):
         faults.append(STAGGERED_START)
     if has_rate_parameter(cls):
-        faults.append(_CLOCK_RATE)
+        faults.append(CLOCK_RATE)
     if has_skew_parameter(cls):
-        faults.append(Fault("clock skew", {SKEW: 1}))
+        faults.append(CLOCK_SKEW)
     if has_skew_parameter(cls, CLOCK_STEPS):
         faults.append(Fault("clock step", {SKEW: 1, CLOCK_STEPS: 1}))
     own = (*_of_parties(cls), *_of_networks(cls), *_of_rules(cls))
@@ -182,7 +183,7 @@ def with_default_timing(cls: type[Model], fault: Fault, given: Collection[str]) 
 
 def fits(model: Model, fault: Fault) -> bool:
     """Return whether a fault applies with these durations. A rate cannot divide the few ticks of a short ``Timer``."""
-    if fault != _CLOCK_RATE or not own_timers(model):
+    if fault != CLOCK_RATE or not own_timers(model):
         return True
     return time_method(Request(model)).is_by_zones
 

@@ -6,13 +6,15 @@ if several come together, so a model with clocks hears of each that is missing. 
 """
 
 import shlex
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
 from functools import cached_property
 
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking.faults.clock_reads import MONOTONIC, WALL, clocks_read
 from conclave.checking.faults.faults import (
+    CLOCK_RATE,
+    CLOCK_SKEW,
     STAGGERED_START,
     Fault,
     faults_of,
@@ -24,12 +26,11 @@ from conclave.checking.faults.faults import (
 from conclave.checking.hints.idle_parameters import idle_in_model, idle_parameters
 from conclave.checking.questions import default_timing
 from conclave.checking.timing.common_start import assumed_start
-from conclave.language.coordination import Coordination
 from conclave.language.faults.party_cuts import PARTY_CUTS
 from conclave.language.faults.skew import CLOCK_STEPS, SKEW
 from conclave.language.faults.survived import survived_faults
 from conclave.language.model import Model
-from conclave.language.parameter_text import instantiate
+from conclave.language.parameter_text import instantiate, parameters_from_keywords
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.timeouts.parameters import SLOW_LINKS, START_WITHIN, has_start_parameter
 from conclave.language.timeouts.rates import DRIFT_RATE
@@ -62,6 +63,7 @@ class UntriedFaults:
     start: Mapping[str, str]
     is_faultless: bool
     """Whether the check has no fault that can happen, apart from the default ones of timing."""
+    present_name: Callable[[str], str] = field(compare=False)
 
     @property
     def parameters(self) -> dict[str, str]:
@@ -79,7 +81,7 @@ class UntriedFaults:
 
     def added_to(self, assignments: Sequence[str]) -> list[str]:
         """Return the assignments of a command line with these parameters. A range stays, and a value gives way."""
-        given = dict(assignment.partition("=")[::2] for assignment in assignments)
+        given = {self.present_name(name): value for name, _, value in (one.partition("=") for one in assignments)}
         added = {name: value for name, value in self.parameters.items() if ".." not in given.get(name, "")}
         return _assignments(given | added)
 
@@ -112,7 +114,8 @@ def untried_faults(model: Model, idle: Collection[str] = (), is_for_every_n: boo
     finding = configuration.finding(is_faultless) or (_PARTLY_TRIED if faults else "")
     if not finding and not start:
         return None
-    return UntriedFaults(finding, faults, configuration.declared is not None, start, is_faultless)
+    is_declared = configuration.declared is not None
+    return UntriedFaults(finding, faults, is_declared, start, is_faultless, model.declared_parameters.present_name)
 
 
 def untried_in(result: Run) -> UntriedFaults | None:
@@ -182,14 +185,10 @@ class _Configuration:
         has_store = self._accepts({PARTY_CUTS: "1"})
         if has_store:
             yield PARTY_CUTS, "1"
-        elif isinstance(model, Coordination):
-            yield "cuts", "1"
         if WALL in self._clocks or (MONOTONIC in self._clocks and not has_store):
             yield "pauses", "1"
-        for fault in faults_of(self._cls):
-            if (WALL in self._clocks and [*fault.values] == [SKEW]) or (
-                MONOTONIC in self._clocks and [*fault.values] == [DRIFT_RATE]
-            ):
+        for clock, fault in ((WALL, CLOCK_SKEW), (MONOTONIC, CLOCK_RATE)):
+            if clock in self._clocks and fault in faults_of(self._cls):
                 yield from _shown(model, fault).items()
 
     def _usable(self, faults: Mapping[str, str]) -> dict[str, str]:
@@ -213,7 +212,7 @@ class _Configuration:
         if not Traits.of(model).has_editable_rules:  # binding would execute the user's code
             return True
         try:
-            values = {name: model.declared_parameters[name].parse(text) for name, text in faults.items()}
+            values = parameters_from_keywords(self._cls, faults)
             changed = instantiate(self._cls, {**{name: model.parameters[name] for name in model.__given__}, **values})
         except (UsageError, ModelMistake):
             return False

@@ -8,6 +8,7 @@ from typing import Any
 from conclave.base.errors import UsageError
 from conclave.language.diagnostics.mistakes import did_you_mean
 from conclave.language.diagnostics.source_positions import mistake_here
+from conclave.language.time_values import without_units
 
 SURVIVES = "survives"
 _DECLARED = "__survives__"
@@ -28,7 +29,8 @@ def declare_survived_faults(cls: Any, text: object) -> None:
             hint = did_you_mean(name, cls.declared_parameters)
             raise mistake_here(f"{subject}: the model has no parameter {name}{hint}", _REMEDY)
         try:
-            cls.declared_parameters[name].parse(value)
+            if isinstance(plain := without_units(cls, name, value), str):
+                cls.declared_parameters[name].parse(plain)
         except UsageError as error:
             raise mistake_here(f"{subject}: {error}", _REMEDY) from None
     setattr(cls, _DECLARED, text)

@@ -18,6 +18,8 @@ MAIN_PROPERTIES = ("uniqueness", "termination", "recovery")
 
 STABILITY = "stability"
 """The property that is claimed only by name."""
+NO_DEPOSAL = "no deposal"
+"""Its form that excuses no fault, which is checked only on request."""
 
 
 def election_properties(cls: type[Model]) -> tuple[list[Property], list[TemporalProperty]]:

@@ -18,7 +18,13 @@ from conclave.language.properties import (
     witnesses_of,
 )
 from conclave.language.timeouts.timing import timing_of
-from conclave.semantics.results.election_properties import STABILITY, claims_stability, election_properties
+from conclave.semantics.results.election_properties import (
+    NO_DEPOSAL,
+    STABILITY,
+    claims_stability,
+    election_properties,
+    normalize_property_name,
+)
 from conclave.semantics.traces.step_properties import step_properties_of
 
 P = TypeVar("P", Property, TemporalProperty)
@@ -42,15 +48,23 @@ def step_and_reachability_properties(model: Model) -> list[Property]:
 
 
 def temporal_properties(model: Model, asked: Sequence[str] = ()) -> list[TemporalProperty]:
-    """Stability is among them if it is claimed or ``asked`` for, unless the model has a property of that name."""
+    """Those of ``specs/operation.py`` are among them on request, unless the model has a property of their name."""
     standard = election_properties(type(model))[1]
-    is_wanted = isinstance(model, Election) and (STABILITY in asked or claims_stability(type(model)))
-    mark = mark_of(type(model), STABILITY) if is_wanted else None
-    if is_wanted and (mark is None or mark.kind == RULE_MARK):
+    if wanted := _wanted_on_request(model, asked):
         from conclave.specs import operation
 
-        standard += temporal_in(operation)
+        standard += [prop for prop in temporal_in(operation) if prop.name in wanted]
     return [*standard, *disambiguate(model, temporal_of(model))]
+
+
+def _wanted_on_request(model: Model, asked: Sequence[str]) -> list[str]:
+    if not isinstance(model, Election):
+        return []
+    names = {normalize_property_name(str(name)) for name in asked}
+    if claims_stability(type(model)):
+        names.add(STABILITY)
+    marks = {name: mark_of(type(model), name.replace(" ", "_")) for name in names & {STABILITY, NO_DEPOSAL}}
+    return [name for name, mark in marks.items() if mark is None or mark.kind == RULE_MARK]
 
 
 def disambiguate(model: Model, properties: Sequence[P]) -> list[P]:

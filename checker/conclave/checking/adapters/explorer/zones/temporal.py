@@ -65,8 +65,8 @@ from conclave.semantics.traces.trace import Trace
 from conclave.semantics.transitions.expr import Expr
 from conclave.semantics.transitions.state_formulas import StateFormulas
 from conclave.semantics.transitions.system import TransitionSystem
-from conclave.specs.election import elected, goals_of_recovery, has_equal_terms, recovery, uniqueness
-from conclave.specs.operation import stability, stays_in_office
+from conclave.specs.election import elected, has_equal_terms, recovery, uniqueness
+from conclave.specs.operation import followed_by_all, no_deposal, stability, stays_in_office
 
 _FAILOVER = "failover time"
 
@@ -289,8 +289,11 @@ class ZoneRuns:
         if is_ctl(formula):
             yield self._dead_end(formula)
             return
+        if prop.function is no_deposal:
+            yield from self._deposed(np.ones_like(self._faults))
+            return
         if prop.function is stability:
-            yield from self._deposed_without_fault()
+            yield from self._deposed(~self._faults)
         for shape in map(shape_of, conjuncts(formula)):
             if shape is not None and not shape.forbidden:
                 yield self._run_of_shape(shape)
@@ -367,17 +370,17 @@ class ZoneRuns:
             search.from_zones(zones.search, zones.zones[self._where(shape.trigger)])
         return ZoneGraph(search.finished())
 
-    def _deposed_without_fault(self) -> Iterator[Schedule | None]:
-        """Yield for each node a run without faults in which it is the agreed leader and then loses office, or None.
+    def _deposed(self, labels: BoolArray) -> Iterator[Schedule | None]:
+        """Yield for each node a run of these labels in which it is the agreed leader and then loses office, or None.
 
-        These are the parts of ``stability`` that have no shape.
+        These are the parts of ``stability`` and ``no deposal`` that have no shape.
         """
         model = self.model
         assert has_leaders(model)
-        start = ZoneGraph(self.zones.search_again(~self._faults).from_start(initial_locations(self._space)).finished())
+        start = ZoneGraph(self.zones.search_again(labels).from_start(initial_locations(self._space)).finished())
         for node in model.Node:
-            followed = start.zones[self._where(atom(goals_of_recovery(model)[0], arguments=(node,)), start)]
-            later = ZoneGraph(self.zones.search_again(~self._faults).from_zones(start.search, followed).finished())
+            followed = start.zones[self._where(followed_by_all(model, node), start)]
+            later = ZoneGraph(self.zones.search_again(labels).from_zones(start.search, followed).finished())
             yield self._schedule_to(later, ~self._where(atom(stays_in_office, arguments=(node,)), later))
 
     def _dead_end(self, formula: Formula) -> Schedule | None:
