@@ -21,7 +21,9 @@ PAGE = Path(__file__).parent.parent / "docs" / "reference.md"
 TOPICS = {
     "Base classes": "Model Election Actor Program Crashes FailureDetector Clocks UnreliableLinks Coordination override",
     "Servers for programs": "RedisServer PostgresServer ZooKeeperServer KubernetesServer Server HttpServer",
-    "Parameters and variables": "Param UNLIMITED Var Map Instant START Timer Party Among Anything Permutations",
+    "Parameters and variables": (
+        "Param UNLIMITED Var Map Instant START Truncation Timer Party Among Anything Permutations"
+    ),
     "Types": "Bool Range Optional Record Set Bag Fifo Counter",
     "Networks": "Network Order FIFO ANY",
     "Steps": "rule timeout restart_timer receive fault when within initial Uniform Weighted",

@@ -72,6 +72,7 @@ from conclave.language.rules import fault, initial, invariant, receive, rule, wh
 from conclave.language.timeouts.decorator import timeout
 from conclave.language.timeouts.restart import restart_timer
 from conclave.language.timers import START, Instant, Timer
+from conclave.language.truncation import Truncation
 from conclave.systems.actors.actor import Actor
 from conclave.systems.programs.program import Program
 
@@ -170,6 +171,7 @@ __all__ = [
     "Server",
     "Set",
     "Timer",
+    "Truncation",
     "Uniform",
     "UnreliableLinks",
     "Var",

@@ -6,6 +6,7 @@ Start with ``model.py`` and ``rules.py``, then read ``election.py``, the base cl
 * Time: ``timeouts/`` has ``@timeout``, and ``timers.py`` the timers that count ticks. It also declares ``Instant``,
   whose clocks are in ``instants.py``. ``timestamps.py`` says how zones keep the instants in messages.
   ``units.py`` has the unit of a model, and ``time_values.py`` converts ``lease=15s`` into it.
+  ``truncation.py`` rounds a reading down to whole seconds.
 * The environment: ``faults/`` and ``partitions.py`` have the faults. A *party* (``party.py``) is a process that is no
   node, such as the service in ``coordination.py``; it is *prompt* if its steps are urgent, as in timed automata.
 * Properties: ``properties.py`` has the decorators, ``formulas/`` the temporal operators, and ``lemmas.py`` what an

@@ -27,6 +27,7 @@ from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.timeouts.clock import HiddenVariable
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import START_OF_RUN, count_down
+from conclave.language.truncation import advance_boundary, bind_truncation
 
 WALL_CLOCK = "_wall_clock"
 """Real time, from which the wall clocks differ by their offsets."""
@@ -53,7 +54,7 @@ def instant_variables(model: Any) -> dict[str, HiddenVariable]:
         raise IdleParameter("drift= does not work with an Instant: give the drift as a rate, as in drift_rate=1%")
 
     single = HiddenVariable(INSTANT, Bool, ORIGIN)
-    variables = {START_OF_RUN: single, WALL_CLOCK: single}
+    variables = {START_OF_RUN: single, WALL_CLOCK: single, **bind_truncation(model)}
     variables[NODE_CLOCKS] = HiddenVariable(MapType(model.Node, INSTANT), Map(cls.Node, Bool), (ORIGIN,) * model.n)
     if (parties := model.party_type) is not None:
         variables[PARTY_CLOCKS] = HiddenVariable(MapType(parties, INSTANT), Map(Bool, Bool), (ORIGIN,) * parties.size)
@@ -100,12 +101,14 @@ def advance_clocks(model: Any, ticks: int) -> None:
     state = model._state
     for name in clock_variables(model):
         state[name] = map_instants(model.variables[name], state[name], lambda reading: reading + ticks)
+    advance_boundary(model)
 
 
 def tick(self: Any) -> None:
     """Time passes on all clocks."""
     count_down(self)
     self.__advance_clocks__()
+    advance_boundary(self)
 
 
 def elapsed(model: Any, state: _State) -> int:

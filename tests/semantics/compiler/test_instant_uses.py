@@ -13,6 +13,7 @@ from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.transitions.system import TransitionSystem
 
 HEAD = """
+import math
 import time
 from datetime import datetime
 from conclave import *
@@ -119,6 +120,61 @@ def assert_refused(folder: Path, members: str, words: str, **parameters: Any) ->
 )
 def test_a_use_is_refused_at_its_line(tmp_path: Path, statements: str, words: str) -> None:
     assert_refused(tmp_path, in_step(statements), words)
+
+
+@pytest.mark.parametrize(
+    ("expression", "unit"),
+    [
+        ("self.now(i) // 1000 * 1000", "1000"),
+        ("self.now(i) - self.now(i) % 60_000", "60000"),
+        ("(self.now(i) + 5) // 10 * 10", "10"),
+        ("-(-self.now(i) // 1000) * 1000", "1000"),
+        ("int(self.now(i) / 1000) * 1000", "1000"),
+        ("math.ceil(self.now(i) / 1e3) * 1000", "1000"),
+        ("int(self.now(i) * 0.001) * 1000", "1000"),
+        ("round(self.now(i), -2)", "100"),
+        ("round(self.now(i), ndigits=-3)", "1000"),
+        ("divmod(self.now(i), 250)[0] * 250", "250"),
+        ("self.now(i) >> 10 << 10", "1024"),
+        ("self.now(i) & ~1023", "1024"),
+        ("self.now(i) // self.n * self.n", "lambda m: m.n"),
+        ("int(time.time())", "1000"),
+        ("self.began[i] // 1000 * 1000", "1000"),
+    ],
+)
+def test_a_truncation_gets_a_declaration_that_works(tmp_path: Path, expression: str, unit: str) -> None:
+    with pytest.raises(ModelMistake) as refusal:
+        compiled(tmp_path, in_step(f"self.shared = {expression}"))
+    declaration = f"truncate = Truncation({unit})"
+    assert declaration in refusal.value.remedy and "self.truncate(self.now(i))" in refusal.value.remedy
+    compiled(tmp_path, declaration + in_step("self.shared = self.truncate(self.now(i))"))
+
+
+TRUNCATE = "truncate = Truncation(1000)\n"
+
+
+@pytest.mark.parametrize(
+    ("members", "words"),
+    [
+        (TRUNCATE + in_step("self.shared = self.truncate(self.monotonic(i))"), "a present reading of a wall clock"),
+        (TRUNCATE + in_step("self.shared = self.truncate(self.began[i])"), "a present reading of a wall clock"),
+        (TRUNCATE + in_step("when(self.truncate(self.now(i) - self.began[i]) > 5)"), "a present reading"),
+        (TRUNCATE + in_step("self.shared = self.truncate(self.now(i), 5)"), "takes one instant"),
+        (TRUNCATE + in_step("when(self.truncate(self.now(i)) < self.monotonic(i))"), "different origins"),
+        (TRUNCATE + in_step("self.shared = self.now(i) // 1000"), r"\n *write self\.truncate"),
+        (in_step("when((self.now(i) - self.shared) // 1000 >= 5)"), "compare a difference undivided"),
+        (TRUNCATE + "minutes = Truncation(60000)  # here", "only one"),
+        ("truncate = Truncation(0)  # here", "a whole number from 1"),
+        ("truncate = Truncation(0.5)  # here", "a whole number from 1"),
+        (TRUNCATE + "first = Var(Instant, initial=lambda m: m.truncate(m.now(0)))  # here", "an initial value cannot"),
+        (
+            "truncate = Truncation(1000)  # here\n@initial\ndef even(self): return self.truncate(self.now(0)) == START",
+            "an initial condition cannot",
+        ),
+    ],
+)
+def test_a_misuse_of_a_truncation_is_refused_at_its_line(tmp_path: Path, members: str, words: str) -> None:
+    assert_refused(tmp_path, members, words)
 
 
 @pytest.mark.parametrize(

@@ -19,6 +19,7 @@ The automaton differs from the textbook's in these ways:
   sends, a location is urgent until a silent edge lets the messages of the last step *leave*.
 * A ``Timer`` has a clock for its *phase*, which lasts until a comparison of the model gets another result.
   So has an ``Instant``, which a location keeps relative to the present.
+  The *boundary* of a ``Truncation`` is an instant that wraps around, and its clock alone may begin above 0.
 * Zones are merged if their convex hull adds no behaviour. So a counterexample is computed backward from its end.
 
 A search may have an ``Approximation`` (``search.py``). With one convex *hull* for each location, it has every run and

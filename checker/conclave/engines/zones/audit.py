@@ -23,7 +23,14 @@ from conclave.engines.zones.concrete import ConcreteRun
 from conclave.engines.zones.kernels_locations import Edge, FoldedEdge
 from conclave.engines.zones.kernels_matrix import Location
 from conclave.engines.zones.schedule import Event, valuation_after
-from conclave.engines.zones.search import ZoneSearch, first_valuation, initial_locations, invariant_of, point_dbm
+from conclave.engines.zones.search import (
+    ZoneSearch,
+    first_ages,
+    first_valuation,
+    initial_locations,
+    invariant_of,
+    point_dbm,
+)
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.classes.bound_rules import Expiry, Rule
 from conclave.language.faults.partial_sends import last_sent_variables
@@ -34,6 +41,7 @@ from conclave.language.steps import Step
 from conclave.language.timeouts.stretching import fixed_rates
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers
+from conclave.language.truncation import BOUNDARY
 from conclave.semantics.native.successors import Words
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.transitions.evaluate_expr import evaluator
@@ -99,13 +107,16 @@ class _Walk:
         self._model = model
         self._rules = {rule.name: rule for rule in model.rules}
         self._random = random
-        self._run = ConcreteRun(search.space, model, start)
+        clock, oldest = first_ages(search.space, start)
+        age = oldest and random.randint(0, oldest)
+        self._run = ConcreteRun(search.space, model, start, age)
         self._location = search.space.record(Location, start)
         self._valuation = first_valuation(search.space, start)
+        self._valuation[clock] += age
         self._is_renamed = False
         layouts = (links.timestamps for links in search.space.system.model.networks.values() if links.timestamps)
         of_clock = set(search.space.automaton.timing.variables).difference(*(layout.variables for layout in layouts))
-        of_clock -= {*SKEW_VARIABLES}
+        of_clock -= {BOUNDARY, *SKEW_VARIABLES}
         self._own_cells = [cell for cell in search.space.system.cells if cell.variable not in of_clock]
         self._unpacked: dict[int, CellState] = {}
         self._evaluator = cache(evaluator)

@@ -47,6 +47,7 @@ class TimeCell(NamedTuple):
     node: the node that has this clock, if any.
     zero: the number by which it encodes 0. That differs in an ``Optional``.
     position: of its declaration.
+    period: for the boundary of a ``Truncation``, the age at which it returns to the present; 0 for all other times.
     """
 
     name: str
@@ -56,6 +57,7 @@ class TimeCell(NamedTuple):
     node: Plain
     zero: int = 0
     position: Position | None = None
+    period: int = 0
 
 
 class Question(NamedTuple):
@@ -199,6 +201,9 @@ class Comparisons(SumAnalysis[Expr]):
 
     def cut(self, cell: int, limit: int) -> Expr:
         """Return the condition ``cell`` <= ``limit``, and note the cut."""
+        period = self._times[cell].period
+        if period and not ORIGIN - period <= limit < ORIGIN:
+            return self._terms.bool(limit >= ORIGIN)
         condition = self._terms.le(self._times[cell].value, self._terms.int(limit))
         if not condition.is_const and limit not in self.cuts[cell]:
             if len(self.cuts[cell]) == _MAX_CUTS:

@@ -5,6 +5,7 @@ followed until the model's state repeats, which gives a lasso.
 """
 
 from collections.abc import Callable, Hashable, Iterable, Iterator
+from itertools import islice
 
 import numpy as np
 
@@ -29,6 +30,7 @@ from conclave.language.timeouts.clock import SLOW_LINKS_LEFT
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import ticks_of, wait
 from conclave.language.timers import START_OF_RUN, has_instants
+from conclave.language.truncation import BOUNDARY
 from conclave.semantics.interpreter.clocked_steps import Moment
 from conclave.semantics.interpreter.endless_time import repeats_forever
 from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
@@ -51,7 +53,7 @@ class Translation:
         self._blank = dict(zip(target.variables, next(target.initial_states()), strict=True))
         timing = timing_of(target)
         self._of_clock = timing.variables.keys() - {timeout.kept for timeout in timing.timeouts.values()}
-        self._of_clock -= {SLOW_LINKS_LEFT, START_OF_RUN, *SKEW_VARIABLES}
+        self._of_clock -= {SLOW_LINKS_LEFT, START_OF_RUN, BOUNDARY, *SKEW_VARIABLES}
         self._of_clock -= {links.stall for links in timing.links.values()}
 
     def __call__(self, state: State) -> State:
@@ -68,15 +70,17 @@ class ConcreteRun:
     Runs with heartbeats keep returning to the same states, so what is computed from a whole state is kept.
     """
 
-    def __init__(self, space: ZoneSpace, model: Model, start: int) -> None:
+    def __init__(self, space: ZoneSpace, model: Model, start: int, age: int = 0) -> None:
         self.interpreter = Interpreter(model)
         self._space = space
         self._phases = space.automaton.phases
         self._model = model
         self._to_control = Translation(model, space.system.model)
         self._timestamps = SentTimestamps(model, space.system.model)
-        row = space.native.initial[initial_locations(space).tolist().index(start)]
-        self._initial = Translation(space.system.model, model)(space.system.decode(space.native.layout.unpack(row)))
+        cells = [*next(islice(space.initial_cells(), initial_locations(space).tolist().index(start), None))]
+        if self._phases is not None and self._phases.boundary is not None:
+            cells[self._phases.boundary] -= age
+        self._initial = Translation(space.system.model, model)(space.system.decode(tuple(cells)))
         self._steps: list[Step] = []
         self._loop_start: int | None = None
         self._tick = wait(model, 1).rule

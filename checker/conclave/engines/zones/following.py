@@ -14,12 +14,14 @@ from conclave.engines.zones.concrete import ConcreteRun
 from conclave.engines.zones.schedule import Event, Schedule
 from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.undecided import Undecided, UnrealPath
+from conclave.language.data.types import ORIGIN
 from conclave.language.instants import WALL_CLOCK, is_reading
 from conclave.language.model import Model
 from conclave.language.timeouts.rates import drift_rate_of
 from conclave.language.timeouts.stretching import fixed_rates
 from conclave.language.timeouts.timer_clocks import MAX_LAG, monotonic_clocks
 from conclave.language.timeouts.waits import has_drifting_timers, wait
+from conclave.language.truncation import BOUNDARY
 from conclave.semantics.transitions.evaluate_expr import evaluate
 from conclave.semantics.transitions.system import CellState
 
@@ -48,10 +50,10 @@ def run_of(space: ZoneSpace, model: Model, schedule: Schedule) -> ConcreteRun:
     if space.automaton.is_folded:
         raise Undecided("a path over folded links need not be a run")
     if not has_drifting_timers(model):
-        return _following(ConcreteRun(space, model, schedule.start), schedule)
+        return _following(ConcreteRun(space, model, schedule.start, schedule.age), schedule)
     for lateness in _LATENESSES if fixed_rates(model) else (_ON_TIME,):
         with suppress(UnrealPath):
-            return _following(_DriftingRun(space, model, schedule.start, lateness), schedule)
+            return _following(_DriftingRun(space, model, schedule.start, schedule.age, lateness), schedule)
     raise UnrealPath
 
 
@@ -65,8 +67,8 @@ def _following(run: ConcreteRun, schedule: Schedule) -> ConcreteRun:
 class _DriftingRun(ConcreteRun):
     """Raises ``UnrealPath`` if the clocks of the model put the events into another order."""
 
-    def __init__(self, space: ZoneSpace, model: Model, start: int, lateness: _Lateness) -> None:
-        super().__init__(space, model, start)
+    def __init__(self, space: ZoneSpace, model: Model, start: int, age: int, lateness: _Lateness) -> None:
+        super().__init__(space, model, start, age)
         assert self._phases is not None
         self._times = self._phases.times
         self._rates = self._phases.rates
@@ -108,8 +110,14 @@ class _DriftingRun(ConcreteRun):
             self._flags.update(zip(updates, evaluate([*updates.values()], self._on_own_clocks()), strict=True))
 
     def _present_phases(self) -> dict[int, int]:
+        """Return the number of each time's phase. That of a boundary goes on falling when it wraps."""
         cells = self._on_own_clocks()
-        return {cell: self._phase_of(cell, cells[cell]) for cell in self._cuts}
+        phases = {cell: self._phase_of(cell, cells[cell]) for cell in self._cuts}
+        for cell, time in self._times.items():
+            if time.period:
+                wraps = (self.state[[*self._model.variables].index(BOUNDARY)] - ORIGIN) // time.period
+                phases[cell] -= wraps * len(self._cuts[cell])
+        return phases
 
     def _on_own_clocks(self) -> CellState:
         """Return the cells of the last state, with each instant relative to the present reading of its clock."""

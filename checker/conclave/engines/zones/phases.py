@@ -12,6 +12,9 @@ cut. Silent moves mark these clocks as *due*, which no predicate sees, and one m
 
 An instant is kept relative to the present. Its cuts around 0 have no clock: they only tell a reading from 0 or None.
 
+The *boundary* of a ``Truncation`` is an instant that never grows old: the crossing of its lowest cut *wraps* it, as a
+step would that sets it to the present. A run begins anywhere in any of its phases.
+
 With ``start_within``, a timer may be *held* until its node starts. It has no clock, so its cell has its exact value.
 """
 
@@ -36,6 +39,7 @@ from conclave.language.timeouts.clock import NO_DURATION
 from conclave.language.timeouts.timer_clocks import clock_of, phase_stretch
 from conclave.language.timeouts.waits import has_drifting_timers, own_timers
 from conclave.language.timers import AWAITS_START
+from conclave.language.truncation import BOUNDARY, truncation_unit
 from conclave.semantics.compiler.timer_conditions import stretched
 from conclave.semantics.transitions.expr import Expr, Sort, cells_in
 from conclave.semantics.transitions.substitution import substitute
@@ -70,10 +74,16 @@ def time_cells(control: TransitionSystem) -> dict[int, TimeCell]:
         for leaf, zero in () if name in clock_variables(control.model) else instant_leaves(typ):
             cell = cells[leaf]
             times[cell] = TimeCell(control.cells[cell].name, values[cell], stops=False, clock="", node=None, zero=zero)
+    if (boundary := _boundary_cell(control)) is not None:
+        times[boundary] = times[boundary]._replace(name="of the last boundary", period=truncation_unit(control.model))
     times = {cell: time for cell, time in times.items() if cell not in control.constants}
     if has_drifting_timers(control.model) and (instants := [cell for cell in times if cell not in timers]):
         times |= {cell: times[cell]._replace(clock=clock) for cell, clock in instant_clocks(control, instants).items()}
     return {cell: time._replace(position=_declared_at(control, cell)) for cell, time in times.items()}
+
+
+def _boundary_cell(control: TransitionSystem) -> int | None:
+    return control.places[BOUNDARY][1][0] if truncation_unit(control.model) > 1 else None
 
 
 def _declared_at(control: TransitionSystem, cell: int) -> Position | None:
@@ -99,6 +109,7 @@ class Phases:
     def __init__(self, original: TransitionSystem) -> None:
         self.original = original
         self.times = time_cells(original)
+        self.boundary = _boundary_cell(original)
         self.presents = [cell for name in clock_variables(original.model) for cell in original.places[name][1]]
         self._holds = {cell: hold for cell, hold in _holds(original).items() if cell in self.times}
         self._terms = original.terms
@@ -111,6 +122,7 @@ class Phases:
         self.due = {cell: self._flag(_DUE, cell) for cell in self.times}
         self._resets = {cell: self._flag(_RESET, cell) for cell in self.times}
         self._copies: dict[int, dict[int, Expr]] = {cell: {} for cell in self.times}
+        self._bits_after_wrap: dict[int, Expr] = {}
         self.rates = InstantRates(original, self.times, self._flag)
         self.is_crossing = self._terms.or_(*self.due.values())
 
@@ -118,7 +130,10 @@ class Phases:
         for cell, time in self.times.items():
             if time.stops:  # until then, a tick is enabled
                 self._comparisons.cut(cell, 0)
+            elif time.period:
+                self._comparisons.cut(cell, ORIGIN - time.period)
         self.system = self._rewritten_system()
+        self._cut_first_orders()
         self._comparisons.is_closed = True
 
     # What the automaton asks.
@@ -182,6 +197,8 @@ class Phases:
             updates[cell] = terms.ite(is_due, self._next_cut(cell), self.times[cell].value)
             updates[self._resets[cell].data] = is_due
             updates[is_due.data] = terms.false
+        if self.boundary is not None:
+            updates |= self._wrap(self.boundary, updates)
 
         values = cells_of(terms, system)
         stopped = {}
@@ -195,6 +212,23 @@ class Phases:
                 kept = system.places[timer.timeout.kept][1][index]
                 stopped[kept] = terms.ite(stops, terms.int(NO_DURATION), values[kept])
         return updates | {cell: new for cell, new in stopped.items() if cell not in system.constants}
+
+    def _wrap(self, boundary: int, crossed: Mapping[int, Expr]) -> dict[int, Expr]:
+        """Return the updates of the boundary and its order bits in a crossing, given those of all times."""
+        terms = self._terms
+        wraps = terms.le(crossed[boundary], self._lowest_cut(boundary))
+        updates = {boundary: terms.ite(wraps, terms.int(ORIGIN), crossed[boundary])}
+        for bit, answer in self._bits_after_wrap.items():
+            updates[bit] = terms.ite(wraps, substitute(terms, answer, crossed, {}), terms.cell(bit, 0, 1, Sort.BOOL))
+        return updates
+
+    def first_cells(self, initial: CellState) -> Iterator[CellState]:
+        """Yield an initial state of the control copy with the boundary at the start of each of its phases."""
+        if self.boundary is None:
+            yield initial
+            return
+        for value in [ORIGIN, *self._crossed_cuts(self.boundary)[:0:-1]]:
+            yield (*initial[: self.boundary], value, *initial[self.boundary + 1 :])
 
     def completed(self, cells: CellState) -> CellState:
         """Return the cells of a state of the model, followed by its order bits and cleared marks."""
@@ -273,11 +307,9 @@ class Phases:
                 raise comparisons.refusal(
                     f"lets {{}} run for more than {UNBOUNDED // 2} ticks", [cell], "count in a larger unit"
                 )
-        for name, initial in original.model.initial_values.items():
-            for (leaf, zero), value in product(instant_leaves(initial.type), initial.listed):
-                if number := initial.type.split(value)[leaf]:  # 0 may stand for None
-                    distance = number - zero - (ORIGIN if is_reading(number) else 0)
-                    comparisons.require_duration(distance, [original.places[name][1][leaf]])
+        for cell, zero, number in self._initial_instants():
+            if number:  # 0 may stand for None
+                comparisons.require_duration(number - zero - (ORIGIN if is_reading(number) else 0), [cell])
         if original.normalizer is not None:
             normalizer = original.normalizer()
             if read := cells_in([*normalizer.minima, *normalizer.updates.values()]) & {*self.times, *self.presents}:
@@ -289,6 +321,22 @@ class Phases:
                 raise comparisons.refusal(
                     f"counts down {{}} in {rule.name}", step.own_updates, "leave that to the tick"
                 )
+
+    def _initial_instants(self) -> Iterator[tuple[int, int, int]]:
+        """Yield the cell of each instant and the number by which it encodes 0, with each of its initial values."""
+        for name, initial in self.original.model.initial_values.items():
+            for (leaf, zero), value in product(instant_leaves(initial.type), initial.listed):
+                yield self.original.places[name][1][leaf], zero, initial.type.split(value)[leaf]
+
+    def _cut_first_orders(self) -> None:
+        """Add the cuts by which the first phase of the boundary determines its first order bits."""
+        if self.boundary is None:
+            return
+        for (cell, _, number), question in product(self._initial_instants(), self.bits):
+            if (question.cell, question.other) == (self.boundary, cell):
+                self._comparisons.cut(self.boundary, number + question.limit)
+            elif (question.cell, question.other) == (cell, self.boundary):
+                self._comparisons.cut(self.boundary, number - question.limit - 1)
 
     def _rewritten_system(self) -> TransitionSystem:
         original = self.original
@@ -306,7 +354,11 @@ class Phases:
         further = [dict(self._origins(step)) for step in steps]
         for question in self._comparisons.questions:  # the list grows during the loop
             for step, updates in zip(steps, further, strict=True):
-                updates |= self._asked_before(step, question)
+                if question.cell in step.own_updates or question.other in step.own_updates:
+                    self._comparisons.place = Place.of_rule(original.rules[step.rule], step.log)
+                    updates |= self._asked_before(step.own_updates, question)
+            if self.boundary is not None and self.boundary in (question.cell, question.other):
+                self._bits_after_wrap |= self._asked_before({self.boundary: self._values[self.presents[0]]}, question)
 
         def compile_predicate(*arguments: Any) -> Predicate:
             return self._predicate(original.compile_predicate(*arguments))
@@ -412,13 +464,9 @@ class Phases:
             if substitute(terms, step.guard, {is_alive: terms.false}, {}) is not terms.false:
                 raise self._comparisons.refusal("may copy {} before a node has started", times, _SET_AFTER_START)
 
-    def _asked_before(self, step: Instance, question: Question) -> dict[int, Expr]:
-        """Add the questions that answer one after a step. Return the step's update of its bit, if there is one."""
+    def _asked_before(self, updates: Mapping[int, Expr], question: Question) -> dict[int, Expr]:
+        """Add the questions that answer one after some updates. Return the update of its bit, if there is one."""
         comparisons = self._comparisons
-        updates = step.own_updates
-        if question.cell not in updates and question.other not in updates:
-            return {}
-        comparisons.place = Place.of_rule(self.original.rules[step.rule], step.log)
         left = updates.get(question.cell, self.times[question.cell].value)
         if question.other is None and is_reading(question.limit):
             present = self._values[self.presents[0]]

@@ -17,6 +17,7 @@ from conclave.engines.zones.kernels_passed import Zone
 from conclave.engines.zones.search import (
     Approximation,
     ZoneSearch,
+    first_ages,
     first_valuation,
     has_outage,
     invariant_of,
@@ -46,11 +47,15 @@ class Event(NamedTuple):
 
 
 class Schedule(NamedTuple):
-    """A timed run from the location at the address ``start``. With a loop, it is a lasso."""
+    """A timed run from the location at the address ``start``. With a loop, it is a lasso.
+
+    age: the value with which the clock of the boundary begins, in a model with a ``Truncation``.
+    """
 
     start: int
     prefix: list[Event]
     loop: Sequence[Event] = ()
+    age: int = 0
 
 
 def stay_in(space: ZoneSpace, location: int, outage: int = 0, label: int = -1) -> Stay:
@@ -75,8 +80,7 @@ def schedule_to(search: ZoneSearch, end: Stay) -> Schedule:
     if stays is None and search.approximation is Approximation.HULLS:
         raise Undecided("a path of the hulls is no run")
     assert stays is not None, "the search has reached it"
-    start = stays[0].location
-    return Schedule(start, [*_DelayChooser(search.space, start).follow(stays)])
+    return _DelayChooser(search.space, stays[0]).schedule(stays)
 
 
 def schedule_along(space: ZoneSpace, edges: Sequence[Edge], end: Stay) -> Schedule | None:
@@ -86,8 +90,8 @@ def schedule_along(space: ZoneSpace, edges: Sequence[Edge], end: Stay) -> Schedu
         if (earlier := _before(space, edge, stays[0])) is None:
             return None
         stays.insert(0, earlier)
-    chooser = _DelayChooser(space, stays[0].location)
-    return Schedule(stays[0].location, [*chooser.follow(stays)]) if chooser.can_reach(stays[0]) else None
+    chooser = _DelayChooser(space, stays[0])
+    return chooser.schedule(stays) if chooser.can_reach(stays[0]) else None
 
 
 def schedule_loop(search: ZoneSearch, cycle: Sequence[Edge]) -> Schedule | None:
@@ -99,14 +103,14 @@ def schedule_loop(search: ZoneSearch, cycle: Sequence[Edge]) -> Schedule | None:
         return None
 
     for is_late in (False, True):
-        chooser = _DelayChooser(space, stays[0].location)
+        chooser = _DelayChooser(space, stays[0])
         events = [*chooser.follow(stays[:-1])]
         starts: dict[bytes, int] = {}
         while (times := chooser.valuation_key(loop[0].location)) not in starts and len(starts) < _MAX_ROUNDS:
             starts[times] = len(events)
             events += chooser.follow(loop, is_late)
         if times in starts and any(event.delay for event in events[starts[times] :]):
-            return Schedule(stays[0].location, events[: starts[times]], events[starts[times] :])
+            return Schedule(stays[0].location, events[: starts[times]], events[starts[times] :], chooser.age)
     return None
 
 
@@ -129,7 +133,7 @@ def periodic_cycle(
     stays = _path_to(search, stay_in(space, location))
     if stays is None:
         return []
-    chooser = _DelayChooser(space, stays[0].location)
+    chooser = _DelayChooser(space, stays[0])
     list(chooser.follow(stays))
 
     path: list[Edge] = []
@@ -192,7 +196,7 @@ def _path_to(search: ZoneSearch, end: Stay) -> list[Stay] | None:
         if search.base is not None and address < search.end_of_roots:
             search = search.base
         elif not edge:
-            is_run = not has_hulls or _DelayChooser(space, stays[-1].location).can_reach(stays[-1])
+            is_run = not has_hulls or _DelayChooser(space, stays[-1]).can_reach(stays[-1])
             return stays[::-1] if is_run else None
     return None
 
@@ -213,14 +217,27 @@ def _repeatable(space: ZoneSpace, cycle: Sequence[Edge]) -> list[Stay] | None:
 
 
 class _DelayChooser:
-    """Follows a path with a single valuation, and chooses the delay before each edge."""
+    """Follows a path with a single valuation, and chooses the delay before each edge.
 
-    def __init__(self, space: ZoneSpace, start: int) -> None:
+    age: the least initial value of the boundary's clock from which a delay leads into the ``first`` stay, if any does.
+    """
+
+    def __init__(self, space: ZoneSpace, first: Stay) -> None:
         self._space = space
-        self._valuation = first_valuation(space, start)
+        self._valuation = first_valuation(space, first.location)
+        clock, oldest = first_ages(space, first.location)
+        # A delay changes no difference of two clocks, so only the age can meet these bounds.
+        lacking = self._valuation - first.valuations[:, clock]
+        may_wait = not space.record(Location, first.location).is_urgent
+        self.age = min(int(lacking[int(may_wait) :].max(initial=0)), oldest)
+        self._valuation[clock] += self.age
         timing = space.automaton.timing
         self._idle_time = max(timing.latency, timing.leader_within or 0) + 1
         """By then, nothing in the state of the model counts any more."""
+
+    def schedule(self, stays: Sequence[Stay]) -> Schedule:
+        """Return the run without a loop that takes each edge as early as it can."""
+        return Schedule(stays[0].location, [*self.follow(stays)], age=self.age)
 
     def follow(self, stays: Sequence[Stay], is_late: bool = False) -> Iterator[Event]:
         """Yield an event for each stay, with the shortest delay that reaches it, or the longest if ``is_late``."""

@@ -165,6 +165,9 @@ class ZoneSearch:
         for address in locations.tolist():
             check_deadlines()
             dbm = point_dbm(first_valuation(self.space, address))
+            clock, oldest = first_ages(self.space, address)
+            dbm[clock] += oldest
+            dbm[clock, clock] = 0
             self.space.kernels.add_zone(self.fields, address, dbm, 0, 0)
         return self
 
@@ -252,7 +255,7 @@ def level_costs(space: ZoneSpace, fault_levels: int = _FAULT_LEVELS) -> Int64Arr
 
 
 def initial_locations(space: ZoneSpace) -> Int64Array:
-    """Return the location of each row of ``space.native.initial``."""
+    """Return the location of each of ``space.initial_cells``."""
     addresses = []
     for state in space.initial_states:
         addresses.append(space.kernels.location_of(space.fields, state))
@@ -279,6 +282,19 @@ def first_valuation(space: ZoneSpace, address: int) -> Int64Array:
     if has_outage(space, np.array([address]))[0]:
         valuation[1] = 0
     return valuation
+
+
+def first_ages(space: ZoneSpace, address: int) -> tuple[int, int]:
+    """Return the clock of the boundary in an initial location, and the highest value with which it may begin.
+
+    Both are 0 in a model without a ``Truncation``.
+    """
+    automaton = space.automaton
+    if automaton.phases is None or automaton.phases.boundary is None:
+        return 0, 0
+    slot = automaton.clocks.slots.index(automaton.clocks.phases[automaton.phases.boundary])
+    clock = int(space.array(space.record(Location, address).first_clock, slot + 1, np.uint8)[slot])
+    return clock, int(invariant_of(space, address)[clock]) - 1
 
 
 def point_dbm(valuation: Int64Array) -> np.typing.NDArray[np.int32]:

@@ -126,15 +126,23 @@ class ZoneSpace:
         """The addresses of the locations found so far, by their numbers."""
         return self._arrays["locations"][: self.fields.count]
 
+    def initial_cells(self) -> Iterator[CellState]:
+        """Yield the initial states of the control copy; with a ``Truncation``, in each phase of its boundary."""
+        phases = self.automaton.phases
+        for initial in map(self.native.layout.unpack, self.native.initial):
+            check_deadlines()
+            yield from [initial] if phases is None else phases.first_cells(initial)
+
     @cached_property
     def initial_states(self) -> NDArray[np.uint64]:
-        """The packed state of the location of each row of ``native.initial``."""
+        """The packed state of the location of each of ``initial_cells``."""
         settled = self.automaton.clocks.settled
         settle = evaluator(*settled.values())
         layout = self.native.layout
         phases = self.automaton.phases
-        states = np.zeros((len(self.native.initial), self._words), np.uint64)
-        for row, initial in enumerate(map(layout.unpack, self.native.initial)):
+        rows = [*self.initial_cells()]
+        states = np.zeros((len(rows), self._words), np.uint64)
+        for row, initial in enumerate(rows):
             check_deadlines()
             cells = initial if phases is None else phases.completed(initial)
             marks = dict(zip(settled, settle(cells), strict=True))

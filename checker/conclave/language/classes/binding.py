@@ -49,6 +49,7 @@ from conclave.language.timeouts.parameters import leader_limit, start_window
 from conclave.language.timeouts.timing import TIMING, Clock, blank_timing, timing_of
 from conclave.language.timeouts.waits import has_drifting_timers
 from conclave.language.timers import TimerLeaf, has_instants, tick, timers_of
+from conclave.language.truncation import BOUNDARY, first_boundaries
 
 MAX_LEAVES = 100_000
 """Maximum number of scalars and queues in a variable."""
@@ -116,6 +117,8 @@ def bind(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int], 
             # Start again with the next power of two.
             sizes = {**sizes, overflow.size.name: 1 << overflow.needed.bit_length()}
 
+    if BOUNDARY in timing_of(model).variables:
+        values[BOUNDARY] = first_boundaries(model)
     attributes["initial_values"] = values
     attributes["rules"] = tuple(with_budget(rule, model, values) for rule in model.rules)
     reject_unused_parameters(model, [rule.bound for rule in model.rules])

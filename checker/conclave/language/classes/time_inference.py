@@ -20,6 +20,7 @@ from conclave.language.data.sizes import nested_declarations
 from conclave.language.params import Parameter
 from conclave.language.timeouts.parameters import SLOW_LINKS, TimeParameter
 from conclave.language.timers import Instant, Ticks
+from conclave.language.truncation import declared_units
 
 _TIME = "a time"
 """Stands among the names for every duration."""
@@ -81,6 +82,8 @@ def _links(cls: Any) -> Iterator[set[str]]:
                 yield {_TIME, name, *_declared_terms(getattr(part, "most", None))}
     for name in cls.rule_names:
         yield {_TIME, *_declared_terms(mark_value(cls, name).after)}
+    for unit in declared_units(cls):
+        yield {_TIME, *_declared_terms(unit)}
 
     classes = [base for base in cls.__mro__ if not is_environment_class(base)]
     for name, member in (item for base in classes for item in vars(base).items()):

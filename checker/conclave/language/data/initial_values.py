@@ -9,7 +9,7 @@ combinations of these values that satisfy its ``@initial`` conditions; see ``lan
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from enum import Enum
 from itertools import permutations, product
@@ -44,7 +44,7 @@ class InitialValues:
 
     kind: InitialKind
     type: Type
-    listed: tuple[Plain, ...] = ()
+    listed: Sequence[Plain] = ()
 
     def __iter__(self) -> Iterator[Plain]:
         if self.kind is InitialKind.LISTED:

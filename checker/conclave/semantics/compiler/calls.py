@@ -21,6 +21,7 @@ from conclave.language.timeouts.clock import RESTARTED
 from conclave.language.timeouts.restart import restart_timer, restarted_timeout
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import bound_timers
+from conclave.language.truncation import advance_boundary, is_truncation
 from conclave.semantics.compiler import consumers, networks, records
 from conclave.semantics.compiler.context import Context
 from conclave.semantics.compiler.environment import is_up
@@ -82,6 +83,11 @@ def _call_method(
     if method.function is None:
         return call_method(evaluator, method, arguments, keywords, node)
 
+    if is_truncation(method.function):
+        from conclave.semantics.compiler import truncation
+
+        return truncation.truncated(evaluator, [*arguments, *keywords.values()], node)
+
     # These methods of Model are built into the compiler. All others are inlined.
     if method.function is Model.disconnect:
         return networks.disconnect(evaluator, _positional(method.name, arguments, keywords, node), node)
@@ -125,6 +131,12 @@ def _call_static(
         return any_timer_running(evaluator, arguments)
     if function is timers.count_down:
         return count_down(evaluator, arguments)
+    if function is advance_boundary:
+        from conclave.semantics.compiler import truncation
+
+        return truncation.advance_boundary(evaluator)
+    if is_truncation(function):
+        raise node.refuse(f"{node.text} calls a Truncation without the model", "declare it in the class, and use self")
     if function is restart_timer:
         return _restart_timer(evaluator, arguments, keywords, node)
     if function is look_up:
@@ -132,6 +144,8 @@ def _call_static(
         return integer(table_field(evaluator.context, arguments[0].value, key, field.data, node.position))
 
     if is_tabulated(function):
+        if checks := evaluator.context.cells.number_checks:
+            checks.check_call(evaluator, function, [*arguments, *keywords.values()], node)
         if function in (str, repr) and not all(is_enumerable(evaluator.snapshot(arg, node)) for arg in arguments):
             return Text()
         return tabulate(evaluator, *positional_call(function, arguments, keywords), node)

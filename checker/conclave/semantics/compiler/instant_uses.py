@@ -6,13 +6,13 @@ the instant before all readings, so what is computed from it gets the benefit of
 
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
-from math import ceil
+from math import ceil, isclose
 from typing import Any, NamedTuple
 
 from conclave.base.errors import ModelMistake, Position
 from conclave.language.data.types import ORIGIN, InstantType, IntType
 from conclave.language.diagnostics.source_positions import is_conclave_file
-from conclave.language.instants import clock_variables, instant_leaves
+from conclave.language.instants import WALL_CLOCK, clock_variables, instant_leaves
 from conclave.language.model import Model
 from conclave.language.timeouts.clock_binding import MAX_TICKS
 from conclave.language.timeouts.waits import own_timers
@@ -21,12 +21,15 @@ from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.kinds import base_type, cases_of, is_float
 from conclave.semantics.compiler.symbolic_values import Value
 from conclave.semantics.compiler.time_forms import Form, TimeForms
+from conclave.semantics.compiler.truncation import truncation_remedy
 from conclave.semantics.frontend.core import Node
 from conclave.semantics.transitions.expr import Expr, cells_in, subterms
 from conclave.semantics.transitions.system import Instance, TransitionSystem
 
+_MAX_DIGITS = 9
 _OPERATIONS = {"*": "a product", "/": "a quotient", "//": "a quotient", "%": "a remainder"}
 _SCALE_DURATION = "compute with the fixed duration instead, as in self.now(i) - began > self.ttl * 9 // 10"
+_UNDIVIDED = "compare a difference undivided: write a - b >= 5 * {unit} for (a - b) // {unit} >= 5"
 _USE_TIMEOUT = "to act once in each period, write @timeout(after=period)"
 _STORE_INSTANTS = "store the instant in an Instant, and subtract when you compare: self.now(i) - self.began > limit"
 
@@ -57,6 +60,8 @@ class InstantUses:
         timers = {places[timer.variable].rows[0][timer.leaf] for timer in own_timers(model)}
         self._timer_forms = TimeForms(cells.terms, timers)
         self._from_zero: set[Expr] = set()
+        self._with_constant: set[Expr] = set()
+        """The differences with a stored instant that is taken to be constant. They look like readings."""
         self._differences: dict[frozenset[int], Position] = {}
         self._stores: dict[Expr, Position] = {}
         self._postponed: ModelMistake | None = None
@@ -77,6 +82,8 @@ class InstantUses:
 
         if any(map(self._timer_forms.has_times, numbers)):
             raise _timer_mistake(node)
+        if (unit := self._divisor(symbol, a, b)) is not None:
+            raise self._truncation_mistake(numbers, unit, symbol, node)
         if any(number.is_const and abs(number.data) > MAX_TICKS for number in self._durations(a, b)):
             remedy = "count in a larger unit; for an instant that never comes, use None in an Optional(Instant)"
             raise node.refuse(f"{node.text} has a duration of more than {MAX_TICKS}", remedy)
@@ -89,6 +96,15 @@ class InstantUses:
             return
         problem = f"{node.text} is {_OPERATIONS.get(symbol, 'no sum or difference')} of a time, which cannot be checked"
         raise node.refuse(problem, _USE_TIMEOUT if symbol == "%" else _SCALE_DURATION)
+
+    def check_call(self, evaluator: Evaluator, function: Any, arguments: Sequence[Any], node: Node) -> None:
+        """Raise if ``round`` takes digits from a time."""
+        if function is not round:
+            return
+        numbers = [number for one in arguments for number in self._numbers(evaluator.rvalue(one, node))]
+        takes_digits = len(numbers) == 2 and numbers[1].is_const and -_MAX_DIGITS < numbers[1].data < 0
+        if takes_digits and self.forms.has_times(numbers[0]):
+            raise self._truncation_mistake(numbers, 10 ** -numbers[1].data, "//", node)
 
     def check_comparison(self, evaluator: Evaluator, a: Any, b: Any, node: Node) -> None:
         """Raise if two numbers differ by more than two stored instants, or if only one is an instant."""
@@ -130,6 +146,33 @@ class InstantUses:
                 if not self._reads_constant_instant(evaluator):  # else a later execution may show a difference
                     raise self._postponed
 
+    def _divisor(self, symbol: str, a: Any, b: Any) -> int | None:
+        """Return the unit to which an operation on a time truncates it, if that is what it does."""
+        if symbol == "*":
+            factors = [one.value for one in (a, b) if is_float(one) and 1 / MAX_TICKS < one.value < 1]
+            return next((round(1 / one) for one in factors if isclose(1 / one, round(1 / one))), None)
+        constants = [b.value] if is_float(b) else [number.data for number in self._numbers(b) if number.is_const]
+        if len(constants) != 1 or not abs(constants[0]) <= MAX_TICKS or constants[0] % 1:
+            return None
+        constant = int(constants[0])
+        units = {"/": abs(constant), "//": abs(constant), "%": abs(constant), ">>": 1 << min(max(constant, 0), 32)}
+        units["&"] = -constant if constant < 0 else constant + 1
+        return units[symbol] if units.get(symbol, 0) > 1 else None
+
+    def _truncation_mistake(self, numbers: Sequence[Expr], unit: int, symbol: str, node: Node) -> ModelMistake:
+        forms = [form for number in numbers for form in self.forms.sums(number) if form.times]
+        of_difference = _USE_TIMEOUT if symbol == "%" else _UNDIVIDED.format(unit=unit)
+        operation = _OPERATIONS["%" if symbol in ("%", "&") else "//"]
+        problem = f"{node.text} is {operation} of a time, which cannot be checked"
+        if all(form.weight == 0 for form in forms):
+            return node.refuse(problem, of_difference)
+        remedy = truncation_remedy(self._model, unit, node)
+        if any(self._cells.cells[cell].variable != WALL_CLOCK for form in forms for cell, _ in form.times):
+            remedy += "; it takes only a present reading of a wall clock, so truncate before you store or send"
+        if symbol == "%" or not self._with_constant.isdisjoint(subterms(numbers)):
+            remedy += f"; {of_difference}"
+        return node.refuse(problem, remedy)
+
     def _check_instant(self, evaluator: Evaluator, leaf: Expr, zero: int, node: Node) -> None:
         forms = self.forms.sums(leaf)
         for form in forms:
@@ -168,6 +211,8 @@ class InstantUses:
         numbers = [number for operand in operands for number in self._numbers(operand)]
         if symbol == "-":
             self._note_difference(numbers, node)
+            if any(isinstance(one, Value) and type(one.type) is InstantType and one.leaf.is_const for one in operands):
+                self._with_constant.add(terms.sub(*numbers))
         elif any(map(self.forms.has_times, numbers)):
             return  # what is added to a time is a duration
         # A cell may be constant only by an assumption, which a later execution drops.

@@ -12,7 +12,7 @@ from conclave.language.timestamps import Column, Timestamps
 from conclave.semantics.compiler.context import Cells, Context
 from conclave.semantics.compiler.packing import unpack
 from conclave.semantics.compiler.symbolic_values import Place, Value
-from conclave.semantics.compiler.typed_values import typed_leaves
+from conclave.semantics.compiler.typed_values import typed_leaves, without_none
 from conclave.semantics.transitions.expr import Expr, Op, Terms, cells_in, subterms
 from conclave.semantics.transitions.substitution import substitute
 
@@ -82,6 +82,8 @@ class LinkTimestamps:
             leaf = message.leaves[column.leaf]
             is_present = terms.truth(leaf) if column.zero else terms.true
             is_stored = terms.and_(condition, is_present, _has_kind(terms, self._timestamps, message, column.kind))
+            if column.zero:  # zones follow each case, and no instant stands for None
+                leaf = without_none(terms, leaf) or terms.int(column.zero)
             instant = terms.sub(leaf, terms.int(column.zero))
             for place, cell in enumerate(cells):
                 is_next = terms.eq(terms.length(self._queue), terms.int(place))

@@ -211,7 +211,7 @@ def unwrap(terms: Terms, value: Value) -> tuple[Value, Expr]:
     leaf = value.leaf
     if _may_be_time(value_type.element_type):
         # Zones follow each case of an instant, and None would decode to a time that none of them can hold.
-        leaf = _without_none(terms, leaf) or constant(terms, value_type, 0).leaf
+        leaf = without_none(terms, leaf) or constant(terms, value_type, 0).leaf
     index = terms.narrow(terms.sub(leaf, terms.int(1)), 0, max(leaf.high, value_type.element_type.size) - 1)
     return Value(value_type.element_type, (from_index(terms, value_type.element_type, index),)), present
 
@@ -221,7 +221,7 @@ def _may_be_time(value_type: Type) -> bool:
     return isinstance(value_type, types.IntType) and value_type.size > types.ORIGIN and value_type.contains(0)
 
 
-def _without_none(terms: Terms, leaf: Expr) -> Expr | None:
+def without_none(terms: Terms, leaf: Expr) -> Expr | None:
     """Return an optional scalar with another of its cases in place of each constant None, if it has another."""
 
     @cache

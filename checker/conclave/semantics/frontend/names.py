@@ -187,4 +187,6 @@ def foreign_call(function: Any, name: str, node: Node, model: Model) -> ModelMis
         is_monotonic = getattr(function, "__name__", "").startswith(("monotonic", "perf_counter"))
         reading = "self.monotonic(i)" if is_monotonic else "self.now(i)"
         remedy = f"read the clock of node i with {reading}, and keep the result in an Instant; or declare a Timer"
+        if not is_monotonic:
+            remedy += "; for whole seconds, declare truncate = Truncation(1000), and write self.truncate(self.now(i))"
     return ForeignCall(f"a call of {name}, which is no function of the model", remedy, node.position)

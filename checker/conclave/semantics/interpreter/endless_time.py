@@ -9,11 +9,12 @@ A run may also end, although time passes: if waiting changes nothing that can be
 from collections.abc import Iterator, Sequence
 
 from conclave.language.classes.bound_rules import Rule
-from conclave.language.instants import clock_variables, instants_of
+from conclave.language.instants import clock_variables, elapsed, instants_of
 from conclave.language.model import Model, State
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step
 from conclave.language.timeouts.waits import ticks_of, wait
+from conclave.language.truncation import truncation_unit
 from conclave.semantics.interpreter.growth import closes_loop
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.timer_waits import Predicate
@@ -28,10 +29,19 @@ def is_idle(interpreter: Interpreter, state: State, predicates: Sequence[Predica
     model = interpreter.model
     rules = _regular_rules(model)
     first = _observation(interpreter, state, predicates)
+    unit = truncation_unit(model)
+    round_start = state
     for _ in range(_MAX_STRETCHES):
         if interpreter.clocked.moment(state).waiting_clocks or _observation(interpreter, state, predicates) != first:
             return False
         ticks = interpreter.stretches.until_change(state, rules, predicates)
+        if ticks is not None and unit > 1:  # a truncated reading never stops changing, but its rounds may be alike
+            waited = elapsed(model, state) - elapsed(model, round_start)
+            if waited == unit:
+                if repeats_forever(interpreter, [round_start, state], [wait(model, unit)], predicates):
+                    return True
+                round_start = state
+            ticks = min(ticks, unit - waited % unit)
         later = _after(interpreter, state, wait(model, ticks or 1))
         if ticks is None or later is None:
             return later is not None

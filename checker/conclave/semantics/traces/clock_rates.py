@@ -15,9 +15,9 @@ def footnote(trace: Trace) -> str:
     """Return what reports print below a run: its remark, and the rates and offsets of its clocks."""
     sentences = [trace.remark, _describe_rates(trace)]
     if has_instants(trace.model):
-        from conclave.semantics.traces.clock_readings import describe_offsets
+        from conclave.semantics.traces.clock_readings import describe_boundaries, describe_offsets
 
-        sentences.append(describe_offsets(trace))
+        sentences += describe_offsets(trace), describe_boundaries(trace)
     return " ".join(filter(None, sentences))
 
 

@@ -10,6 +10,7 @@ from conclave.language.faults.skew import OFFSET_VARIABLES, skew_of
 from conclave.language.instants import NODE_CLOCKS, PARTY_CLOCKS, WALL_CLOCK, elapsed
 from conclave.language.model import Model, RuleAction, State
 from conclave.language.rules import Pace
+from conclave.language.truncation import BOUNDARY, truncation_unit
 from conclave.semantics.interpreter.instrumented import instrumentation
 from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.trace import Trace, TraceStep
@@ -47,6 +48,15 @@ def describe_offsets(trace: Trace) -> str:
     """Return text such as "At the start, node 1's clock is 501 ahead of real time."; empty if no clock is."""
     ahead = [f"{name}'s clock is {offset} ahead" for name, offset in initial_offsets(trace).items() if offset]
     return f"At the start, {join_with_and(ahead)} of real time." if ahead else ""
+
+
+def describe_boundaries(trace: Trace) -> str:
+    """Return the times at which a truncated reading changes; empty in a model without a ``Truncation``."""
+    unit = truncation_unit(trace.model)
+    if unit == 1:
+        return ""
+    first = (trace.initial[[*trace.model.variables].index(BOUNDARY)] - ORIGIN) % unit
+    return f"A clock shows a whole multiple of {unit} when it reads {first}, {first + unit} and so on."
 
 
 def describe_step(model: Model, step: TraceStep) -> str:

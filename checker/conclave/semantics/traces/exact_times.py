@@ -17,6 +17,7 @@ from conclave.language.timeouts.timer_clocks import clock_of, monotonic_clocks
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import own_timers, ticks_of, wait
 from conclave.language.timers import AWAITS_START, TimerLeaf
+from conclave.language.truncation import BOUNDARY
 from conclave.semantics.interpreter.clocked_steps import ClockedSteps
 from conclave.semantics.interpreter.exact_readings import (
     REAL_TIME,
@@ -206,6 +207,8 @@ class _ExactVariables:
             if instant.terms:
                 (_, clock), _ = instant.terms[-1]
                 ages[place] = since(0, clock) - instant
+        if (boundary := self._values(state).get(BOUNDARY)) is not None:
+            ages[BOUNDARY] = since(0) - boundary
         return ages
 
     def _present(self, reading: int, clock: str) -> ExactReading:

@@ -308,4 +308,13 @@ def in_scope(zones: ZoneGraph, scope: Scope) -> BoolArray:
         [space.system.terms.or_(*(s.runs for s in space.automaton.clocks.timer_states.values()))]
     )
     busy = space.labels_of(lambda move: move.kind is not Kind.IDLING and not is_checked_if_enabled(move.rule, scope))
-    return zones.is_expanded & ~has_timer & ~zones.enabling(busy)
+    phases = space.automaton.phases
+    if phases is None or phases.boundary is None:
+        return zones.is_expanded & ~has_timer & ~zones.enabling(busy)
+
+    # The boundary of a Truncation never rests. So a state does if nothing else happens in a whole round of its phases.
+    crossings = space.labels_of(lambda move: move.kind is Kind.CROSSING)
+    others = (slot.count for cell, slot in space.automaton.clocks.phases.items() if cell != phases.boundary)
+    has_other_phase, is_crossing = zones.values([space.system.terms.or_(*others), phases.is_crossing])
+    is_calm = zones.is_expanded & ~has_timer & ~has_other_phase & ~zones.enabling(busy & ~crossings)
+    return zones.components(is_calm, crossings).vertices & is_calm & ~is_crossing

@@ -1,0 +1,132 @@
+"""``Truncation``: readings of a wall clock in whole seconds, or in any other unit.
+
+The multiples of the unit are the *boundaries*. They are the same numbers on all wall clocks, so one hidden instant
+serves all processes: the last boundary that real time has reached. It moves as time passes, without a step. A run
+begins at any distance from it.
+
+``semantics/compiler/truncation.py`` has the compiled form. Zones move the boundary in ``engines/zones/phases.py``.
+"""
+
+from collections.abc import Callable
+from typing import Any, NamedTuple
+
+from conclave.base.errors import ModelMistake, Position
+from conclave.language.classes.referenced_names import reachable_names
+from conclave.language.data.domains import Bool, Bound
+from conclave.language.data.expressions import evaluate
+from conclave.language.data.initial_values import InitialKind, InitialValues
+from conclave.language.data.types import INSTANT, ORIGIN
+from conclave.language.data.variant import variant_of
+from conclave.language.diagnostics.source_positions import as_mistake, current_position
+from conclave.language.timeouts.clock import HiddenVariable
+
+BOUNDARY = "_last_boundary"
+READ_A_CLOCK = "give it a reading of a wall clock, plus or minus a fixed duration, such as self.now(i) + 15000"
+
+_DECLARATION = "__truncation__"
+"""Attribute of the method that ``Truncation`` returns."""
+_UNIT = "__truncation_unit__"
+"""Attribute of a bound model."""
+_MAX_UNIT = 3_600_000
+"""An hour in milliseconds. The replay of a saved run looks for its start among so many."""
+
+
+class _Declaration(NamedTuple):
+    unit: Bound
+    position: Position | None
+
+
+def Truncation(unit: Bound) -> Callable[[Any, int], int]:
+    """Declare a method that rounds a reading of a wall clock down to a multiple of ``unit``.
+
+    With ``truncate = Truncation(1000)``, ``self.truncate(self.now(i))`` stands for ``self.now(i) // 1000 * 1000``.
+    """
+
+    def truncate(self: Any, instant: int) -> int:
+        return _truncated(self, instant)
+
+    setattr(truncate, _DECLARATION, _Declaration(unit, current_position()))
+    return truncate
+
+
+def is_truncation(member: object) -> bool:
+    """Return whether a member of a class is the result of ``Truncation``."""
+    return callable(member) and isinstance(getattr(member, "__dict__", {}).get(_DECLARATION), _Declaration)
+
+
+def truncation_names(cls: type) -> list[str]:
+    members = {name: member for base in reversed(cls.__mro__) for name, member in vars(base).items()}
+    return [name for name, member in members.items() if is_truncation(member)]
+
+
+def declared_units(cls: type) -> list[Bound]:
+    return [getattr(getattr(cls, name), _DECLARATION).unit for name in truncation_names(cls)]
+
+
+def truncation_unit(model: Any) -> int:
+    """Return the distance between two boundaries; 1 if the model has none."""
+    return int(vars(model).get(_UNIT, 1))
+
+
+def bind_truncation(model: Any) -> dict[str, HiddenVariable]:
+    """Note the unit of a model with instants, and return the hidden variable. Raise ``ModelMistake`` for a misuse."""
+    cls = type(model)
+    first = None
+    for name in truncation_names(cls):
+        declaration: _Declaration = getattr(getattr(cls, name), _DECLARATION)
+        unit = _unit_of(model, name, declaration)
+        if vars(model).setdefault(_UNIT, unit) != unit:
+            problem = f"{name} has the unit {unit}, and {first} has {truncation_unit(model)}, but a model has only one"
+            raise ModelMistake(problem, "keep the coarser Truncation, and remove the other", declaration.position)
+        if name in reachable_names(cls, cls.initial_names):
+            raise _initial_mistake("an initial condition", declaration.position)
+        first = first or name
+    return {BOUNDARY: HiddenVariable(INSTANT, Bool, ORIGIN)} if truncation_unit(model) > 1 else {}
+
+
+def _unit_of(model: Any, name: str, declaration: _Declaration) -> int:
+    try:
+        unit = evaluate(declaration.unit, model.parameters, model)
+    except Exception as error:
+        raise as_mistake(error, f"the unit of {name}", declaration.position) from None
+    if type(unit) is not int or not 1 <= unit <= _MAX_UNIT:
+        remedy = f"give a whole number from 1 to {_MAX_UNIT}, such as 1000 for seconds in a model of milliseconds"
+        raise ModelMistake(f"the unit of {name} is {unit!r}", remedy, declaration.position)
+    return unit
+
+
+def _initial_mistake(subject: str, position: Position | None) -> ModelMistake:
+    remedy = "store the truncated reading in a first step with prompt=True"
+    return ModelMistake(f"{subject} cannot use a Truncation", remedy, position)
+
+
+def first_boundaries(model: Any) -> InitialValues:
+    """Return the initial values of the boundary. A control copy has only the latest, since zones add the others."""
+    count = 1 if variant_of(model).is_control else truncation_unit(model)
+    return InitialValues(InitialKind.LISTED, INSTANT, range(ORIGIN, ORIGIN - count, -1))
+
+
+def advance_boundary(model: Any) -> None:
+    """Move the boundary up to the wall clock. The compiler treats this function as an intrinsic."""
+    state = model._state
+    if BOUNDARY in state:
+        now = state["_wall_clock"]
+        state[BOUNDARY] = now - (now - state[BOUNDARY]) % truncation_unit(model)
+
+
+def _truncated(model: Any, instant: int) -> int:
+    attributes = vars(model)
+    if _UNIT not in attributes:
+        raise ModelMistake(f"{type(model).__name__} uses a Truncation, but reads no clock", READ_A_CLOCK)
+    if "rules" in attributes and "initial_values" not in attributes:
+        raise _initial_mistake("an initial value", None)
+    unit = truncation_unit(model)
+    if unit == 1:
+        return instant
+
+    # By these comparisons with the boundaries on both sides, a reading learns for how long the result stays the same.
+    lead = int(instant - model._wall_clock)
+    boundary: int = model._last_boundary + (lead // unit + 2) * unit
+    while instant < boundary:
+        boundary -= unit
+    return boundary

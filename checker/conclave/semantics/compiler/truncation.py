@@ -1,0 +1,115 @@
+"""Compiles a ``Truncation`` (``language/truncation.py``), and words the refusal of code that truncates by itself.
+
+Real time lies less than one unit after the last boundary. So a reading with a fixed *lead* over real time has one of
+two boundaries below it, and one comparison tells which.
+"""
+
+import re
+from typing import Any
+
+from conclave.base.errors import ModelMistake
+from conclave.language.instants import WALL_CLOCK, instant_leaves
+from conclave.language.timers import has_instants
+from conclave.language.truncation import BOUNDARY, READ_A_CLOCK, truncation_names, truncation_unit
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.symbolic_values import NONE, Static, Value
+from conclave.semantics.compiler.time_forms import Sum, SumAnalysis, Sums
+from conclave.semantics.compiler.typed_values import integer
+from conclave.semantics.frontend import core
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.transitions.expr import Expr, Op
+
+_MAX_LEADS = 64
+"""The values of a number that is added to a reading. Zones have room for as many cuts."""
+
+
+class _Leads(SumAnalysis[int]):
+    """Writes a number as sums of times and a constant, with a case for each value of all other terms."""
+
+    def __init__(self, evaluator: Evaluator, node: Node) -> None:
+        self._terms = evaluator.terms
+        self._node = node
+        places = evaluator.context.cells.places.values()
+        self._times = {place.rows[0][leaf] for place in places for leaf, _ in instant_leaves(place.type)}
+        self._sums: dict[Expr, Sums[int]] = {}
+
+    def sums(self, number: Expr) -> Sums[int]:
+        if number not in self._sums:
+            self._sums[number] = self._cases(number)
+        return self._sums[number]
+
+    def _cases(self, number: Expr) -> Sums[int]:
+        terms = self._terms
+        if number.op is Op.CELL and number.data in self._times:
+            return {Sum(((number.data, 1),), 0): terms.true}
+        if number.args and (cases := self._linear_cases(number)) is not None:
+            return cases
+        if number.high - number.low >= _MAX_LEADS:
+            problem = f"{self._node.text} truncates a sum with a number that has more than {_MAX_LEADS} values"
+            raise self._node.refuse(problem, "look the number up in a short tuple")
+        return {Sum((), value): terms.eq(number, terms.int(value)) for value in range(number.low, number.high + 1)}
+
+    def _added_offsets(self, left: int, right: int, factor: int) -> int:
+        return left + factor * right
+
+
+def truncated(evaluator: Evaluator, arguments: list[Any], node: Node) -> Value:
+    """Return the last boundary up to a reading. Raise ``ModelMistake`` for any other argument."""
+    if len(arguments) != 1:
+        raise node.refuse("a Truncation takes one instant", READ_A_CLOCK)
+    if not has_instants(evaluator.model):
+        raise _no_reading(node)
+    instant = evaluator.number(arguments[0], node)
+    unit = truncation_unit(evaluator.model)
+    if unit == 1:
+        return integer(instant)
+
+    terms = evaluator.terms
+    now, boundary = (evaluator.context.current(_cell_of(evaluator, name)) for name in (WALL_CLOCK, BOUNDARY))
+    shift = None
+    for (times, lead), condition in _Leads(evaluator, node).sums(instant).items():
+        if times != ((_cell_of(evaluator, WALL_CLOCK), 1),):
+            raise _no_reading(node)
+        rest = lead % unit
+        own = terms.int(lead - rest)
+        if rest:
+            is_beyond = terms.le(terms.add(boundary, terms.int(unit - rest)), now)
+            own = terms.ite(is_beyond, terms.int(lead - rest + unit), own)
+        shift = own if shift is None else terms.ite(condition, own, shift)
+    assert shift is not None
+    return integer(terms.add(boundary, shift))
+
+
+def advance_boundary(evaluator: Evaluator) -> Static:
+    """Move the boundary, if a tick has brought the wall clock to the next one."""
+    context = evaluator.context
+    terms = evaluator.terms
+    if BOUNDARY in context.cells.places:
+        now, boundary = (context.current(_cell_of(evaluator, name)) for name in (WALL_CLOCK, BOUNDARY))
+        is_reached = terms.le(terms.add(boundary, terms.int(truncation_unit(evaluator.model))), now)
+        context.put(_cell_of(evaluator, BOUNDARY), terms.ite(is_reached, now, boundary))
+    return NONE
+
+
+def _cell_of(evaluator: Evaluator, name: str) -> int:
+    return evaluator.context.cells.places[name].rows[0][0]
+
+
+def _no_reading(node: Node) -> ModelMistake:
+    problem = f"{node.text} does not truncate a present reading of a wall clock, so it cannot be checked"
+    return node.refuse(problem, f"{READ_A_CLOCK}; store or send the result, if it is needed later")
+
+
+def truncation_remedy(model: Any, unit: int, node: Node) -> str:
+    """Return the declaration that replaces an expression which divides an instant by ``unit``."""
+    divisor = node.right.text if isinstance(node, core.Binary) and node.operator in ("/", "//", "%") else ""
+    member = re.fullmatch(r"self\.(\w+)", divisor)
+    declared = truncation_names(type(model)) if truncation_unit(model) == unit else []
+    name = declared[0] if declared else "truncate"
+    while not declared and hasattr(type(model), name):
+        name += "_time"
+
+    declaration = f"{name} = Truncation({f'lambda m: m.{member[1]}' if member else unit})"
+    use = f"write self.{name}(self.now(i)) for self.now(i) // {unit} * {unit}"
+    variants = f"add {unit // 2} inside the call to round, or {unit - 1} to round up"
+    return f"{use}; {variants}" if declared else f"declare {declaration} in the class, and {use}; {variants}"
