@@ -1,30 +1,43 @@
 """Kubernetes' leader election with its timestamps, its polling and its default times, in milliseconds.
 
-Source: the package ``tools/leaderelection`` of Kubernetes' library client-go.
+Source: the package ``tools/leaderelection`` of Kubernetes' library client-go, at commit 32ce75a7 (July 2026). Versions
+before v0.27 do not round the lease.
 
 The leader writes its wall clock into a record every ``retry``. A candidate polls the record, and uses the timestamp
 only to notice a change. It takes over if it has seen none for ``lease``, by its own monotonic clock. With
 ``party_cuts=1``, a node loses the API server for a while.
 
+The record holds the lease in whole seconds, rounded down, and a candidate compares timestamps in whole seconds. Of all
+phases of the clock, the model takes the worst: a second begins with the timestamp that the candidate has last noticed.
+
 Properties, and the assumptions they need:
 
-* There are never two leaders. Needs ``lease >= retry + deadline``, since the leader sleeps before its deadline begins.
-  The excess is the tolerated drift. The wall clocks may differ.
-* After a crash, another node leads in less than ``lease + 4.4 * retry``.
+* There are never two leaders. Needs the rounded lease to be at least ``retry + deadline``, since the leader sleeps
+  before its deadline begins. If ``retry`` is below 1000, its first multiple from 1000 on takes its place. The excess is
+  the tolerated drift. The wall clocks may differ, but one that jumps back can repeat a timestamp. Also needs leaders
+  that are never paused, since a leader has to notice its deadline.
+* After a crash, another node leads in less than the rounded lease plus ``4.4 * retry``.
 
-Not modeled: slow responses, and leaders that release the lease. A leader stops exactly at its deadline, even if it is
-paused. The real one has to notice the deadline first, as in ``kubernetes.py``.
+Not modeled: slow responses, ``ReleaseOnCancel``, and coordinated elections. The first renewal, which follows the
+acquisition at once, never fails. The library's ``Run`` returns when the lease is lost; here it is called again at once.
 """
 
 from __future__ import annotations
 
-from conclave import Election, Instant, Map, Optional, Param, Party, Var, timeout, when
+from conclave import Election, Instant, Map, Optional, Param, Party, Var, rule, timeout, when
+from conclave.errors import UsageError
+
+SECOND = 1000
 
 
-class ClientGo(Election):
+class ClientGo(Election, survives="party_cuts=1 drift_rate=1%"):
     """The leader renews a timestamp; a candidate counts the lease from when it saw that timestamp change."""
 
-    __assumes__ = {"a call of the API server succeeds or fails at once": "renew poll"}
+    __assumes__ = {
+        "a call of the API server succeeds or fails at once": "renew poll",
+        "no response is slow: the lease must also cover the time that the response to a renewal takes": "",
+        "a leader's work stops at its deadline; with ReleaseOnCancel, it may go on for another deadline": "",
+    }
 
     lease = Param(15000, "LeaseDuration: time without a renewal after which a candidate takes over", least=1)
     deadline = Param(10000, "RenewDeadline: time that a leader tries to renew before it steps down", least=1)
@@ -34,9 +47,26 @@ class ClientGo(Election):
     holder = Var(Optional(Election.Node))
     renew_time = Var(Instant)
 
-    observed = Map(Election.Node, Instant)  # the last renew_time that the node has read
-    observed_at = Map(Election.Node, Instant)  # when it first read that value
+    observed = Map(Election.Node, Instant)  # the renew_time of the last change that the node has noticed
+    observed_holder = Map(Election.Node, Optional(Election.Node))
+    observed_at = Map(Election.Node, Instant)  # when it noticed that change
     until = Map(Election.Node, Instant)
+    has_polled = Map(Election.Node, bool)
+    has_acquired = Map(Election.Node, bool)  # and has not yet noticed that its deadline has passed
+
+    def check_parameters(self) -> None:
+        """Apply the checks of client-go and of the API server."""
+        if self.lease < SECOND:
+            raise UsageError(
+                f"the API server rejects lease={self.lease}, which is 0 whole seconds: times are in milliseconds, "
+                f"so write {self.lease * SECOND} for {self.lease} seconds"
+            )
+        if self.lease <= self.deadline:
+            raise UsageError(f"client-go rejects lease={self.lease}: make it greater than deadline={self.deadline}")
+        if 5 * self.deadline <= 6 * self.retry:
+            raise UsageError(
+                f"client-go rejects deadline={self.deadline}: make it greater than 1.2 times retry={self.retry}"
+            )
 
     @timeout(i=Election.Node, after=retry)
     def renew(self, i: int) -> None:
@@ -45,21 +75,32 @@ class ClientGo(Election):
         if self.reaches(i, self.server) and self.holder == i:
             self.update(i)
 
-    @timeout(i=Election.Node, after=(retry, retry * 22 // 10))  # with a jitter of up to 1.2 periods
+    @rule(i=Election.Node, prompt=True)
+    def poll_at_once(self, i: int) -> None:
+        """A node that has started, or has lost its lease, polls without waiting."""
+        when(not self.is_leader(i) and (self.has_acquired[i] or not self.has_polled[i]))
+        self.has_polled[i] = True
+        self.has_acquired[i] = False
+        self.poll(i)
+
+    @timeout(i=Election.Node, after=(retry, (retry * 22 + 9) // 10))  # a jitter of up to 1.2 periods, rounded up
     def poll(self, i: int) -> None:
         """A candidate reads the record, and takes a lease that is free, its own, or expired."""
         when(not self.is_leader(i))
         if not self.reaches(i, self.server):
             return
-        if self.observed[i] != self.renew_time:
+        is_same_second = self.observed[i] <= self.renew_time < self.observed[i] + _second(self)
+        if not is_same_second or self.observed_holder[i] not in (None, self.holder):
             self.observed[i] = self.renew_time
+            self.observed_holder[i] = self.holder
             self.observed_at[i] = self.monotonic(i)
         if self.holder is None or self.holder == i or self.has_expired(i):
             self.update(i)
+            self.has_acquired[i] = True
 
     def has_expired(self, i: int) -> bool:
         """Return whether the node takes the lease in the record for expired."""
-        return self.monotonic(i) >= self.observed_at[i] + self.lease
+        return self.monotonic(i) >= self.observed_at[i] + self.lease - self.lease % _second(self)
 
     def update(self, i: int) -> None:
         """Write the record, and lead until the deadline of the next renewal."""
@@ -70,8 +111,16 @@ class ClientGo(Election):
     def forget(self, i: int) -> None:
         """Reset the node: all of its state is volatile."""
         self.observed[i] = 0
+        self.observed_holder[i] = None
         self.observed_at[i] = 0
         self.until[i] = 0
+        self.has_polled[i] = False
+        self.has_acquired[i] = False
 
     def is_leader(self, i: int) -> bool:
-        return self.monotonic(i) < self.until[i]
+        return self.monotonic(i) < self.until[i] or (self.has_acquired[i] and self.is_paused(i))
+
+
+def _second(model: ClientGo) -> int:
+    """Only a subclass can have a lease below a second. It counts in a unit of its own, so nothing is rounded."""
+    return SECOND if model.lease >= SECOND else 1

@@ -1,6 +1,6 @@
 """Kubernetes' leader election, which keeps one replica of a controller or scheduler active.
 
-Source: the package ``tools/leaderelection`` of Kubernetes' library client-go.
+Source: the package ``tools/leaderelection`` of Kubernetes' library client-go, at commit 32ce75a7 (July 2026).
 
 A record at the API server names the leader, which renews it every ``retry_period``. If renewal fails, the leader
 retries for ``renew_deadline`` and then steps down. Nodes do not trust the timestamps in the record: each notes on its
@@ -10,13 +10,14 @@ own clock when the record changes, and takes over after ``lease_duration`` witho
 Properties, and the assumptions they need:
 
 * There are never two leaders. Needs ``lease_duration`` to exceed ``retry_period`` plus ``renew_deadline``, since the
-  deadline counts from when a renewal is due; client-go checks only that it exceeds ``renew_deadline``. The excess is
-  the tolerated clock drift. Also needs leaders to step down in time: a paused leader still leads when it resumes.
-  client-go documents that it has no fencing tokens.
+  deadline counts from when a renewal is due; client-go also accepts one that just exceeds ``renew_deadline``. The
+  excess is the tolerated clock drift. Also needs leaders to step down in time: a paused leader still leads when it
+  resumes. client-go documents that it has no fencing tokens.
 * Some node leads, until it crashes or cannot reach the API server. Needs nothing else.
 
-Not modeled: slow responses (client-go counts from the response, so they extend its deadline), and leaders that release
-the lease on exit. A real leader exits when it steps down; here it becomes a candidate again at once.
+Not modeled: slow responses (client-go counts from the response, so they extend its deadline), leaders that release the
+lease on exit, and the rounding of the lease and the timestamps to whole seconds, which ``client_go.py`` has. The
+library's ``Run`` returns when the leader steps down; here it becomes a candidate again at once.
 """
 
 from __future__ import annotations
@@ -28,7 +29,11 @@ from conclave.errors import UsageError
 class Kubernetes(Election):
     """The node that renews a record in time leads; a node that sees no renewal for long takes it over."""
 
-    __assumes__ = {"a write to the API server is one step, and outdates what all nodes have seen": "update"}
+    __assumes__ = {
+        "a write to the API server is one step, and outdates what all nodes have seen": "update",
+        "no response is slow, and no release of the lease delays a leader that steps down": "",
+        "the lease is whole seconds, and renewals are a second or more apart; for other times, run client-go": "",
+    }
 
     lease_duration = Param(4, "ticks without a renewal after which another node takes over", least=1)
     renew_deadline = Param(2, "ticks that a leader tries to renew before it gives up", least=1)

@@ -1,15 +1,21 @@
-"""The lease with which a Raft leader serves reads alone. It counts from a timestamp that the follower echoes.
+"""The lease with which a Raft leader serves reads alone. It counts from the sending of what a follower has answered.
 
-Source: the class ``LeaderLease`` of Apache Ratis. The times are those of TiKV, in milliseconds.
+Sources: the class ``LeaderLease`` of Apache Ratis, at commit 389cac59. The times are those of TiKV, in milliseconds:
+see its raftstore's ``Config`` at commit 9dc4b86f, and ``tick_election`` of raft-rs at commit e2de6d0a.
 
 Node 0 has been elected, and node 1 stands for the rest of the cluster. Each heartbeat carries the leader's monotonic
-clock, and the answer returns that reading. The follower takes over after at least ``silence`` without a heartbeat.
+clock, and the answer returns that reading. Ratis and TiKV keep the time of sending at the leader instead, which gives
+the same lease, and TiKV renews it with writes and reads.
+
+The follower takes over after at least ``silence`` without a heartbeat. In TiKV, it counts 10 to 19 ticks of 1 s. The
+first may follow the heartbeat at once, so ``silence`` is the election timeout less one tick.
 
 Properties, and the assumptions they need:
 
-* There are never two leaders. Needs ``lease <= silence``, and with a drift rate r,
-  ``lease / (1 - r) <= silence / (1 + r)``. Messages may be late or lost, and the wall clocks may differ.
-* After the leader crashes, the follower leads within ``latency + 2 * silence``.
+* There are never two leaders. Needs ``lease <= silence``; TiKV and Ratis reject a longer lease, and the model shows
+  why. With a drift rate r, it needs ``lease / (1 - r) <= silence / (1 + r)``, so TiKV's defaults tolerate no drift.
+  Messages may be late or lost, and the wall clocks may differ.
+* After the leader crashes, the follower leads within ``latency + silence * 19 / 9``.
 
 Not modeled: the election itself, a second change of the leader, and transfers of the leadership.
 """
@@ -23,14 +29,19 @@ LEADER = 0
 FOLLOWER = 1
 
 
-class ReadLease(Election):
+class ReadLease(Election, survives="partitions=1"):
     """A leader counts its lease from the sending of the last heartbeat that was answered."""
+
+    __assumes__ = {
+        "the leadership is never transferred, and a follower that restarts casts no vote for a whole silence": "",
+        "the election takes no time, and no vote is split": "",
+    }
 
     n = Param(2, "number of nodes: the leader, and one for all followers")
     latency = Param(2, "longest time that a message takes", least=0)
     period = Param(2000, "time between two heartbeats", least=1)
     lease = Param(9000, "time that a lease lasts", least=1)
-    silence = Param(10000, "shortest time without a heartbeat after which the follower takes over", least=1)
+    silence = Param(9000, "shortest wait of the follower; in TiKV, the election timeout less one tick", least=1)
 
     until = Map(Election.Node, Instant)
     has_taken_over = Map(Election.Node, bool)
@@ -60,7 +71,7 @@ class ReadLease(Election):
         """Extend the lease to one that begins at ``start``."""
         self.until[i] = max(self.until[i], start + self.lease)
 
-    @timeout(i=Election.Node, after=(silence, 2 * silence))
+    @timeout(i=Election.Node, after=(silence, (silence * 19 + 8) // 9))  # 9 to 19 ticks, rounded up
     def take_over(self, i: int) -> None:
         """The follower has heard nothing for an election timeout, and wins the election."""
         when(i == FOLLOWER and not self.has_taken_over[i])

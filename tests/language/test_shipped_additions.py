@@ -10,7 +10,9 @@ from random import Random
 import pytest
 
 import conclave.models
+from conclave import check
 from conclave.language.compatibility.shipped_additions import GAINED, GUARDED_TREE
+from conclave.models.client_go import ClientGo
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.language.own_names import NEUTRAL, ROLES, compiled_size, define, derive
@@ -24,6 +26,8 @@ CASES = [
     ("zookeeper", "Zookeeper", "joins_this_round", {"n": 2, "crashes": 1, "restarts": 1}),
     ("zookeeper", "Zookeeper", "names", {"n": 2, "crashes": 1, "restarts": 1}),
 ]
+OF_CLIENT_GO = ["has_acquired", "has_polled", "observed_holder", "poll_at_once"]
+"""That model has instants, so only a search of zones can compare its subclasses."""
 
 
 def random_runs(model, name=NEUTRAL):
@@ -49,7 +53,15 @@ def test_no_shipped_model_has_guards_in_its_text():
 
 def test_every_gained_name_has_a_case():
     listed = {(module.rpartition(".")[2], name) for module, names in GAINED.items() for name in names}
-    assert {(module, name) for module, _, name, _ in CASES} == listed
+    assert {(module, name) for module, _, name, _ in CASES} | {("client_go", name) for name in OF_CLIENT_GO} == listed
+
+
+@pytest.mark.parametrize("name", some(OF_CLIENT_GO, 1))
+def test_a_subclass_of_client_go_keeps_its_own_name(name):
+    for role in ("variable", "parameter"):
+        run = check(derive(ClientGo, ROLES[role], name), properties=["uniqueness", "recovery"], n=2, crashes=1)
+        assert {verdict.outcome.value for verdict in run.verdicts} == {"holds"}, role
+        assert run.failover.time == 15000 + 2 * 4400 - 1, role
 
 
 @pytest.mark.parametrize(("module", "class_name", "name", "parameters"), some(CASES, 3))

@@ -47,6 +47,10 @@ class IdleParameter(UsageError):
     """A parameter has a value that would have no effect on the model."""
 
 
+class RejectedSetting(UsageError):
+    """A shipped model refuses a setting that an earlier release accepted, since the real system refuses it."""
+
+
 class ModelMistake(ConclaveError):
     """An invalid model, detected when it is loaded.
 

@@ -21,3 +21,6 @@ suite rates standby.py 'latency = 95, slow_links = 0, drift_rate = "1%"' 'latenc
 conclave run ./row.py n=2 pauses=1 skew=501 --property uniqueness --save instants.json || true
 conclave run ./standby.py n=2 latency=95 slow_links=0 drift_rate=10% --property uniqueness --save rates.json || true
 conclave run ./standby.py n=2 latency=7 slow_links=0 --property uniqueness --engine induction --certificate zones.smt2
+
+# The configurations of shipped models that were corrected later.
+conclave check leases/*.toml --record --processes 1

@@ -23,6 +23,8 @@ class Correction:
     description: str
     changes_steps: bool = True
     """False if only verdicts differ. The states are then the same, and checkpoints remain valid."""
+    assumptions: tuple[str, ...] = ()
+    """What the new steps add to the ``limits`` of a suite. They make no recorded proof weaker."""
 
     @property
     def version(self) -> str:
@@ -36,7 +38,7 @@ class Correction:
         )
 
 
-_NEXT_VERSION = {"2360ba6": "0.2.0", "8c74324": "0.3.0", "380a40f": "0.4.0"}
+_NEXT_VERSION = {"2360ba6": "0.2.0", "8c74324": "0.3.0", "380a40f": "0.4.0", "098c56d7": "0.13.0"}
 _NO_PROGRESS = "a temporal property is unknown if a bound ends the runs before they reach its goal"
 
 CORRECTIONS = (
@@ -63,6 +65,14 @@ CORRECTIONS = (
         "a node that has missed a committed change of the members does not excuse the cluster from electing a leader",
         changes_steps=False,
     ),
+    Correction(
+        "ClientGo",
+        "098c56d7",
+        "the lease and the timestamps count in whole seconds, the first poll is immediate, a paused leader keeps "
+        "leading, and the settings that client-go or the API server rejects are refused",
+        assumptions=("prompt poll_at_once", "reads party_is_cut in poll_at_once"),
+    ),
+    Correction("ReadLease", "098c56d7", "a follower waits 9 to 19 s by default, as in TiKV, and not 10 to 20 s"),
 )
 
 

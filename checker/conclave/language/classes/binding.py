@@ -18,7 +18,7 @@ from conclave.language.classes.bound_rules import Rule, bound_rules, tick_rule
 from conclave.language.classes.declarations import Declarations
 from conclave.language.classes.overriding import declaration_position
 from conclave.language.classes.parameter_reads import IS_PROBE, WatchedValues
-from conclave.language.compatibility.additions import reject_unused_parameters
+from conclave.language.compatibility.additions import apply_own_checks, reject_unused_parameters
 from conclave.language.data.counters import (
     CounterVariable,
     counter_variables,
@@ -106,7 +106,7 @@ def bind(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int], 
         _bind_rules(model, initializers)
         try:
             if not timing_of(model).is_open:  # there it yields conditions, which the caller collects
-                model.check_parameters()
+                apply_own_checks(model)
         except Exception as error:
             check_takes_model(type(model).check_parameters)
             raise as_mistake(error, "check_parameters", None) from None

@@ -17,7 +17,7 @@ from dataclasses import dataclass
 from types import FunctionType
 from typing import Any, cast
 
-from conclave.base.errors import IdleParameter
+from conclave.base.errors import IdleParameter, RejectedSetting, UsageError
 from conclave.language.classes.bytecode import (
     declaration_dependencies,
     functions_of,
@@ -30,9 +30,9 @@ from conclave.language.classes.marks import END_LEMMA, LEMMA, MEASURE, RULE_MARK
 from conclave.language.classes.overriding import OVERRIDE_WARNING, is_explicit_override, member_position
 from conclave.language.classes.parameter_reads import own_parameters
 from conclave.language.classes.referenced_names import is_users, names_in, reachable, reachable_names
-from conclave.language.compatibility.shipped_additions import guard_uses, names_gained_by
+from conclave.language.compatibility.shipped_additions import GAINED_CHECKS, guard_uses, names_gained_by
 from conclave.language.data.domains import Domain
-from conclave.language.diagnostics.warnings import ModelWarning
+from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.params import Parameter
 
 READ_ELSEWHERE = "__conclave_read_elsewhere__"
@@ -113,7 +113,7 @@ def resolve_additions(cls: type) -> None:
         if not is_kept:
             members |= _withdraw(cls, addition, clashes)
 
-    setattr(cls, WITHDRAWN, frozenset(members | set(_unusable_proofs(cls))))
+    setattr(cls, WITHDRAWN, frozenset(members | set(_unusable_members(cls))))
 
 
 def _withdraw(cls: type, addition: Addition, clashes: Mapping[str, type]) -> set[tuple[type, str]]:
@@ -250,8 +250,8 @@ def _is_parameter(addition: Addition, name: str) -> bool:
     return isinstance(getattr(addition.owner, name), Parameter)
 
 
-def _unusable_proofs(cls: type) -> Iterator[tuple[type, str]]:
-    """Yield the lemmas and measures of shipped models that depend on a name that ``cls`` redefines incompatibly."""
+def _unusable_members(cls: type) -> Iterator[tuple[type, str]]:
+    """Yield the lemmas, measures and gained rules of shipped models that use what ``cls`` redefines incompatibly."""
     user_classes = [base for base in cls.__mro__ if is_user_class(base)]
     shipped = [base for base in cls.__mro__[:-1] if not is_user_class(base) and not is_environment_class(base)]
     if not user_classes or not shipped:
@@ -269,7 +269,8 @@ def _unusable_proofs(cls: type) -> Iterator[tuple[type, str]]:
     for base in shipped:
         for name, value in vars(base).items():
             is_for_proofs = isinstance(value, FunctionType) and not vars(value).keys().isdisjoint(_PROOF_MARKS)
-            if is_for_proofs and changed & reachable_names(base, [name]):
+            is_gained_rule = hasattr(value, RULE_MARK) and name in names_gained_by(base)
+            if (is_for_proofs or is_gained_rule) and changed & reachable_names(base, [name]):
                 yield base, name
 
 
@@ -281,6 +282,18 @@ def _can_override(member: object, original: FunctionType) -> bool:
         and describe_mark(member) in ("", describe_mark(original))
         and (not returns_nothing(member) or returns_nothing(original))
     )
+
+
+def apply_own_checks(model: Any) -> None:
+    """Call ``check_parameters``. If a shipped model has gained it, a user's subclass only gets a warning."""
+    try:
+        model.check_parameters()
+    except UsageError as refusal:
+        if type(model).check_parameters.__module__ not in GAINED_CHECKS:
+            raise
+        if not is_user_class(type(model)):
+            raise RejectedSetting(str(refusal)) from None
+        warn(model, ModelWarning("rejected setting", str(refusal), f"{type(model).__name__} is checked nonetheless"))
 
 
 def reject_unused_parameters(model: Any, bounds: Sequence[str | None]) -> None:

@@ -23,6 +23,12 @@ from conclave.language.params import TIME_UNIT
 
 GAINED: dict[str, dict[str, int | None]] = {
     "conclave.models.bully": {"cut_links": 0},
+    "conclave.models.client_go": {
+        "has_acquired": False,
+        "has_polled": True,
+        "observed_holder": None,
+        "poll_at_once": None,
+    },
     "conclave.models.raft": {"was_wished": False},
     "conclave.models.raft_members": {"removed_stand": False},
     "conclave.models.ring": {"cut_links": 0},
@@ -32,6 +38,9 @@ GAINED: dict[str, dict[str, int | None]] = {
 
 A variable or parameter has the value at which it has no effect, a method has None.
 """
+
+GAINED_CHECKS = ("conclave.models.client_go",)
+"""The modules whose ``check_parameters`` is new. It only warns a user's subclass, which may model another library."""
 
 GUARDED_TREE = "__conclave_guarded_tree__"
 """The attribute in which a guarded function keeps its syntax tree, since its file has the text without guards."""

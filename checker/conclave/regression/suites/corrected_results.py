@@ -8,10 +8,12 @@ from collections.abc import Iterator
 from typing import Any
 
 from conclave.checking.further.tied_outages import known_figure
+from conclave.checking.loading.corrections import Correction, corrections_of
 from conclave.language.classes.bytecode import functions_of, is_user_class
 from conclave.language.classes.marks import mark_value
 from conclave.language.classes.referenced_names import names_in
 from conclave.language.coordination import Coordination
+from conclave.language.model import Model
 from conclave.language.params import PerNodeParameter
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.rivals import present_timing
@@ -23,6 +25,11 @@ from conclave.semantics.results.model_properties import temporal_properties
 from conclave.semantics.results.verdict import Outcome, Run
 from conclave.semantics.traces.arrows import MessageOutcome, arrows_of
 from conclave.semantics.traces.trace import Trace
+
+
+def later_corrections(configuration: Configuration, model: type[Model]) -> list[Correction]:
+    """Return the corrections to shipped models that the recorded results may lack."""
+    return [fix for fix in corrections_of(model) if configuration.may_predate(fix.version)]
 
 
 def explain_difference(configuration: Configuration, run: Run, entry: Entry) -> str | None:

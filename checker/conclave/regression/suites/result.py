@@ -4,9 +4,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from conclave.base.errors import Position
-from conclave.checking.loading.corrections import Correction, corrections_of
+from conclave.checking.loading.corrections import Correction
 from conclave.language.diagnostics.warnings import ModelWarning
-from conclave.regression.suites.corrected_results import explain_difference
+from conclave.regression.suites.corrected_results import explain_difference, later_corrections
 from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
@@ -34,6 +34,8 @@ class SuiteResult:
     seconds: float = 0.0
     earlier_answers: tuple[Verdict, ...] = ()
     """The verdicts on the question of the version that recorded the suite, as far as that was asked."""
+    refused_since: tuple[Correction, ...] = ()
+    """The corrections to a shipped model since which it refuses the recorded parameters."""
 
     @property
     def differences(self) -> tuple[Entry, ...]:
@@ -85,8 +87,8 @@ class SuiteResult:
         """Corrections to shipped models and to Conclave that may explain the differences."""
         config = self.configuration
         if self.run is None or not self.differences or config.is_shipped:
-            return []
-        of_models = [fix for fix in corrections_of(type(self.run.model)) if config.may_predate(fix.version)]
+            return [*self.refused_since]
+        of_models = later_corrections(config, type(self.run.model))
         return [*of_models, *filter(None, (explain_difference(config, self.run, one) for one in self.differences))]
 
     @property

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from itertools import zip_longest
 
+from conclave.checking.loading.corrections import corrections_of
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget
@@ -73,6 +74,9 @@ def assumption_entries(configuration: Configuration, result: Run, verdict: Verdi
     recorded = in_present_form(_recorded(configuration, verdict), verdict, result.model, renaming)
     if LimitKind.MODEL_ERRORS.value in recorded or _has_no_errors(result):
         recorded += [limit.kind.value for limit in verdict.limits if limit.excludes_errors]
+
+    if not configuration.is_shipped:
+        recorded += [form for fix in corrections_of(type(result.model)) for form in fix.assumptions]
 
     with_limits = configuration.limits is not None and not configuration.sizes
     new = gained(_to_guard(configuration, verdict, result.model, with_limits), recorded)
