@@ -378,3 +378,10 @@ def test_a_counterexample_has_no_step_for_a_second_and_can_be_replayed(tmp_path,
     assert "A clock shows a whole multiple of 1000 when it reads" in printed
     assert main(["replay", saved]) == 1
     assert "violated" in capsys.readouterr().out
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize("engine", ["bmc", "induction"])
+def test_a_solver_gives_no_verdict_for_one_phase_alone(engine):
+    verdict = check(Watch, properties="never begins at 1000", engine=engine).verdict("never begins at 1000")
+    assert verdict.sign == "?" and "do not encode a Truncation" in verdict.reason

@@ -12,6 +12,7 @@ from typing import NamedTuple
 from conclave.base.deadline import check_deadlines
 from conclave.engines.zones.automaton import Automaton, Bound, Kind, Move
 from conclave.engines.zones.clocks import Slot
+from conclave.engines.zones.undecided import Undecided
 from conclave.language.properties import Scope, is_checked_if_enabled
 from conclave.semantics.transitions.evaluate_expr import evaluator
 from conclave.semantics.transitions.expr import Expr, Sort, cells_in
@@ -42,6 +43,9 @@ class TimedSystem:
 
     def __init__(self, automaton: Automaton) -> None:
         assert not automaton.is_folded
+        if automaton.phases is not None and automaton.phases.boundary is not None:
+            # Its clock begins with a range, and never lets a state rest.
+            raise Undecided("the solver engines do not encode a Truncation", "use the default engine")
         self.automaton = automaton
         system = automaton.system
         terms = self.terms = system.terms
