@@ -64,12 +64,17 @@ def test_a_saved_run_stays_exact(conclave, tmp_path):
 def test_a_suite_records_the_exact_time_and_prints_a_rounded_one(conclave, tmp_path):
     suite = tmp_path / "handover.toml"
     suite.write_text('model = "handover.py"\n[[configuration]]\nparameters = { leave = "1000ms" }\n')
-    assert not FRACTION.search(conclave("check handover.toml --record")[1].replace("1/1", ""))
+    assert not FRACTION.search(conclave("check handover.toml --record")[1])
     assert 'without_leader = "15/7"' in suite.read_text()
     assert conclave("check handover.toml")[0] == 0
 
     suite.write_text(suite.read_text().replace("15/7", "16/7"))
     assert "expected about 2.286, found about 2.143" in conclave("check handover.toml")[1]
+
+
+def test_the_table_of_faults_has_the_unit_and_the_warning(conclave):
+    output = conclave("faults handover.py leave=1000 enter=7007 --property recovery --threads 1")[1]
+    assert re.search(r"no fault +1 s ", output) and "write leave=1000ms" in output
 
 
 def test_list_shows_the_unit(conclave):

@@ -33,7 +33,7 @@ class _Exact(float):
 
     def __str__(self) -> str:
         """For a reader, a number without an exact decimal is rounded. Files and commands need ``exact_text``."""
-        return rounded_text(self.fraction) if is_rounded(self) else repr(self)
+        return _rounded_text(self.fraction) if _is_rounded(self) else repr(self)
 
 
 def exact_text(value: object) -> str:
@@ -41,12 +41,16 @@ def exact_text(value: object) -> str:
     return repr(value) if isinstance(value, _Exact) else str(value)
 
 
-def is_rounded(time: object) -> bool:
-    """Return whether ``str`` rounds a time."""
+def _is_rounded(time: object) -> bool:
     return isinstance(time, _Exact) and "/" in repr(time)
 
 
-def rounded_text(number: Fraction, decimals: int = 3) -> str:
+def marked_text(time: object) -> str:
+    """Like ``str``, but a rounded time says so."""
+    return f"about {time}" if _is_rounded(time) else str(time)
+
+
+def _rounded_text(number: Fraction, decimals: int = 3) -> str:
     """Write a number with so many decimals. Leading zeros do not count among them."""
     value = Decimal(number.numerator) / number.denominator
     return f"{value:.{decimals - min(value.adjusted(), 0)}f}"
@@ -56,7 +60,7 @@ def with_rounded_times(*stored: str) -> list[str]:
     """Round the fractions in texts about times, with enough decimals to tell them apart."""
 
     def rounded(text: str, decimals: int) -> str:
-        return _FRACTION.sub(lambda match: f"about {rounded_text(Fraction(match[0]), decimals)}", text)
+        return _FRACTION.sub(lambda match: f"about {_rounded_text(Fraction(match[0]), decimals)}", text)
 
     attempts = ([rounded(text, decimals) for text in stored] for decimals in range(3, 25))
     return next((texts for texts in attempts if len(set(texts)) == len(set(stored))), list(stored))

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from fractions import Fraction
 
-from conclave.base.exact import exact, is_rounded
+from conclave.base.exact import exact, marked_text
 
 _MAX_DECIMALS = 6
 _MAX_DENOMINATOR = 1000
@@ -12,7 +12,7 @@ _MAX_DENOMINATOR = 1000
 def number_text(number: Fraction | int) -> str:
     """Write a number as a short decimal if it is one, and otherwise as a fraction that a reader can grasp."""
     if number.denominator > _MAX_DENOMINATOR:
-        return f"about {exact(number)}" if is_rounded(exact(number)) else str(exact(number))
+        return marked_text(exact(number))
     scaled = abs(number) * 10**_MAX_DECIMALS
     if number.denominator == 1 or scaled.denominator != 1:
         return str(number)

@@ -62,7 +62,7 @@ class FaultDisplay:
 
     def _row_text(self, row: FaultRow) -> str:
         if isinstance(row.outage, Failover):
-            time = row.outage.length
+            time = row.outage.length_in(row.time_unit)
             without_ties = row.outage.caveat
         else:
             time = str(row.outage or "")

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from conclave.base.errors import UsageError
-from conclave.base.exact import exact_text
+from conclave.base.exact import exact_text, with_rounded_times
 from conclave.language.data.counters import has_absolute_counters
 from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.model import Model, Rule
@@ -39,7 +39,10 @@ class SavedStep(NamedTuple):
     arguments: dict[str, str | int]
 
     def __str__(self) -> str:
-        shown = (f"{name}={value}" for name, value in self.arguments.items() if isinstance(value, str))
+        texts = {name: value for name, value in self.arguments.items() if isinstance(value, str)}
+        if TIME in texts:
+            (texts[TIME],) = with_rounded_times(texts[TIME])
+        shown = (f"{name}={text}" for name, text in texts.items())
         return f"{self.rule}({', '.join(shown)})"
 
 

@@ -86,11 +86,12 @@ def _table_row(row: FaultRow, row_id: str, has_outages: bool) -> Markup:
         ]
         result.append(element("code", row.command, class_="command"))
 
+    outage = f"without leader: {row.outage_text}" if row.outage else ""
     return element(
         "tr",
         element("td", outcome_badge(row.outcome, href=f"#{row_id}", sign=row.sign)),
         element("th", row.fault, " ", element("code", row.switch_text, class_="muted"), scope="row"),
-        element("td", f"without leader: {row.outage}" if row.outage else "", class_="muted") if has_outages else EMPTY,
+        element("td", outage, class_="muted") if has_outages else EMPTY,
         element("td", *result),
         data_evidence=row_id,
     )

@@ -11,7 +11,7 @@ from math import gcd, lcm
 from typing import Any, NamedTuple
 
 from conclave.base.errors import Position, UsageError, with_position
-from conclave.base.exact import Time, as_fraction, exact, exact_text
+from conclave.base.exact import Time, as_fraction, exact, exact_text, marked_text
 from conclave.language.timeouts.parameters import (
     AUTOMATIC,
     LATENCY,
@@ -37,7 +37,7 @@ class NamedTime(NamedTuple):
         return as_fraction(self.value).denominator
 
     def __str__(self) -> str:
-        return with_position(f"{self.name} is {exact(self.value)}", self.position)
+        return with_position(f"{self.name} is {marked_text(exact(self.value))}", self.position)
 
 
 def parameter_position(model: Any, name: str) -> Position | None:

@@ -32,6 +32,7 @@ from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import TooManyTicks
 from conclave.language.timeouts.waits import without_fine_ticks
+from conclave.language.units import time_unit_of
 from conclave.regression.faults.rows import FaultRow, Violation, caveat_of, command_line, overall
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.progress import Progress
@@ -294,6 +295,7 @@ class RowCheck:
             violations=violations,
             undecided=tuple(v.property for v in unknown if v.property != NO_MODEL_ERROR.name),
             outage=result.failover and replace(result.failover, trace=None),
+            time_unit=time_unit_of(type(result.model)),
             left_out=result.left_out,
             why_idle=_why_idle(self._fault, result),
             warnings=result.warnings,

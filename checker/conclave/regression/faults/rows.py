@@ -157,6 +157,11 @@ class FaultRow:
     covered: tuple[str, ...] = ()
     assumed: tuple[str, ...] = ()
     bounded_by: tuple[Cutoff, ...] = ()
+    time_unit: str | None = None
+
+    @property
+    def outage_text(self) -> str:
+        return self.outage.text_in(self.time_unit) if isinstance(self.outage, Failover) else str(self.outage or "")
 
     @property
     def sign(self) -> str:

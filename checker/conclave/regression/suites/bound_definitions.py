@@ -23,6 +23,7 @@ from pathlib import Path
 from types import FunctionType
 
 from conclave.base.errors import ModelMistake
+from conclave.base.exact import exact_text
 from conclave.language.classes.bytecode import functions_of
 from conclave.language.data.types import CounterType, IntType, Type
 from conclave.language.diagnostics.source_positions import is_conclave_file, is_environment_file
@@ -293,7 +294,7 @@ def _value_text(value: object) -> str | None:
         case Enum():
             return f"{value.name}:{_value_text(value.value)}"
         case None | int() | float() | str() | Fraction():
-            return str(value)
+            return exact_text(value)
         case IntType(is_open=True):
             return "int"
         case IntType():

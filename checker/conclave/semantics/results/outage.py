@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from conclave.base.exact import exact_text, is_rounded
+from conclave.base.exact import exact_text, marked_text
 from conclave.base.text import Context, Phrase, Text, join_clauses
 from conclave.semantics.traces.timeline import format_seconds
 from conclave.semantics.traces.trace import Trace
@@ -109,11 +109,14 @@ class Failover:
         return Text(self.length, self.caveat)
 
     def text_in(self, unit: str | None) -> str:
-        return Text(self.length, f" {unit}" if unit and self.time is not None else "", self.caveat)
+        return Text(self.length_in(unit), self.caveat)
+
+    def length_in(self, unit: str | None) -> str:
+        return Text(self.length, f" {unit}" if unit and self.time is not None else "")
 
     @property
     def length(self) -> str:
-        return self._length(f"about {self.time}" if is_rounded(self.time) else str(self.time))
+        return self._length(marked_text(self.time))
 
     @property
     def stored(self) -> str:
