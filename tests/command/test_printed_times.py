@@ -29,7 +29,8 @@ class Handover(Election):
     def is_leader(self, i):
         return self.leads[i]
 """
-FRACTION = re.compile(r"\d/\d")
+FRACTION = re.compile(r"(?<![=\d])\d+/\d")
+"""One that is no value of a parameter in a command."""
 
 
 @pytest.fixture

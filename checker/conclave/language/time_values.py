@@ -66,10 +66,11 @@ def _number(cls: Any, parameter: Parameter, written: str | timedelta) -> int | F
     if time is None:
         raise UsageError(f"{name}={text} is negative: give a time of 0 or more")
     if time.denominator == 1:
-        return as_intended(cls, name, time.numerator)
+        whole: int = as_intended(cls, name, time.numerator)
+        return whole
     if type(parameter.default) is int and not parameter.is_time:
         unit = time_unit_of(cls)
-        nearest = " or ".join(f"{name}={whole}{unit}" for whole in (floor(time), ceil(time)) if whole)
+        nearest = " or ".join(f"{name}={near}{unit}" for near in (floor(time), ceil(time)) if near)
         raise UsageError(f"{name}={text} is no whole number of {unit}, which {cls.__name__} needs: write {nearest}")
     return time
 
