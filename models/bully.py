@@ -32,7 +32,7 @@ def piles_up(m: Election) -> bool:
     return m.partitions == UNLIMITED or m.broken_links != 0 or m.cut_links != 0
 
 
-class Bully(Beginnings, PlainBully):
+class Bully(Beginnings, PlainBully, survives="crashes=1"):
     """The highest live node bullies all others into following it."""
 
     asks_suspects = Param(True, "whether ELECTION is also sent to suspected higher nodes")

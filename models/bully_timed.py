@@ -30,7 +30,7 @@ class Kind(Enum):
     COORDINATOR = 2
 
 
-class BullyTimed(Election):
+class BullyTimed(Election, survives="crashes=1"):
     """Bully with heartbeats and durations: a node leads if no higher one answers in time."""
 
     time_unit = "ms"

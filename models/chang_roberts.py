@@ -36,7 +36,7 @@ def need_room(m: ChangRoberts, i: int) -> None:
         within(m.net.count(i, (i + 1) % m.n) < m.n + max(m.restarts, 0) + max(m.duplicates, 0))
 
 
-class ChangRoberts(Identities, PlainChangRoberts):
+class ChangRoberts(Identities, PlainChangRoberts, survives=""):
     """Each node forwards larger identities only; the largest returns to its node, which then leads."""
 
     announcement = Param(False, "whether the leader tells the others")

@@ -25,7 +25,7 @@ class Kind(Enum):
     ELECTED = 1
 
 
-class ChangRobertsTolerant(Identities, Election):
+class ChangRobertsTolerant(Identities, Election, survives="crashes=1"):
     """Chang and Roberts' election, which skips crashed nodes, announces the leader, and starts again on a timeout."""
 
     Message = Record(kind=Kind, identity=Identities.Identity)

@@ -29,7 +29,7 @@ from conclave.language.partitions import Topology
 from conclave.models.identities import Identities
 
 
-class Echo(Identities, Election):
+class Echo(Identities, Election, survives=""):
     """Every node floods the network with its identity; only the wave of the largest returns from everywhere."""
 
     edges: tuple[int, ...] = Param((), "neighbors, pair by pair, such as 0,1,1,2 for a line; left out: a ring")

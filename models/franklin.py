@@ -35,7 +35,7 @@ class Status(Enum):
     PASSIVE = 2
 
 
-class Franklin(BothWays, Election):
+class Franklin(BothWays, Election, survives=""):
     """A node whose identity is larger than those of the next active nodes on both sides enters the next round."""
 
     status = Map(Election.Node, Status)

@@ -79,7 +79,7 @@ class Kind(Enum):
     DONE = 4
 
 
-class GarciaMolina(Election):
+class GarciaMolina(Election, survives="crashes=1"):
     """The highest live node halts all others before it leads them."""
 
     __assumes__ = {

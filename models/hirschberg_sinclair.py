@@ -47,7 +47,7 @@ class Kind(Enum):
     ELECTED = 3
 
 
-class HirschbergSinclair(BothWays, Election):
+class HirschbergSinclair(BothWays, Election, survives=""):
     """A node with the largest identity within 1, 2, 4... hops on both sides probes twice as far."""
 
     Reach = Range(1, Election.n + 1)

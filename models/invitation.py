@@ -69,7 +69,7 @@ class Kind(Enum):
     READY = 2
 
 
-class Invitation(Election):
+class Invitation(Election, survives="crashes=1 restarts=1 partitions=1"):
     """Every node begins as a group of its own; coordinators invite other groups into theirs."""
 
     __assumes__ = {

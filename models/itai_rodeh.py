@@ -63,7 +63,7 @@ def need_room(m: ItaiRodeh, i: int) -> None:
         within(m.net.count(i, (i + 1) % m.n) < m.n + max(m.restarts, 0) + max(m.duplicates, 0))
 
 
-class ItaiRodeh(Election):
+class ItaiRodeh(Election, survives=""):
     """Random numbers go round; the highest returns to its node, which leads if no other node has chosen it."""
 
     numbers = Param(2, "numbers to draw from", least=1)

@@ -156,7 +156,7 @@ class LamportLiteral(_WithOptions):
         """Do nothing after a restart."""
 
 
-class Lamport(LamportLiteral):
+class Lamport(LamportLiteral, survives="crashes=1 restarts=1"):
     """Claims are ordered by timestamp, then node, and every node supports the highest claim that it knows of."""
 
     stamp = Map(Election.Node, LamportLiteral.Time)  # with hope: the claim that the node supports, unless it is idle

@@ -28,7 +28,7 @@ class Kind(Enum):
     HEARTBEAT = 2
 
 
-class LamportTimed(Election):
+class LamportTimed(Election, survives="crashes=1"):
     """Election by logical clocks, with heartbeats and durations: the highest claim wins if no node objects in time."""
 
     time_unit = "ms"

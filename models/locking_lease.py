@@ -32,7 +32,7 @@ class _Lock(Model):
         self.holders.discard(i)
 
 
-class LockingLease(Lease):
+class LockingLease(Lease, survives="crashes=1 pauses=1"):
     """A lease, with the claim that it refines a lock."""
 
     @refines(_Lock)

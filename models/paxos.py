@@ -77,7 +77,7 @@ class Kind(Enum):
     """Phase 2b: the vote."""
 
 
-class Paxos(Election):
+class Paxos(Election, survives="crashes=1 restarts=1 losses=1"):
     """A proposer adopts the value that may have been chosen in an earlier ballot."""
 
     __rivals__ = {"wrong_suspicions": 1}  # safety needs no timing, so the default check tries this too

@@ -51,7 +51,7 @@ class Status(Enum):
     RELAY = 2
 
 
-class Peterson(Identities, Election):
+class Peterson(Identities, Election, survives=""):
     """Active nodes forward their numbers; a number stays if it is larger than those before and after."""
 
     form = Param(Form.PETERSON, "which algorithm")

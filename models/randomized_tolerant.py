@@ -36,7 +36,7 @@ from conclave import (
 )
 
 
-class RandomizedTolerant(Election):
+class RandomizedTolerant(Election, survives="crashes=1"):
     """The live node with the highest random number leads; a node without a leader begins a new round on a timeout."""
 
     claims = with_probability_1("termination", "recovery")

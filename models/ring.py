@@ -42,7 +42,7 @@ class Removal(Enum):
     """Only the node that held the election."""
 
 
-class Ring(Beginnings, PlainRing):
+class Ring(Beginnings, PlainRing, survives="crashes=1 time_outs=true"):
     """ELECTION collects the live nodes on its way around the ring; COORDINATOR announces the highest."""
 
     removal = Param(Removal.LISTED, "who takes a message off the ring")

@@ -18,7 +18,7 @@ from conclave.models.plain.ring import PlainRing
 from conclave.specs.proofs import ProofIn
 
 
-class RingTolerant(PlainRing):
+class RingTolerant(PlainRing, survives="crashes=1"):
     """The ring election, in which a node that hears no result starts again."""
 
     @timeout(i=Election.Node)

@@ -127,7 +127,14 @@ def test_a_declaration_is_inherited_and_keeps_to_what_can_happen():
     assert faults_to_add(Heir(n=1)) == {"crashes": "2", "restarts": "1"}
 
 
-def test_a_model_keeps_its_own_member_of_that_name(conclave):
+def test_a_model_may_declare_that_it_survives_nothing():
+    class Frail(Stored, survives=""):
+        pass
+
+    assert untried_faults(Frail()).text == "no fault was tried; the model is meant to survive none"
+
+
+def test_a_model_keeps_its_own_member_of_that_name():
     class Declared(Stored, survives="crashes=1"):
         pass
 

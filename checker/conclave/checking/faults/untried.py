@@ -46,6 +46,8 @@ _ONLY_TIMING = {SLOW_LINKS: "only a slow link was tried", EARLY_TIMEOUTS: "only 
 _PARTLY_TRIED = "not every fault was tried"
 _CLOCK_FAULTS = {WALL: (SKEW, CLOCK_STEPS), MONOTONIC: (DRIFT_RATE,)}
 """The parameters that affect the readings of each clock."""
+_OF_CRASHES = ("crashes", "restarts")
+"""A leader that is down uses no lease, so a check with other faults is not asked to add these."""
 
 
 @dataclass(frozen=True)
@@ -53,13 +55,13 @@ class UntriedFaults:
     """What a check lacks. Values are text, as on the command line.
 
     finding: what the check has tried; empty if it lacks only the ``start``.
-    is_declared: whether the model itself names the ``faults``.
+    declared: all that the model itself names; None if the ``faults`` are Conclave's choice.
     start: the window within which the nodes should start, if they poll.
     """
 
     finding: str
     faults: Mapping[str, str]
-    is_declared: bool
+    declared: Mapping[str, str] | None
     start: Mapping[str, str]
     is_faultless: bool
     """Whether the check has no fault that can happen, apart from the default ones of timing."""
@@ -73,8 +75,10 @@ class UntriedFaults:
     def text(self) -> str:
         clauses = [self.finding] if self.finding else []
         if self.faults:
-            subject = "the model is meant to" if self.is_declared else "such a model should"
+            subject = "such a model should" if self.declared is None else "the model is meant to"
             clauses.append(f"{subject} survive {' '.join(_assignments(self.faults))}")
+        elif self.declared == {} and self.is_faultless:
+            clauses.append("the model is meant to survive none")
         if self.start:
             clauses.append(f"the nodes poll, so let them start apart with {' '.join(_assignments(self.start))}")
         return "; ".join(clauses)
@@ -114,8 +118,8 @@ def untried_faults(model: Model, idle: Collection[str] = (), is_for_every_n: boo
     finding = configuration.finding(is_faultless) or (_PARTLY_TRIED if faults else "")
     if not finding and not start:
         return None
-    is_declared = configuration.declared is not None
-    return UntriedFaults(finding, faults, is_declared, start, is_faultless, model.declared_parameters.present_name)
+    present_name = model.declared_parameters.present_name
+    return UntriedFaults(finding, faults, configuration.declared, start, is_faultless, present_name)
 
 
 def untried_in(result: Run) -> UntriedFaults | None:
@@ -174,10 +178,10 @@ class _Configuration:
 
     def missing(self, is_faultless: bool) -> dict[str, str]:
         """Return the faults to survive that are off, and that have an effect with the other parameters."""
-        if self.declared is not None:
-            return self._usable(self.declared)
-        faults = self._usable(dict(self._typical()))
-        return self._usable({"crashes": "1"}) if is_faultless and not faults else faults
+        faults = dict(self._typical()) if self.declared is None else self.declared
+        if not is_faultless:
+            return self._usable({name: value for name, value in faults.items() if name not in _OF_CRASHES})
+        return self._usable(faults) or self._usable({"crashes": "1"} if self.declared is None else {})
 
     def _typical(self) -> Iterator[tuple[str, str]]:
         """A clock matters only once the leader fails to renew, so its fault comes with one that causes this."""
