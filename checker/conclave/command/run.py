@@ -384,7 +384,7 @@ def _print(args: argparse.Namespace, result: Run, printed: Collection[str]) -> N
         shown = replace(result, verdicts=tuple(shown_verdicts(result, args.property, args.verbose or args.all)))
         if shown.bounded and args.require_proof:
             print(labeled("failed", f"--require-proof: no proof without limits for {', '.join(shown.bounded)}"))
-        if steps := labeled("next", *_wider_limits(args, shown), *_further_faults(args, result)):
+        if steps := labeled("next", "\n".join([*_wider_limits(args, shown), *_further_faults(args, result)])):
             print(steps)
 
 

@@ -11,8 +11,8 @@ from conclave.semantics.results.verdict import Outcome
 PIPED_WIDTH = 120
 _MARGIN = 9
 
-_WORD = r"(\s*)((?<=: )conclave [^;,\n]+$|\S+(?:(?<=\d) (?:\d{3}|s)\b\S*)*)"
-"""A gap, and what stays on one line: a command at the end, so that it can be copied, a word, "98 598" or "2 s"."""
+_WORD = r"(\s*)((?<=: )conclave [^;,\n]+(?=\n|$)|\S+(?:(?<=\d) (?:\d{3}|s)\b\S*)*)"
+"""A gap, and what stays on one line: a command at a line's end, so that it can be copied, a word, "98 598" or "2 s"."""
 
 _ANSI_COLORS = {Outcome.HOLDS: "32", Outcome.VIOLATED: "31", Outcome.UNKNOWN: "33", Outcome.MODEL_ERROR: "35"}
 
