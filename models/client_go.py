@@ -39,6 +39,8 @@ class ClientGo(Election, survives="party_cuts=1 drift_rate=1%"):
         "a leader's work stops at its deadline; with ReleaseOnCancel, it may go on for another deadline": "",
     }
 
+    time_unit = "ms"
+
     lease = Param(15000, "LeaseDuration: time without a renewal after which a candidate takes over", least=1)
     deadline = Param(10000, "RenewDeadline: time that a leader tries to renew before it steps down", least=1)
     retry = Param(2000, "RetryPeriod: time between two renewals", least=1)
@@ -57,10 +59,7 @@ class ClientGo(Election, survives="party_cuts=1 drift_rate=1%"):
     def check_parameters(self) -> None:
         """Apply the checks of client-go and of the API server."""
         if self.lease < SECOND:
-            raise UsageError(
-                f"the API server rejects lease={self.lease}, which is 0 whole seconds: times are in milliseconds, "
-                f"so write {self.lease * SECOND} for {self.lease} seconds"
-            )
+            raise UsageError(f"the API server rejects lease={self.lease}, which is 0 whole seconds: give at least 1s")
         if self.lease <= self.deadline:
             raise UsageError(f"client-go rejects lease={self.lease}: make it greater than deadline={self.deadline}")
         if 5 * self.deadline <= 6 * self.retry:

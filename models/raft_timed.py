@@ -32,6 +32,8 @@ Kind = Enum("Kind", "PRE_REQUEST PRE_VOTE REQUEST VOTE HEARTBEAT ACK NEWER_TERM"
 class RaftTimed(Election):
     """Raft's election with heartbeats and durations; PreVote and CheckQuorum are parameters."""
 
+    time_unit = "ms"
+
     period = Param(100, "time between heartbeats", least=1)
     shortest = Param(200, "shortest election timeout", least=1)
     longest = Param(400, "longest election timeout", least=1)

@@ -37,6 +37,8 @@ class ReadLease(Election, survives="partitions=1"):
         "the election takes no time, and no vote is split": "",
     }
 
+    time_unit = "ms"
+
     n = Param(2, "number of nodes: the leader, and one for all followers")
     latency = Param(2, "longest time that a message takes", least=0)
     period = Param(2000, "time between two heartbeats", least=1)

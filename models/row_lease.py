@@ -29,6 +29,8 @@ class RowLease(Election):
         "a statement takes no time, and the row stores the expiry time without rounding": "",
     }
 
+    time_unit = "ms"
+
     ttl = Param(15000, "time that a lease lasts", least=1)
     margin = Param(500, "time before the expiry at which a leader steps down", least=0)
     period = Param(5000, "longest time between two attempts of a node", least=1)

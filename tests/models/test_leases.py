@@ -161,7 +161,8 @@ def test_a_rejected_setting_only_warns_a_subclass():
     [
         ("client-go", "the border", ""),
         ("client-go", "half a second", "ClientGo was corrected in version 0.13.0"),
-        ("client-go", "in seconds", "write 15000 for 15 seconds An earlier version accepted that"),
+        ("client-go", "in seconds", "write lease=15s, or lease=15ms if that is meant"),
+        ("client-go", "in seconds", "An earlier version accepted that"),
         ("read-lease", "drift", "ReadLease was corrected in version 0.13.0"),
     ],
 )
