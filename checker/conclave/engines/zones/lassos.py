@@ -97,8 +97,8 @@ class LassoWalker(TimedWalker):
 
     def lasso_schedule(self, lasso: TimedLasso) -> Schedule:
         """Return the edges of a lasso, which are valid until the next run."""
-        start, events, _ = self.schedule(lasso.run._replace(violated=0))
-        return Schedule(start, events[: lasso.loop_start], events[lasso.loop_start :])
+        whole = self.schedule(lasso.run._replace(violated=0))
+        return whole._replace(prefix=whole.prefix[: lasso.loop_start], loop=whole.prefix[lasso.loop_start :])
 
     def _draw_strikes(self, most: int, chance: float) -> int:
         """Return how many faults of a kind a run gets. Now and then it tries one more than any before."""
