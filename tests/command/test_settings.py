@@ -71,6 +71,14 @@ class FailingWatchdog(Watchdog):
         self.meals -= 1
 
 
+class Timeless(Model):
+    barks = Var(bool)
+
+    @timeout()
+    def bark(self) -> None:
+        self.barks = True
+
+
 @pytest.mark.soundness
 def test_the_command_beyond_a_clause_shows_its_bug() -> None:
     status, output = command("settings", FISCHER, *BOX)
@@ -273,7 +281,7 @@ def test_the_picture_has_the_safe_triangle_and_the_own_setting(tmp_path: Path) -
         ("wait=1..9 wait=3", "given twice"),
         ("wiat=1..9", "did you mean wait"),
         ("n=2..3", "conclave run .* n=2..3 --property uniqueness"),
-        ("wait=1..9 --property recovery", "conclave run .* wait=1..9:2 --property recovery"),
+        ("n=2..3 wait=1..9 --property recovery", "conclave run .* wait=1..9:2 --property recovery"),
     ],
 )
 def test_a_bad_question_gets_a_remedy(words: str, remedy: str) -> None:
@@ -283,7 +291,7 @@ def test_a_bad_question_gets_a_remedy(words: str, remedy: str) -> None:
 
 def test_a_model_without_durations_is_refused() -> None:
     with pytest.raises(Refusal, match="after="):
-        command("settings", "bully")
+        command("settings", f"{__file__}:Timeless")
 
 
 def test_a_check_imports_nothing_of_this_command() -> None:

@@ -20,7 +20,7 @@ claims, and ``decision.py`` which of these claims carry over.
 If clocks drift, ``drift/`` takes several copies of the model through steps 2 to 4.
 ``timed_cluster.py`` decides what a cluster does for a model with durations.
 ``zone_checkpoint.py`` keeps the searches of zones that ``--checkpoint`` saves.
-``settings/`` finds the safe durations of a model as a formula.
+``settings/`` finds the safe durations of a model, as a formula or by samples.
 ``faults/`` finds the faults of a model, and names those that a check has left out.
 ``cross_check.py`` holds engines against each other, and ``verify_certificate.py`` checks a stored proof.
 
@@ -33,7 +33,7 @@ With a time limit, a slow machine may say *unknown* where a fast one has a verdi
 * It decides which easier scopes have an answer when the check ends, and whether the check settles for them.
 * It decides how many runs and races an *unknown* reports, and whether these have found a violation by then.
 * It decides which verdicts a check has when it stops after a violation, and how much *Why* says of a large model.
-* It decides whether ``conclave settings`` finds a formula for the failover.
+* It decides whether ``conclave settings`` finds a formula for the failover, and which samples are too slow.
 * If Z3 does not confirm a proof of ``bdd`` in time, the verdict is *holds*, "not wholly confirmed".
 * It decides which engine answers first, and how far proofs are tested in small instances
   (``adapters/every_n/small_instances.py``).

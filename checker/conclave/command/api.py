@@ -221,7 +221,9 @@ def find_settings(
         safe = find_settings(MyElection, n=3, crashes=1, period=(50, 500), latency=(1, 100))
         safe.formula
 
-    properties: one or more invariants; by default uniqueness, or else those of the model.
+    If there is no formula, the result has ``samples``, and ``sides`` with the nearest borders of each parameter.
+
+    properties: one or more names; by default uniqueness, or else the invariants of the model.
     seconds: the time limit; by default 60.
     parameters: values, and a pair for each range. Without ranges, each duration gets one around its value.
 

@@ -1,6 +1,7 @@
-"""``conclave settings MODEL [name=low..high ...]``: the safe durations of a model, as a formula.
+"""``conclave settings MODEL [name=low..high ...]``: the safe durations of a model, as a formula or by samples.
 
-The exit status is 0 only if the whole box is decided, and some setting in it is safe.
+The exit status is 0 only if the whole box is decided, and some setting in it is safe. With samples, the user's own
+setting must be safe.
 """
 
 import argparse
@@ -10,15 +11,15 @@ from conclave.base.deadline import Deadline, GaveUp, time_limit
 from conclave.base.errors import UsageError
 from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration
 from conclave.command.write_reports import announce_report, check_targets, write_file
-from conclave.semantics.results.verdict import Outcome
 
 
 def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
         "settings",
-        help="find the safe timeouts of a model, as a formula",
+        help="find the safe timeouts of a model, as a formula or by bisection",
         description="Find all values of durations, latency and longest_stall for which an invariant holds, within the "
-        "given ranges. Without ranges, each duration gets one around its value.",
+        "given ranges. Without ranges, each duration gets one around its value. If there is no formula, as for "
+        "timestamps, skew, drift or liveness, check the given setting, and bisect each time to its nearest border.",
         epilog="Example: conclave settings bully-timed n=3 crashes=1 answer=10..500 latency=1..100",
     )
 
@@ -28,11 +29,11 @@ def add_to(commands: Subcommands) -> None:
         action="append",
         default=[],
         metavar="NAME",
-        help="an invariant that must hold (may be repeated; default: uniqueness, or else the model's invariants)",
+        help="a property that must hold (may be repeated; default: uniqueness, or else the model's invariants)",
     )
     command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds (default: 60)")
     command.add_argument("--memory", metavar="SIZE", help="memory limit, such as 2G (default: most of the free memory)")
-    command.add_argument("--require-proof", action="store_true", help="fail if the formula has limits (◐)")
+    command.add_argument("--require-proof", action="store_true", help="fail if a proof has limits (◐)")
     command.add_argument("--json", action="store_true", help="print the result as JSON")
     command.add_argument("--report", metavar="FILE.html", help="write a page that draws the safe region")
     command.set_defaults(action=run)
@@ -43,8 +44,9 @@ def run(args: argparse.Namespace) -> int:
     from conclave.checking.settings.answer import DEFAULT_SECONDS, safe_settings, with_grace
     from conclave.checking.settings.question import bind_in_box
     from conclave.checking.settings.ranges import split_assignments
+    from conclave.checking.settings.result import SafeSettings
     from conclave.command.progress import load_kernels, progress_display
-    from conclave.command.show_settings import settings_as_dict, settings_text
+    from conclave.command.show_settings import details_text, settings_as_dict, verdict_text
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
     from conclave.semantics.requests.request import Request
 
@@ -61,17 +63,27 @@ def run(args: argparse.Namespace) -> int:
     with deadline.paused():
         load_kernels(quiet=args.json)
 
+    printed: list[SafeSettings] = []
+
+    def print_verdict(result: SafeSettings) -> None:
+        if not args.json and not printed:
+            display.end()
+            print(verdict_text(result), end="\n\n", flush=True)
+            printed.append(result)
+
     with progress_display(quiet=args.json) as display:
         request = Request(bound, args.model, tuple(args.property), memory, deadline, on_progress=display.watch)
-        result = safe_settings(request, box)
+        result = safe_settings(request, box, print_verdict)
 
     try:
-        print(json.dumps(settings_as_dict(result), indent=2) if args.json else settings_text(result))
+        print_verdict(result)
+        options = [word for name in args.property for word in ("--property", name)]
+        command = result.untried.command("settings", args.model, args.parameters, options) if result.untried else ""
+        print(json.dumps(settings_as_dict(result), indent=2) if args.json else details_text(result, command))
     finally:  # write the file even if the reader of the output has left
         if args.report:
             from conclave.command.reports.settings_page import settings_report
 
             write_file(args.report, settings_report(result, deadline))
     announce_report(args)
-    lacks_proof = args.require_proof and result.bounded_by
-    return EXIT_OK if result.outcome is Outcome.HOLDS and result.cause is None and not lacks_proof else EXIT_FAILED
+    return EXIT_OK if result.succeeds and not (args.require_proof and result.has_limits) else EXIT_FAILED

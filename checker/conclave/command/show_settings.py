@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from conclave.checking.settings.result import Bug, Faces, SafeSettings
+from conclave.checking.settings.sampled import Sample, SampledSettings, Side
 from conclave.command.as_json import cutoffs_as_list
 from conclave.command.show_scope import join_lines
 from conclave.command.show_verdicts import warning_text
@@ -13,20 +14,24 @@ from conclave.language.compatibility.former_names import as_given
 _COMMAND_INDENT = " " * 11
 
 
-def settings_text(result: SafeSettings) -> str:
+def verdict_text(result: SafeSettings) -> str:
+    return "\n\n".join([result.title, join_lines([*_verdict_lines(result), *map(warning_text, result.warnings)])])
+
+
+def details_text(result: SafeSettings, with_faults: str = "") -> str:
+    """``with_faults`` is the command that also tries the faults that the result leaves out."""
     blocks = [labeled(label, *lines) for label, lines in result.details().items()]
     for k, bug in enumerate(result.bugs):  # a command is never wrapped, so that it can be copied
         blocks += [labeled("" if k else "unsafe", f"{bug.text}:"), _COMMAND_INDENT + bug.command]
     blocks += [labeled(label, *lines) for label, lines in result.remarks().items()]
-    verdict = join_lines([*_verdict_lines(result), *map(warning_text, result.warnings)])
-    return "\n\n".join([result.title, verdict, join_lines(blocks)])
+    return join_lines([*blocks, labeled("", with_faults and f"to check that: {with_faults}")])
 
 
 def _verdict_lines(result: SafeSettings) -> Iterator[str]:
     names = ", ".join(result.properties)
     margin = len(names) + 6
     first, *others = result.statement()
-    yield wrap_text(first, f"  {colorize(result.sign_of(result.outcome), result.outcome)} {names}  ", margin + 4)
+    yield wrap_text(first, f"  {colorize(*result.headline)} {names}  ", margin + 4)
     for line in others:
         yield wrap_text(line, " " * margin, margin + 4)
 
@@ -60,6 +65,37 @@ def settings_as_dict(result: SafeSettings) -> dict[str, Any]:
         "cause": None if result.cause is None else result.cause.value,
         "notes": result.notes,
         "warnings": [warning.words for warning in result.warnings],
+        "untried_faults": None if result.untried is None else result.untried.as_dict(),
+        "sampled": _samples_as_dict(result) if isinstance(result, SampledSettings) else None,
+    }
+
+
+def _samples_as_dict(result: SampledSettings) -> dict[str, Any]:
+    return {
+        "why": result.why_no_formula,
+        "samples": [_sample_as_dict(sample) for sample in result.samples],
+        "sides": [_side_as_dict(side) for side in result.sides],
+    }
+
+
+def _sample_as_dict(sample: Sample) -> dict[str, Any]:
+    return {
+        "setting": sample.setting,
+        "verdict": sample.verdict,
+        "bounded_by": cutoffs_as_list(sample.bounded_by),
+        "vacuous": sample.is_vacuous,
+        "reason": sample.reason,
+        "command": sample.command,
+    }
+
+
+def _side_as_dict(side: Side) -> dict[str, Any]:
+    return {
+        "parameter": side.parameter,
+        "direction": side.direction,
+        "border": side.has_border,
+        "finished": side.is_finished,
+        "values": [{"value": one.setting[side.parameter], "verdict": one.verdict} for one in side.shown],
     }
 
 

@@ -212,25 +212,33 @@ def check_faults_function(version: Version) -> None:
 # Safe settings
 
 
-def _check_own_setting(version: Version, own_outcome: Callable[[], str]) -> None:
-    """A refusal has to point to ``conclave run``. A formula is about the model within its bounds."""
+def _check_own_setting(version: Version, own_outcome: Callable[[], tuple[str, bool]]) -> None:
+    """A refusal has to point to ``conclave run``. Unlike a sample, a formula is about the model within its bounds."""
     try:
-        outcome = own_outcome()
+        outcome, is_sampled = own_outcome()
     except (Refusal, conclave.errors.UsageError) as refusal:
         assert "conclave run" in str(refusal)
         return
-    options = ("--property", version.feature.breaks, "--bounded", "--json")
+    options = ("--property", version.feature.breaks, *([] if is_sampled else ["--bounded"]), "--json")
     assert outcome == outcomes_in(json.loads(command("run", *version.words, *options)[1]))[version.feature.breaks]
 
 
 def settings(version: Version) -> None:
     words = ("settings", *version.words, "--property", version.feature.breaks, "--json", "--report", "settings.html")
-    _check_own_setting(version, lambda: json.loads(command(*words)[1])["own"]["verdict"])
+
+    def own_outcome() -> tuple[str, bool]:
+        answer = json.loads(command(*words)[1])
+        return answer["own"]["verdict"], answer["sampled"] is not None
+
+    _check_own_setting(version, own_outcome)
 
 
 def find_settings_function(version: Version) -> None:
-    find = partial(conclave.find_settings, version.model, properties=version.feature.breaks, **version.keywords)
-    _check_own_setting(version, lambda: find().outcome_at().value)
+    def own_outcome() -> tuple[str, bool]:
+        safe = conclave.find_settings(version.model, properties=version.feature.breaks, **version.keywords)
+        return safe.outcome_at().value, hasattr(safe, "samples")
+
+    _check_own_setting(version, own_outcome)
 
 
 # Suites and versions

@@ -8,4 +8,7 @@ Start with ``answer.py``, which goes this way:
    ``standstills.py`` cuts off the settings at which time stops.
 
 ``result.py`` has the answer and its sentences.
+
+If the model cannot be opened, ``sampling.py`` checks single settings (``sample_checks.py``). ``axes.py`` says which
+parameters vary, ``bisection.py`` chooses their values, and ``sampled.py`` has that answer.
 """

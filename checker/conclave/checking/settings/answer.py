@@ -24,10 +24,12 @@ from conclave.base.form_text import number_text
 from conclave.base.numerals import plural
 from conclave.base.open_time import CannotOpen, value_at
 from conclave.base.stack import call_on_large_stack
-from conclave.checking.settings.question import Question, invariants_of, open_question, share_of
+from conclave.checking.faults.untried import faults_to_add, untried_in
+from conclave.checking.settings.question import Question, Unopened, invariants_of, open_question, share_of
 from conclave.checking.settings.ranges import Box
 from conclave.checking.settings.replaying import Replay, ReplayingOracle
 from conclave.checking.settings.result import Bug, Clause, FailoverFormula, SafeSettings, conjuncts, shares_text
+from conclave.checking.settings.sampling import OwnCallback, Sampling
 from conclave.checking.settings.scope import assumed_in_box, covered_runs, cutoffs_in_box
 from conclave.checking.settings.spot_checks import SpotChecks
 from conclave.checking.settings.standstills import faces_against_standstills, may_stop_anywhere, standstill_in_tiles
@@ -70,26 +72,33 @@ _REASONS = {
 }
 
 
-def safe_settings(request: Request, box: Box) -> SafeSettings:
-    """Decide the invariants of a request for all settings in a box, or without one, around the model's own."""
+def safe_settings(request: Request, box: Box, on_own: OwnCallback | None = None) -> SafeSettings:
+    """Decide the invariants of a request for all settings in a box, or without one, around the model's own.
+
+    If there is no formula, check samples. ``on_own`` then receives the verdict on the model's own setting at once.
+    """
 
     def find() -> SafeSettings:
         deadline = with_grace(request.deadline)
         try:
             with _ending_at(deadline):
                 question = open_question(request, box)
-            with request.deadline.paused(), deadline.paused():
-                settings_kernels()  # only the first use compiles them
-            with _ending_at(deadline):
-                answer = _Answer(question)
+            answer = Sampling(question, on_own) if isinstance(question, Unopened) else _prepared(question, deadline)
         except ENDINGS as problem:
-            return _unopened(request, box, deadline.cause_of(problem), problem)
+            return _unanswered(request, box, deadline.cause_of(problem), problem)
         return answer.find()
 
     return call_on_large_stack(find)
 
 
-def _unopened(request: Request, box: Box, cause: Cause, problem: BaseException) -> SafeSettings:
+def _prepared(question: Question, deadline: Deadline) -> "_Answer":
+    with question.request.deadline.paused(), deadline.paused():
+        settings_kernels()  # only the first use compiles them
+    with _ending_at(deadline):
+        return _Answer(question)
+
+
+def _unanswered(request: Request, box: Box, cause: Cause, problem: BaseException) -> SafeSettings:
     """Return the result of work that has ended before the first search."""
     properties = tuple(request.properties)
     with suppress(CannotOpen):
@@ -292,6 +301,7 @@ class _Answer:
             assumptions=tuple(dict.fromkeys(assumed_in_box(parametric, proved))),
             notes=(*self._result.notes, *vacuous),
             warnings=proved.warnings,
+            untried=untried_in(proved),
         )
 
     def _add_failover(self, settings: Condition, checks: SpotChecks) -> None:
@@ -305,7 +315,9 @@ class _Answer:
         if formula is not None and (confirmed := checks.confirm_failover(formula, settings, typical)):
             self._result = replace(result, failover=FailoverFormula(confirmed.text(self._names), confirmed.is_exact))
         elif result.clauses is not None:
-            command = self._question.command_at(typical, "recovery")
+            commands = self._question.commands
+            commands = replace(commands, fixed={**commands.fixed, **faults_to_add(self._question.request.model)})
+            command = commands.at(parametric.parameters_at(typical), ["recovery"])
             note = f"no formula for the time without a leader was found; for one setting: {command}"
             self._result = replace(result, notes=(*result.notes, note))
 

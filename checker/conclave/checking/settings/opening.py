@@ -59,11 +59,8 @@ def open_around(request: Request) -> tuple[ParametricAutomaton, dict[str, Cannot
             return opened, refusals
         ranges = {name: ends for name, ends in ranges.items() if name not in opened.unused}
 
-    if refusals:
-        reasons = "".join(f"\n    {reason}" for reason in dict.fromkeys(map(str, refusals.values())))
-        raise CannotOpen([*refusals], f"no parameter can have a range:{reasons}")
-    remedy = "declare one, as in wait = Param(300), and write after=wait, or give a range, as in latency=0..50"
-    raise CannotOpen((), f"no duration depends on a parameter above 0: {remedy}")
+    reasons = "; ".join(dict.fromkeys(map(str, refusals.values())))
+    raise CannotOpen([*refusals], reasons or "no duration depends on a parameter above 0")
 
 
 def with_room(opened: ParametricAutomaton, trace: Trace) -> ParametricAutomaton:

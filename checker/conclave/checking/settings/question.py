@@ -1,6 +1,10 @@
-"""Turns a request and its ranges into a parametric automaton, or refuses them with the command for a grid."""
+"""Turns a request and its ranges into a parametric automaton, or else into the axes of samples, or refuses them.
 
-from collections.abc import Mapping
+A formula comes first. Whatever prevents one raises ``CannotOpen``, whose text becomes the reason for samples. Only a
+question that has no time to vary is refused, with the command for a grid.
+"""
+
+from collections.abc import Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from fractions import Fraction
@@ -10,7 +14,10 @@ from typing import Any
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import as_fraction, exact
-from conclave.base.open_time import CannotOpen, TooWide
+from conclave.base.open_time import CannotOpen
+from conclave.checking.faults.untried import faults_to_add
+from conclave.checking.loading.find_model import shipped_models
+from conclave.checking.settings.axes import Axis, axes_of, can_be_sampled, has_time
 from conclave.checking.settings.opening import open_around, open_model
 from conclave.checking.settings.ranges import Box, Commands
 from conclave.engines.settings.confirmation import existing_point
@@ -18,13 +25,16 @@ from conclave.engines.settings.notation import lattice_texts
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.engines.settings.polytope import Setting, point_of, setting_of
 from conclave.engines.settings.samples import round_setting
+from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.model import Model
-from conclave.language.parameter_text import instantiate, parse_parameters, shown_parameters
+from conclave.language.parameter_text import format_title, instantiate, parse_parameters, shown_parameters
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import Scope
+from conclave.language.timeouts.open_ranges import check_ends
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION, has_durations
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.outage import TIME_LIMIT
+from conclave.semantics.traces.trace_text import join_with_and
 
 _MAX_DECIMALS = 5
 _REFINEMENTS = (1, 10, 120, 2520)
@@ -49,6 +59,16 @@ class Question:
 
     def command_at(self, setting: Setting, *properties: str) -> str:
         return self.commands.at(self.parametric.parameters_at(setting), properties or self.request.properties)
+
+
+@dataclass(frozen=True)
+class Unopened:
+    """A question that has no formula, for the reason ``why``. The model of ``request`` has the user's own setting."""
+
+    request: Request
+    axes: list[Axis]
+    moved: tuple[str, ...]
+    why: str
 
 
 def share_of(deadline: Deadline, share: float) -> Deadline:
@@ -84,9 +104,11 @@ def _nearest_value(model: type[Model], name: str, low: Fraction, high: Fraction)
     return high if has_no_limit else min(max(value, low), high)
 
 
-def open_question(request: Request, box: Box) -> Question:
-    """Open the parameters of the box, or without one, all that can be. Raise ``UsageError`` if that fails."""
+def open_question(request: Request, box: Box) -> Question | Unopened:
+    """Open the parameters of the box, or without one, all that can be. Raise ``UsageError`` if no samples do either."""
     model = request.model
+    _require_times(request, box)
+    check_ends(model, box)
     refusals: Mapping[str, CannotOpen] = {}
     try:
         request = request.for_properties(invariants_of(request))
@@ -95,7 +117,7 @@ def open_question(request: Request, box: Box) -> Question:
         else:
             parametric, refusals = open_around(request)
     except CannotOpen as refusal:
-        raise UsageError(f"{refusal}\n    {_remedy(request, box, refusal)}") from None
+        return _unopened(request, box, refusal)
 
     names = parametric.names
     own = tuple(as_fraction(model.parameters[name]) for name in names)
@@ -104,10 +126,63 @@ def open_question(request: Request, box: Box) -> Question:
     own = _nearest_valid(parametric, steps, own)
     moved = tuple(name for name, value, default in zip(names, own, wanted, strict=True) if value != default)
 
-    fixed = {name: text for name, text in shown_parameters(model).items() if name not in names}
+    fixed = fixed_parameters(model, names)
     notes = [f"{name} keeps its value: {refusal}" for name, refusal in refusals.items()]
     notes += [f"{name} has no effect in this configuration" for name in parametric.unused]
     return Question(request, parametric, Commands(request.name, fixed), own, moved, steps, tuple(notes))
+
+
+def fixed_parameters(model: Model, varying: Collection[str]) -> dict[str, str]:
+    """Return what a command must give besides the parameters that vary. A default may overrule a model's ``where``."""
+    supplied = parse_parameters(type(model), ())
+    overruled = {name: model.declared_parameters[name].show(model.parameters[name]) for name in supplied}
+    overruled = {
+        name: text for name, text in overruled.items() if text != model.declared_parameters[name].show(supplied[name])
+    }
+    return {name: text for name, text in (shown_parameters(model) | overruled).items() if name not in varying}
+
+
+def _require_times(request: Request, box: Box) -> None:
+    """Raise ``UsageError`` unless the model has time, and each range may be one of times or rates."""
+    model = request.model
+    if not has_time(model):
+        problem = f"{type(model).__name__} has no time, so no setting of a timeout makes it safe or unsafe"
+        if (timed := f"{request.name}-timed") in shipped_models():
+            faults = faults_to_add(instantiate(shipped_models()[timed], {}))
+            remedy = f"ask the model that has durations: conclave settings {format_title(timed, faults)}"
+        elif request.name in shipped_models():
+            remedy = "conclave list shows the models that have durations"
+        else:
+            remedy = "give a timeout a duration, as in wait = Param(300) and @timeout(after=wait)"
+        raise UsageError(f"{problem}\n    {remedy}\n    to check it without time: {_grid(request, box)}")
+    if counts := [name for name in box if not can_be_sampled(model, name)]:
+        remedy = f"give {'it' if len(counts) == 1 else 'each'} one value, or check a grid: {_grid(request, box)}"
+        raise UsageError(f"only times and rates can have a range here, unlike {join_with_and(counts)}\n    {remedy}")
+
+
+def _unopened(request: Request, box: Box, refusal: CannotOpen) -> Unopened:
+    model = request.model
+    selection = request.selection
+    if request.properties:
+        for name, reason in selection.left_out.items():
+            grid = _grid(request.for_properties(()), box)
+            raise UsageError(f"{name} is not checked: {reason}\n    change that, or ask about another property: {grid}")
+    names = [prop.name for prop in selection.properties] or sorted(selection.names)
+    axes = axes_of(model, box, names)
+    if not axes:
+        problem = f"no parameter of {type(model).__name__} is known to be a time"
+        remedy = "declare one, as in wait = Param(300), and write after=wait, or give a range, as in latency=0..50"
+        raise UsageError(f"{problem}: {remedy}\n    to check its one setting: {_grid(request, box)}")
+    moved = tuple(axis.name for axis in axes if box and axis.own != _default(type(model), axis.name))
+    return Unopened(request.for_properties(tuple(names)), axes, moved, _why_unopened(model, refusal))
+
+
+def _why_unopened(model: Model, refusal: CannotOpen) -> str:
+    """Durations are compiled first. But no change of a duration helps if a step reads its parameter, too."""
+    in_steps = reachable_names(type(model), type(model).rule_names)
+    if read := [name for name in refusal.names if name in in_steps]:
+        return f"a step reads {join_with_and(read)}, but a formula needs parameters that only after= reads"
+    return str(refusal)
 
 
 def _precisions(parametric: ParametricAutomaton, own: Setting) -> list[list[Fraction]]:
@@ -140,24 +215,22 @@ def invariants_of(request: Request) -> tuple[str, ...]:
         if "uniqueness" in invariants or ("uniqueness" in selection.left_out and not request.model.invariant_names):
             return ("uniqueness",)
         if not invariants:
-            raise CannotOpen((), f"{type(request.model).__name__} has no @invariant, and only these get a formula")
+            raise CannotOpen((), f"{type(request.model).__name__} has no @invariant")
         return invariants
 
     for name, reason in selection.left_out.items():
         raise CannotOpen((), f"{name} is not checked: {reason}")
     for prop in selection.properties:
         if prop.name not in invariants:
-            raise CannotOpen((), f"{prop.name} gets no formula: only uniqueness and other invariants of states do")
+            raise CannotOpen((), f"{prop.name} is no invariant of states")
     return invariants or tuple(selection.names)
 
 
-def _remedy(request: Request, box: Box, refusal: CannotOpen) -> str:
-    grid = Commands(request.name, shown_parameters(request.model)).grid(box, request.properties)
-    if not box:
-        return f"for a grid, add ranges such as name=100..400:50 to: {grid}"
-    if refusal.names and box.keys() - refusal.names and not isinstance(refusal, TooWide):
-        return f"give {' or '.join(refusal.names)} one value, or check a grid: {grid}"
-    return f"check a grid instead: {grid}"
+def _grid(request: Request, box: Box) -> str:
+    with suppress(CannotOpen):
+        request = request.for_properties(invariants_of(request))
+    fixed = fixed_parameters(request.model, box) | faults_to_add(request.model)
+    return Commands(request.name, fixed).grid(box, request.properties)
 
 
 def _coarsest_step(values: list[Fraction]) -> Fraction:

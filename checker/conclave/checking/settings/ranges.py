@@ -10,8 +10,9 @@ from conclave.base.errors import UsageError
 from conclave.base.exact import exact, exact_text
 from conclave.language.model import Model
 from conclave.language.parameter_text import parameters_from_keywords, parse_parameters
-from conclave.language.params import exact_number
+from conclave.language.params import Parameter, exact_number
 from conclave.language.time_values import explaining_units, range_in_model_unit, written_time
+from conclave.language.timeouts.rates import RATE_UNITS
 
 Box = dict[str, tuple[Fraction, Fraction]]
 """The lowest and the highest value of each open parameter."""
@@ -59,13 +60,16 @@ def _is_number(model: type[Model], name: str) -> bool:
 def _parse_range(model: type[Model], name: str, text: str) -> tuple[Fraction, Fraction]:
     assignment = f"{name}={text}"
     parameter = model.declared_parameters[name]
-    if parameter.is_rate:
-        raise UsageError(f"{name} is no duration: give it one value, or check a grid with conclave run")
     if ":" in text:
-        raise UsageError(f"{assignment} has a step, but all values are checked: write {assignment.partition(':')[0]}")
+        raise UsageError(
+            f"{assignment} has a step, but this command chooses the values: write {assignment.partition(':')[0]}"
+        )
 
     first, _, last = text.partition("..")
-    low, high = map(exact_number, range_in_model_unit(model, name, [first, last]))
+    if parameter.is_rate:
+        low, high = _rates(parameter, first, last)
+    else:
+        low, high = map(exact_number, range_in_model_unit(model, name, [first, last]))
     if low is None or high is None or "..." in text:
         raise UsageError(f"{assignment} is no range: give two numbers, as in {name}=100..400")
     if low > high:
@@ -80,6 +84,12 @@ def _parse_range(model: type[Model], name: str, text: str) -> tuple[Fraction, Fr
         with explaining_units(model, {name: end}):
             parameter.accept(exact(end))
     return low, high
+
+
+def _rates(parameter: Parameter, *ends: str) -> list[Fraction | None]:
+    """As in a grid, the unit of one end applies to both."""
+    unit = next((unit for unit in RATE_UNITS for end in ends if end.endswith(unit)), "")
+    return [parameter.parse(end if exact_number(end) is None else end + unit) for end in ends]
 
 
 def box_text(box: Mapping[str, tuple[Any, Any]]) -> str:

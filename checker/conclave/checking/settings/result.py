@@ -13,6 +13,7 @@ from typing import NoReturn
 from conclave.base.deadline import Cause
 from conclave.base.errors import UsageError
 from conclave.base.exact import as_fraction
+from conclave.checking.faults.untried import UntriedFaults
 from conclave.checking.settings.ranges import box_text, setting_text
 from conclave.engines.settings.lattice import DENSE, Lattice
 from conclave.engines.settings.polytope import Face, Polytope, point_of, satisfies
@@ -82,6 +83,7 @@ class SafeSettings:
     room: the safe values of each parameter near its own one, if the others keep theirs.
     shares: the estimated part of the box with each outcome.
     reason, cause: why the answer is not exact.
+    untried: the faults that the proofs leave out.
     """
 
     model: str
@@ -106,6 +108,7 @@ class SafeSettings:
     notes: tuple[str, ...] = ()
     warnings: tuple[ModelWarning, ...] = ()
     lattice: Lattice = DENSE
+    untried: UntriedFaults | None = None
 
     @property
     def title(self) -> str:
@@ -124,6 +127,20 @@ class SafeSettings:
     def formula(self) -> str | None:
         """The condition under which the properties are proved: "true" for the whole box, and None for no setting."""
         return None if self.clauses is None else " and ".join(self._clause_texts) or "true"
+
+    @property
+    def succeeds(self) -> bool:
+        """Whether the command exits with 0: the whole box is decided, and some setting in it is safe."""
+        return self.outcome is Outcome.HOLDS and self.cause is None
+
+    @property
+    def has_limits(self) -> bool:
+        return bool(self.bounded_by)
+
+    @property
+    def headline(self) -> tuple[str, Outcome]:
+        """The sign before the names of the properties, and the outcome that it stands for."""
+        return self.sign_of(self.outcome), self.outcome
 
     def outcome_at(self, **values: float) -> Outcome:
         """Return what is known about a setting. An omitted parameter has its value in ``own``."""
@@ -165,7 +182,13 @@ class SafeSettings:
 
     def remarks(self) -> dict[str, list[str]]:
         """Return the lines about the scope, by their label."""
-        return {"covered": [self.scope], "assumed": ["; ".join(self.assumptions)], "note": [*self.notes]}
+        untried = [] if self.untried is None else [self.untried.text]
+        return {
+            "covered": [self.scope],
+            "assumed": ["; ".join(self.assumptions)],
+            "note": [*self.notes],
+            "next": untried,
+        }
 
     @property
     def _clause_texts(self) -> list[str]:

@@ -1,6 +1,7 @@
 """The HTML report of ``conclave settings``: the formula, pictures of the safe region, and a run beyond each border.
 
 A picture shows two parameters. Any others keep the model's own values, so it is a slice through the marked setting.
+Samples are marks on a line for each parameter. Nothing is drawn between them, since nothing is known there.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -12,6 +13,7 @@ from conclave.base.deadline import Cause, Deadline
 from conclave.base.exact import as_fraction, exact
 from conclave.checking.settings.ranges import setting_text
 from conclave.checking.settings.result import Bug, Faces, SafeSettings
+from conclave.checking.settings.sampled import SampledSettings
 from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.command.reports.evidence import UNKNOWN_ID, evidence_body, evidence_page, lazy_sections, outcome_badge
 from conclave.command.reports.markup import Markup, element, join, resource
@@ -45,15 +47,14 @@ def settings_report(result: SafeSettings, deadline: Deadline | None = None) -> s
     ]
     blocks: dict[str, Sequence[str]] = {**result.details(), "unsafe": links, **result.remarks()}
     rows = (_row(label, lines) for label, lines in blocks.items() if any(lines))
-    names = element("strong", f"{result.sign_of(result.outcome)} {', '.join(result.properties)} ")
+    names = element("strong", f"{result.headline[0]} {', '.join(result.properties)} ")
     body = element(
         "main",
         element("h1", f"Safe settings of {result.title}"),
         element("p", names, first, class_="reason"),
         *(paragraph(line, "reason continued") for line in others),
         warning_boxes(result.warnings),
-        _legend(result),
-        element("div", *(_Picture(result, axes).figure() for axes in _pictured_axes(result)), class_="regions"),
+        _sample_pictures(result) if isinstance(result, SampledSettings) else _region_pictures(result),
         element("table", element("tbody", *rows), class_="facts"),
         lazy_sections({bug_id: _evidence(bug, deadline) for bug_id, bug in bugs.items()}, next(iter(bugs), "")),
     )
@@ -62,6 +63,23 @@ def settings_report(result: SafeSettings, deadline: Deadline | None = None) -> s
 
 def _row(label: str, lines: Iterable[str]) -> Markup:
     return element("tr", element("th", label, scope="row"), element("td", *(element("div", line) for line in lines)))
+
+
+def _region_pictures(result: SafeSettings) -> Markup:
+    figures = (_Picture(result, axes).figure() for axes in _pictured_axes(result))
+    return join([_legend(result), element("div", *figures, class_="regions")])
+
+
+def _sample_pictures(result: SampledSettings) -> Markup:
+    figures = (_SampleLine(result, axis).figure() for axis in range(len(result.box)))
+    rows = (
+        _row(f"{one.sign} {one.label}", [one.words, one.reason, element("code", one.command)]) for one in result.samples
+    )
+    table = element(
+        "details", element("summary", "All samples"), element("table", element("tbody", *rows), class_="facts")
+    )
+    own = element("span", element("b", "● ", class_="own-dot"), "your own setting; each line is a sample")
+    return join([element("div", own, class_="chips"), element("div", *figures, class_="regions"), table])
 
 
 def _legend(result: SafeSettings) -> Markup:
@@ -93,6 +111,8 @@ def _pictured_axes(result: SafeSettings) -> list[tuple[int, ...]]:
 class _Picture:
     """Draws the plane of two parameters, or a bar for a single one."""
 
+    _subject = "the safe values"
+
     def __init__(self, result: SafeSettings, axes: Sequence[int]) -> None:
         self._result = result
         self._axes = axes
@@ -112,7 +132,7 @@ class _Picture:
             viewBox=f"0 0 {_LEFT + _WIDTH + 24} {_TOP + self._height + 44}",
             class_="region",
             role="img",
-            aria_label=f"the safe values of {' and '.join(self._names)}",
+            aria_label=f"{self._subject} of {' and '.join(self._names)}",
         )
         others = {name: value for name, value in own.items() if name not in self._names}
         caption = element("figcaption", f"with {setting_text(others)}", class_="muted") if others else ""
@@ -172,6 +192,28 @@ class _Picture:
     def _y(self, value: float | Fraction) -> float:
         low, high = map(float, self._result.box[self._names[1]])
         return _TOP + self._height * (high - float(value)) / (high - low)
+
+
+class _SampleLine(_Picture):
+    """Draws the samples of one parameter on a bar. The sign of each border stands on its own side of it."""
+
+    _subject = "the samples"
+
+    def __init__(self, result: SampledSettings, axis: int) -> None:
+        super().__init__(result, [axis])
+        self._sides = [side for side in result.sides if side.parameter == self._names[0]]
+
+    def _regions(self) -> Iterator[Markup]:
+        for side in self._sides:
+            for sample in side.samples[1:]:
+                x = self._x(sample.setting[side.parameter])
+                style = f"sample {sample.verdict.replace(' ', '-')}"
+                title = element("title", f"{sample.label}: {sample.words}")
+                yield element("rect", title, x=x - 1.5, y=_TOP, width=3, height=self._height, class_=style)
+            if side.has_border:
+                last = side.samples[-1]
+                x = self._x(last.setting[side.parameter]) + (14 if side.is_upward else -14)
+                yield element("text", last.sign, x=x, y=_TOP + self._height / 2, class_="sign")
 
 
 def _layer(shapes: Iterable[Polygon], style: str) -> Markup:

@@ -23,23 +23,29 @@ _MEANING_OF_ZERO = {LONGEST_STALL: "stands for the sum of all timeouts", START_W
 
 
 def check_ranges(model: Any, ranges: Ranges) -> None:
-    """Raise ``UsageError`` for an invalid range, and ``CannotOpen`` for one that only a grid can cover."""
+    """Raise ``UsageError`` for an invalid range, and ``CannotOpen`` for one that only samples can cover."""
     if not timing_of(model).has_durations:
-        raise CannotOpen((), f"{type(model).__name__} has no timeout with after=, and only such durations can be open")
+        raise CannotOpen((), f"{type(model).__name__} has no timeout with after=")
     if drift_rate_of(model) or (_has_drift(model) and model.parameters["drift"]):
-        raise CannotOpen((), "durations cannot be open if clocks drift")
+        raise CannotOpen((), "clocks drift")
 
-    for name, (low, high) in ranges.items():
-        for end in (low, high):
-            parameter_values(type(model), {name: end.numerator if end.denominator == 1 else end})
+    check_ends(model, ranges)
+    for name in ranges:
         declared = model.declared_parameters[name]
         if isinstance(declared, PerNodeParameter):
             raise CannotOpen([name], f"{name} has a value for each node", declared.position)
         if not may_be_duration(model, declared):
-            raise CannotOpen([name], f"{name} is no duration that can be open")
+            raise CannotOpen([name], f"{name} is no duration")
+
+
+def check_ends(model: Any, ranges: Ranges) -> None:
+    """Raise ``UsageError`` for an invalid range."""
+    for name, (low, high) in ranges.items():
+        for end in (low, high):
+            parameter_values(type(model), {name: end.numerator if end.denominator == 1 else end})
         if low < 0:
             raise UsageError(f"the range of {name} has negative values: begin it at 0 or above")
-        if low == 0 and isinstance(declared, TimeParameter) and name in _MEANING_OF_ZERO:
+        if low == 0 and isinstance(model.declared_parameters[name], TimeParameter) and name in _MEANING_OF_ZERO:
             raise UsageError(f"{name}=0 {_MEANING_OF_ZERO[name]}: begin its range above 0")
 
 

@@ -1,0 +1,141 @@
+"""Checks single settings as ``conclave run`` does, without its advice and explanations, in a worker on each core.
+
+A worker takes one setting after another, so it imports and starts the engines only once.
+"""
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from fractions import Fraction
+from functools import partial
+
+from conclave.base.channel import Channel
+from conclave.base.cores import usable_cores
+from conclave.base.deadline import Cause, Deadline, GaveUp, without_deadlines
+from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.text import Context, render
+from conclave.base.worker import Worker, wait_for_message
+from conclave.checking.asking.serialization import to_bytes
+from conclave.checking.hints.idle_parameters import with_idle_parameters
+from conclave.checking.run_engine import run_engine
+from conclave.checking.settings.scope import covered_runs
+from conclave.language.diagnostics.warnings import ModelWarning
+from conclave.language.model import Model
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.covering import shared_cutoffs
+from conclave.semantics.results.cutoffs import Cutoff
+from conclave.semantics.results.engine_names import AUTO
+from conclave.semantics.results.verdict import Outcome, Run
+
+Setting = tuple[Fraction, ...]
+
+_MIN_WORKER_BYTES = 512 << 20
+
+
+@dataclass(frozen=True)
+class Finding:
+    """The result at one setting, as plain data.
+
+    reason: why it is unknown or vacuous.
+    failure: the serialized verdict of a violation or a model error.
+    refusal: why Conclave cannot check this setting.
+    """
+
+    outcome: Outcome
+    reason: str = ""
+    cause: Cause | None = None
+    bounded_by: tuple[Cutoff, ...] = ()
+    is_vacuous: bool = False
+    failure: bytes = b""
+    failover: str = ""
+    scope: str = ""
+    assumptions: tuple[str, ...] = ()
+    warnings: tuple[ModelWarning, ...] = ()
+    refusal: UsageError | ModelMistake | None = None
+    seconds: float = 0.0
+
+
+class SampleChecks:
+    """The workers, which exist during a ``with`` block. ``model_at`` binds the model of the request to a setting."""
+
+    def __init__(self, request: Request, model_at: Callable[[Setting], Model]) -> None:
+        self.capacity = max(1, min(usable_cores(), request.memory // _MIN_WORKER_BYTES))
+        self.findings: dict[Setting, Finding] = {}
+        share = request.with_resources(memory=request.memory // self.capacity, threads=1, has_company=True)
+        self._request = share.with_policy(may_use_hulls=True).silent()
+        self._model_at = model_at
+        self._idle: list[Worker] = []
+        self._busy: dict[Setting, tuple[Worker, Deadline]] = {}
+
+    def __enter__(self) -> "SampleChecks":
+        return self
+
+    def __exit__(self, *problem: object) -> None:
+        for worker in (*self._idle, *(worker for worker, _ in self._busy.values())):
+            worker.stop()
+
+    @property
+    def running(self) -> list[Setting]:
+        return [*self._busy]
+
+    def start(self, settings: Sequence[Setting]) -> None:
+        """Start the first of the settings, as far as there are free cores."""
+        for setting in settings:
+            if setting not in self._busy and len(self._busy) < self.capacity:
+                worker = self._idle.pop() if self._idle else Worker("the check of a setting", self._serve)
+                self._busy[setting] = worker, Deadline()
+                worker.send(setting)
+
+    def wait(self, patience: float | None) -> None:
+        """Wait until a check has ended, or has taken longer than ``patience``, or it is time to poll the deadlines."""
+        wait_for_message(worker for worker, _ in self._busy.values())
+        for setting, (worker, clock) in [*self._busy.items()]:
+            finding = next(self._messages(worker), None)
+            if finding is None and patience is not None and clock.elapsed > patience:
+                worker.stop()
+                reason = f"out of time after {clock.elapsed:.0f} s; give more --seconds, or a narrower range"
+                finding = Finding(Outcome.UNKNOWN, reason, Cause.TIME)
+            if finding is not None:
+                self.findings[setting] = replace(finding, seconds=clock.elapsed)
+                del self._busy[setting]
+                self._idle += [] if worker.is_finished else [worker]
+
+    def _messages(self, worker: Worker) -> Iterator[Finding]:
+        try:
+            yield from worker.messages()
+        except GaveUp as loss:
+            yield Finding(Outcome.UNKNOWN, str(loss), loss.cause)
+        except (UsageError, ModelMistake) as refusal:
+            yield Finding(Outcome.UNKNOWN, " ".join(str(refusal).split()), Cause.UNSUPPORTED, refusal=refusal)
+
+    def _serve(self, channel: Channel) -> None:
+        with without_deadlines():
+            while True:
+                request = self._request.about(self._model_at(channel.receive())).until(Deadline())
+                channel.send(_finding_of(with_idle_parameters(run_engine(request, AUTO))))
+
+
+def _finding_of(result: Run) -> Finding:
+    finding = partial(Finding, warnings=result.warnings)
+    verdicts = {verdict.outcome: verdict for verdict in reversed(result.verdicts)}
+    if (failure := verdicts.get(Outcome.VIOLATED, verdicts.get(Outcome.MODEL_ERROR))) is not None:
+        return finding(failure.outcome, failure=to_bytes(failure))
+    if (unknown := verdicts.get(Outcome.UNKNOWN)) is not None:
+        return finding(Outcome.UNKNOWN, _plain(unknown.reason), unknown.cause)
+    for name in result.unchecked:
+        return finding(Outcome.UNKNOWN, f"{name} is not checked: {result.left_out[name]}", Cause.UNSUPPORTED)
+
+    vacuous = [_plain(f"{one.property}: {one.vacuous}") for one in result.verdicts if one.vacuous]
+    phrases = (assumption.phrase for verdict in result.verdicts for assumption in verdict.assumptions)
+    return finding(
+        Outcome.HOLDS,
+        "; ".join(vacuous),
+        bounded_by=shared_cutoffs(result.verdicts),
+        is_vacuous=bool(vacuous),
+        failover=_plain(result.failover.text) if result.failover else "",
+        scope=covered_runs(result),
+        assumptions=tuple(dict.fromkeys(_plain(phrase) for phrase in phrases if phrase)),
+    )
+
+
+def _plain(text: str) -> str:
+    return str(render(text, Context.TERMINAL))

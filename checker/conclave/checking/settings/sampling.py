@@ -1,0 +1,246 @@
+"""Answers a question that has no formula: checks the user's own setting, and bisects each parameter from there.
+
+Each parameter has a bisection down and one up, and they share the cores. A bisection has no state: it is replayed from
+the findings so far. So the result can be read off at any moment, and does not depend on which check has ended first.
+"""
+
+from collections.abc import Callable, Iterator, Sequence
+from fractions import Fraction
+from functools import cache, partial
+
+from conclave.base.deadline import ENDINGS, Cause, check_deadlines, interruptible
+from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.exact import exact
+from conclave.base.numerals import plural
+from conclave.checking.asking.serialization import from_bytes
+from conclave.checking.faults.untried import UntriedFaults, untried_faults
+from conclave.checking.settings.bisection import Bisection, Mark
+from conclave.checking.settings.question import Unopened, fixed_parameters
+from conclave.checking.settings.ranges import Commands
+from conclave.checking.settings.result import Bug, Faces
+from conclave.checking.settings.sample_checks import Finding, SampleChecks, Setting
+from conclave.checking.settings.sampled import Sample, SampledBug, SampledSettings, Side, value_text
+from conclave.engines.settings.polytope import Face, Polytope
+from conclave.language.diagnostics.warnings import warnings_of
+from conclave.language.model import Model
+from conclave.language.parameter_text import instantiate
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.results.verdict import Outcome
+
+OwnCallback = Callable[[SampledSettings], None]
+
+_SHARE_OF_A_SAMPLE = 1 / 4
+_TIMES_THE_OWN = 3
+"""A sample may take that part of the time, or this many times as long as the user's own setting."""
+_LACKS = (Cause.TIME, Cause.MEMORY, Cause.DISK)
+_ENDINGS = {Cause.TIME: "out of time; give more --seconds, or fewer ranges", Cause.INTERRUPT: "interrupted"}
+
+
+class Sampling:
+    """``on_own`` receives the result so far, as soon as the user's own setting has its verdict."""
+
+    def __init__(self, question: Unopened, on_own: OwnCallback | None) -> None:
+        self._on_own = on_own
+        self._question = question
+        self._request = question.request
+        self._axes = question.axes
+        self._names = [axis.name for axis in self._axes]
+        self._own = tuple(axis.own for axis in self._axes)
+        self._fixed = fixed_parameters(self._request.model, self._names)
+        self._checks = SampleChecks(self._request, self._model_at)
+        self._rejection_at = cache(self._rejection)
+        self._bisections = [
+            (k, self._bisection(k, end))
+            for k, axis in enumerate(self._axes)
+            for end in (axis.low, axis.high)
+            if end != axis.own
+        ]
+
+    def find(self) -> SampledSettings:
+        deadline = self._request.deadline
+        try:
+            with self._checks, interruptible(deadline):
+                self._check_until(lambda: self._own in self._checks.findings)
+                if refusal := self._checks.findings[self._own].refusal:
+                    raise refusal
+                if self._on_own is not None:
+                    self._on_own(self._result([]))
+                self._check_until(lambda: not self._wanted())
+        except ENDINGS as problem:
+            cause = deadline.cause_of(problem)
+            return self._result(self._bisections, cause, _ENDINGS.get(cause, str(problem)))
+        return self._result(self._bisections)
+
+    # Choosing the samples
+
+    def _check_until(self, is_done: Callable[[], bool]) -> None:
+        checks = self._checks
+        while not is_done():
+            check_deadlines()
+            checks.start(self._wanted())
+            if len(checks.running) < checks.capacity:
+                checks.start([*self._likely_next()])
+            known = len(checks.findings)
+            while len(checks.findings) == known:
+                self._report_progress()
+                checks.wait(self._patience())
+                check_deadlines()
+
+    def _wanted(self) -> list[Setting]:
+        walks = ((k, bisection.walk(partial(self._mark, k))) for k, bisection in self._bisections)
+        settings = [self._own, *(self._setting(k, walk.wanted) for k, walk in walks if walk.wanted is not None)]
+        return [setting for setting in settings if setting not in self._checks.findings]
+
+    def _likely_next(self) -> Iterator[Setting]:
+        """Yield what is wanted if the running checks agree with the own setting. Else it lies beyond the border."""
+
+        def mark(k: int, steps: int) -> Mark | None:
+            return Mark.SAME if self._setting(k, steps) in self._checks.running else self._mark(k, steps)
+
+        for k, bisection in self._bisections:
+            steps = bisection.walk(partial(mark, k)).wanted
+            if steps is not None and self._setting(k, steps) not in self._checks.findings:
+                yield self._setting(k, steps)
+
+    def _bisection(self, k: int, end: Fraction) -> Bisection:
+        axis = self._axes[k]
+
+        def accepts(steps: int) -> bool:
+            return not self._rejection_at(self._setting(k, steps))
+
+        return Bisection(int(axis.own / axis.step), int(end / axis.step), axis.guesses, accepts)
+
+    def _setting(self, k: int, steps: int) -> Setting:
+        return (*self._own[:k], steps * self._axes[k].step, *self._own[k + 1 :])
+
+    def _mark(self, k: int, steps: int) -> Mark | None:
+        own, found = map(self._checks.findings.get, (self._own, self._setting(k, steps)))
+        if own is None or found is None:
+            return None
+        if found.cause in _LACKS:
+            return Mark.TOO_LARGE
+        if found.outcome is own.outcome:
+            return Mark.SAME
+        return Mark.UNDECIDED if found.outcome is Outcome.UNKNOWN else Mark.OTHER
+
+    def _patience(self) -> float | None:
+        own = self._checks.findings.get(self._own)
+        seconds = self._request.deadline.seconds
+        if own is None or seconds is None:
+            return None
+        return max(seconds * _SHARE_OF_A_SAMPLE, own.seconds * _TIMES_THE_OWN)
+
+    def _model_at(self, setting: Setting) -> Model:
+        model = self._request.model
+        if setting == self._own:
+            return model
+        values = {name: model.parameters[name] for name in model.__given__}
+        for axis, value in zip(self._axes, setting, strict=True):
+            if value != axis.own:
+                values[axis.name] = exact(value)
+        return instantiate(type(model), values)
+
+    def _rejection(self, setting: Setting) -> str:
+        try:
+            self._model_at(setting)
+        except UsageError as refusal:
+            return " ".join(str(refusal).split())
+        except ModelMistake as mistake:
+            return mistake.problem
+        return ""
+
+    def _report_progress(self) -> None:
+        running = " and ".join(map(self._label, self._checks.running))
+        activity = f"{plural(len(self._checks.findings), 'sample')}, checking {running}"
+        self._request.report_progress(
+            Progress(self._request.title, seconds=self._request.deadline.elapsed, activity=activity)
+        )
+
+    # The result
+
+    def _result(
+        self, bisections: Sequence[tuple[int, Bisection]], cause: Cause | None = None, reason: str = ""
+    ) -> SampledSettings:
+        request = self._request
+        own = self._checks.findings.get(self._own, Finding(Outcome.UNKNOWN, reason, cause))
+        samples = {self._own: self._sample(self._own, own)}
+        sides = [self._side(k, bisection, samples) for k, bisection in bisections]
+        shown = [samples[self._own], *(sample for side in sides for sample in side.shown)]
+        failing = [setting for setting, sample in samples.items() if sample.fails and sample in shown]
+        if cause is None and (lacking := next((one for one in shown if one.cause in _LACKS), None)):
+            cause = lacking.cause
+            reason = "the bisection stops at a setting that lacks time or memory"
+        return SampledSettings(
+            model=request.name,
+            parameters=self._fixed,
+            properties=tuple(request.properties),
+            box={axis.name: (exact(axis.low), exact(axis.high)) for axis in self._axes},
+            domain=Polytope.box([(axis.low, axis.high) for axis in self._axes]),
+            own=samples[self._own].setting,
+            moved=self._question.moved,
+            bugs=tuple(self._bug(setting, samples[setting]) for setting in failing),
+            bounded_by=own.bounded_by,
+            scope=own.scope,
+            assumptions=own.assumptions,
+            reason=reason,
+            cause=cause,
+            warnings=own.warnings or tuple(warnings_of(request.model)),
+            untried=self._untried() if any(one.outcome is Outcome.HOLDS for one in shown) else None,
+            samples=tuple(samples.values()),
+            sides=tuple(sides),
+            why_no_formula=self._question.why,
+            own_failover=own.failover,
+            declared={name: request.model.declared_parameters[name] for name in self._names},
+        )
+
+    def _untried(self) -> UntriedFaults | None:
+        """A fault that has a range counts as tried, even if the own setting lacks it."""
+        widest = tuple(axis.own or axis.high for axis in self._axes)
+        return untried_faults(self._model_at(self._own if self._rejection_at(widest) else widest))
+
+    def _side(self, k: int, bisection: Bisection, samples: dict[Setting, Sample]) -> Side:
+        """Return what a bisection has found, and add its samples."""
+        walk = bisection.walk(partial(self._mark, k))
+        for setting in (self._setting(k, steps) for steps in walk.marks):
+            if setting not in samples:
+                samples[setting] = self._sample(setting, self._checks.findings.get(setting))
+        values = walk.up_to_border
+        return Side(
+            self._names[k],
+            is_upward=bisection.end > bisection.start,
+            samples=tuple(samples[self._setting(k, steps)] for steps in values),
+            has_border=walk.marks[values[-1]] is Mark.OTHER,
+            is_finished=walk.wanted is None and all(walk.marks[steps] is not Mark.TOO_LARGE for steps in values),
+        )
+
+    def _sample(self, setting: Setting, finding: Finding | None) -> Sample:
+        """Only a setting that the model rejects has no finding."""
+        values = dict(zip(self._names, map(exact, setting), strict=True))
+        command = Commands(self._request.name, self._fixed | self._texts(setting)).at({}, self._request.properties)
+        sample = partial(Sample, values, self._label(setting), command)
+        if finding is None:
+            return sample(None, self._rejection_at(setting))
+        return sample(finding.outcome, finding.reason, finding.cause, finding.bounded_by, finding.is_vacuous)
+
+    def _bug(self, setting: Setting, sample: Sample) -> Bug:
+        verdict = from_bytes(self._checks.findings[setting].failure, partial(self._model_at, setting))
+        condition = " and ".join(f"{name} = {text}" for name, text in self._texts(setting).items())
+        return SampledBug(condition, sample.setting, sample.command, verdict, _faces_around(setting), sample.label)
+
+    def _texts(self, setting: Setting) -> dict[str, str]:
+        declared = self._request.model.declared_parameters
+        return {
+            name: value_text(declared[name], exact(value)) for name, value in zip(self._names, setting, strict=True)
+        }
+
+    def _label(self, setting: Setting) -> str:
+        own = self._texts(self._own)
+        texts = self._texts(setting).items()
+        return " ".join(f"{name}={text}" for name, text in texts if text != own[name] or setting == self._own)
+
+
+def _faces_around(setting: Setting) -> Faces:
+    """Return the inequalities that only this setting satisfies."""
+    axes = range(len(setting))
+    forms = ([-sign * setting[k], *(Fraction(sign * (k == other)) for other in axes)] for k in axes for sign in (1, -1))
+    return tuple(Face.of(form, is_strict=False) for form in forms)
