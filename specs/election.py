@@ -24,6 +24,7 @@ from conclave.language.election import (
     claims_every_topology,
     has_ended,
     has_lasting_cuts,
+    is_suspended,
     leads_over_links,
     takes_turns,
 )
@@ -66,12 +67,23 @@ ABOUT_FOLLOWERS = ("no dead leader", "agreement", "no stuck state", "recovery", 
 @told_by(lambda m: who_follows_whom(m))
 def uniqueness(m: Election) -> bool:
     """There is at most one live leader (per term, if the model has terms)."""
+    if m.__has_suspends__:  # a host that stands still does no harm until it wakes up
+        return all(
+            not (_leads_awake(m, i) and _leads_awake(m, j) and m.term_of(i) == m.term_of(j))
+            for i in m.Node
+            for j in m.Node
+            if i < j
+        )
     return all(
         not (m.is_alive(i) and m.is_alive(j) and m.is_leader(i) and m.is_leader(j) and m.term_of(i) == m.term_of(j))
         for i in m.Node
         for j in m.Node
         if i < j
     )
+
+
+def _leads_awake(m: Election, i: int) -> bool:
+    return m.is_alive(i) and not is_suspended(m, i) and m.is_leader(i)
 
 
 @in_every_state
@@ -362,6 +374,8 @@ def belief(m: Election, i: int) -> tuple[str, str]:
     """Describe whom node ``i`` follows, as a verb phrase in the singular and in the plural."""
     if not m.is_alive(i):
         return "is down", "are down"
+    if is_suspended(m, i):
+        return "is suspended", "are suspended"
     if has_ended(m, i):
         return "has ended", "have ended"
     if m.is_leader(i):

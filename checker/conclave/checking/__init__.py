@@ -11,6 +11,7 @@ Start with ``decision.py``, which says what ✓ and ◐ need, and ``plan.py``, w
    They yield evidence (``evidence.py``), as do ``timing/``, ``knowledge/`` and ``hints/``.
 4. ``decision.py`` turns the answer and the evidence into verdicts, and ``cutoffs.py`` lists the limits of each ◐.
    ``offsets.py`` finds out whether the offsets of wall clocks are among them, and ``race_limit.py`` whether races are.
+   ``suspend_lengths.py`` names the lengths that suspends have had.
    ``scopes/`` repeats all this with other limits: narrower ones beside a long search, and wider ones after a ◐.
 5. After *violated*, ``shrinking/`` rids the run of needless faults and steps, and ``saved/`` writes it to a file, or
    replays such a file in a changed model. ``advice/`` suggests what to change, and tries it.

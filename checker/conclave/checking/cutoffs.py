@@ -16,6 +16,7 @@ from conclave.language.model import Model
 from conclave.language.network import fifo_networks
 from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION, SLOW_LINKS
+from conclave.language.timeouts.suspend_parameters import suspends_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import has_instants
 from conclave.semantics.compiler.reuse import kept_systems
@@ -46,6 +47,10 @@ def cutoffs_of(found: Run, proof: Verdict, stall: str = "") -> tuple[Cutoff, ...
         from conclave.checking.offsets import offset_cutoffs
 
         cutoffs += offset_cutoffs(found, proof)
+    if suspends_of(model):
+        from conclave.checking.suspend_lengths import length_cutoffs
+
+        cutoffs += length_cutoffs(model)
     return tuple(dict.fromkeys(cutoffs))
 
 

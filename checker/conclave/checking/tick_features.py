@@ -16,6 +16,7 @@ from conclave.language.model import Model
 from conclave.language.rules import FairnessGroup, Pace
 from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import own_timers
 from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
@@ -109,6 +110,8 @@ def _of_model(model: Model) -> Iterator[TickFeature]:
     timing = timing_of(model)
     if has_drift_steps(model):
         yield TickFeature("drift= counts them", "give the drift as a rate, as in drift_rate=1%")
+    for name in dict.fromkeys(timer.variable for timer in own_timers(model) if timer.stops_in_suspend):
+        yield TickFeature(f"a suspend stops the Timer {name}", "use a larger unit, or an Instant of self.monotonic(i)")
     for rule in model.rules if timing.waits_for_halts else ():
         if timing.is_random_tie(rule) or (timing.waits_for_others(rule) and rule.timing is Pace.PROMPT):
             cause = with_position(f"the random or prompt timeout {rule.method} has no duration", rule.position)

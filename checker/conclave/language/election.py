@@ -189,6 +189,10 @@ def has_ended(m: Election, i: int) -> bool:
     return m.__has_has_ended__ and m.has_ended(i)
 
 
+def is_suspended(m: Election, i: int) -> bool:
+    return m.__has_suspends__ and m.__is_suspended__(i)
+
+
 def lacks_leader(m: Election) -> bool:
     """Return whether no live node leads, although one could be elected, and no fault lasts that is bound to end.
 
@@ -203,6 +207,7 @@ def lacks_leader(m: Election) -> bool:
         and not m.__is_starting__()
         and m.can_elect()
         and not (m.pauses != 0 and "resume" not in m.__unsure_repairs__ and any(m.paused[i] for i in m.Node))
+        and not (m.__has_suspends__ and any(m.__is_suspended__(i) for i in m.Node))
         and not (hangs_end and any(m.hung[i] for i in m.Node))
         and not (links_heal and any(m.broken[i][j] for i in m.Node for j in m.Node))
         and not m.__awaits_connection__()

@@ -35,6 +35,7 @@ from conclave.language.faults.survived import SURVIVES, declare_survived_faults
 from conclave.language.network import NetworkView
 from conclave.language.rules import DEFAULT_FAIRNESS, parse_fairness
 from conclave.language.time_values import explaining_units, plain_value, unit_warnings, without_units
+from conclave.language.timeouts.suspend_parameters import suspends_of
 
 __all__ = [
     "InitialKind",
@@ -102,6 +103,10 @@ class Model(Namespace):
             raise ModelMistake(problem, remedy, position_of(getattr(cls, self.initial_names[0])))
         self.load(first)
         reject_ignored_cuts(self)
+        if suspends_of(self):
+            from conclave.language.faults.suspends import reject_ignored_suspends
+
+            reject_ignored_suspends(self)
         if variant.absent_rules:  # last, since the checks above are about the rules as written
             vars(self)["rules"] = tuple(rule for rule in self.rules if rule.name not in variant.absent_rules)
 

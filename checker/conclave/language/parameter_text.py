@@ -71,6 +71,12 @@ def _value(model: type[Model], name: str, given: Any) -> Any:
     return accepted if value is given else value  # it may have the mark of ``as_intended``
 
 
+_WITHOUT_SUSPENDS = {
+    False: "; it needs an Election with after=, an Instant or a Timer (but for a length), and no rule named suspend",
+    True: "; the clocks of actors and programs never stop, but pauses=1 stops their code",
+}
+
+
 def _parameter(model: type[Model], name: str) -> Parameter:
     observe_reads(model, Model)  # a fault takes other values than a model's own parameter of its name
     declared = model.declared_parameters
@@ -83,6 +89,8 @@ def _parameter(model: type[Model], name: str) -> Parameter:
         hint = "; in a Program, declare leader_within = Param(3); in an Election, give the timeouts after="
     if name in ("start_within", "drift_rate"):
         hint = "; it needs an Election with time: give a @timeout a duration with after=, or declare a Timer"
+    if name in ("suspends", "suspend_length"):
+        hint = _WITHOUT_SUSPENDS[hasattr(model, "__conclave_facets__")]
     if name in ("skew", "clock_steps") and not hint and not hasattr(model, "__conclave_facets__"):
         hint = "; it needs an Election that reads self.now(i), and has no other use for the names now and skew"
     listed = ", ".join(f"{p.name}={p.show(p.default)}" for p in declared.values()) or "none"

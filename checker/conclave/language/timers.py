@@ -23,6 +23,9 @@ K = TypeVar("K")
 
 AWAITS_START = "_awaits_start"
 """With ``start_within``, the variable that says which nodes have not started yet."""
+IS_SUSPENDED = "_host_is_suspended"
+"""With ``suspends``, the variable that says which hosts stand still."""
+SUSPENDS_LEFT = "_host_suspends_left"
 START_OF_RUN = "_start_of_run"
 """In a model with instants, the variable from which compiled code reads ``START``."""
 
@@ -109,6 +112,12 @@ class TimerLeaf:
     clock: Plain
     awaits_start: bool = False
     """Whether it keeps its initial value until its node starts."""
+    stops_in_suspend: bool = False
+
+    @property
+    def holds(self) -> tuple[str, ...]:
+        """The variables whose entries for its node say whether it stands still."""
+        return (AWAITS_START,) * self.awaits_start + (IS_SUSPENDED,) * self.stops_in_suspend
 
 
 class TimedModel(Protocol):
@@ -201,16 +210,16 @@ def pass_ticks(model: TimedModel, ticks: int, timers: Sequence[TimerLeaf]) -> No
     for variable, group in groupby(timers, key=attrgetter("variable")):
         typ = model.variables[variable]
         leaves = list(typ.split(state[variable]))
-        running = [timer.leaf for timer in group if leaves[timer.leaf] > 0 and not is_held(model, timer)]
+        running = [timer.leaf for timer in group if leaves[timer.leaf] > 0 and not is_held(state, timer)]
         for leaf in running:
             leaves[leaf] = max(leaves[leaf] - ticks, 0)
         if running:
             state[variable] = typ.join(leaves)
 
 
-def is_held(model: TimedModel, timer: TimerLeaf) -> bool:
-    """Return whether a timer stands still, because its node has not started."""
-    return timer.awaits_start and bool(model._state[AWAITS_START][timer.clock])
+def is_held(values: Mapping[str, Plain], timer: TimerLeaf) -> bool:
+    """Return whether a timer stands still, because its node has not started or is suspended."""
+    return any(values[name][timer.clock] for name in timer.holds)
 
 
 def _remaining(model: TimedModel, timer: TimerLeaf) -> int:

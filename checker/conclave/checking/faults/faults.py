@@ -40,6 +40,7 @@ from conclave.language.rules import RuleKind, RuleMark
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.timeouts.parameters import SLOW_LINKS, START_WITHIN, has_start_parameter
 from conclave.language.timeouts.rates import DRIFT_RATE, has_rate_parameter
+from conclave.language.timeouts.suspend_parameters import SUSPENDS, has_suspend_parameter
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import longest_waits, own_timers
 from conclave.language.timers import has_instants
@@ -142,6 +143,8 @@ def faults_of(cls: type[Model]) -> list[Fault]:
         faults.append(CLOCK_SKEW)
     if has_skew_parameter(cls, CLOCK_STEPS):
         faults.append(Fault("clock step", {SKEW: 1, CLOCK_STEPS: 1}))
+    if has_suspend_parameter(cls):
+        faults.append(Fault("suspend", {SUSPENDS: 1}))
     own = (*_of_parties(cls), *_of_networks(cls), *_of_rules(cls))
     for fault in sorted(own, key=lambda fault: fault.is_variant):
         if not general & fault.values.keys() and all(fault.values != known.values for known in faults):

@@ -34,6 +34,8 @@ def missing_runs(check: Check) -> Iterator[Evidence]:
             limits += [cutoff for cutoff in cutoffs_of(result, violation) if cutoff.kind is CutoffKind.STALL]
         if result.model.parameters.get("clock_steps") and not _outlasts_clock_steps(result.model, formula):
             limits += [cutoff for cutoff in cutoffs_of(result, violation) if cutoff.kind is CutoffKind.OFFSETS]
+        if not _is_dead_end(formula):
+            limits += [cutoff for cutoff in cutoffs_of(result, violation) if cutoff.kind is CutoffKind.SUSPENDS]
         if has_unstated_budget(result.model) and not _is_dead_end(formula):
             any_timing = with_limits_of(result.model, with_early_timeouts(check.request.model, UNLIMITED))
             found = check.explore(any_timing, [prop.name], budgets.MISSING_RUNS_STATES)

@@ -8,7 +8,7 @@ from conclave.checking.evidence import Assumed, Evidence
 from conclave.checking.hints.reachable_parties import assumed_reachable
 from conclave.checking.knowledge.assumptions import assumed_knowledge, assumed_omissions
 from conclave.checking.timing.assumptions import rests_on_timing
-from conclave.checking.timing.urgency import assumed_delays, assumed_urgency
+from conclave.checking.timing.urgency import assumed_clocks, assumed_delays, assumed_urgency
 from conclave.checking.verdicts.credits import credits_of
 from conclave.language.data.types import OutOfRange
 from conclave.language.model import Model
@@ -82,7 +82,7 @@ def _timing_by_hand(check: Check) -> Iterator[Assumed]:
     """Name the timing that a model has written by hand, or has left out."""
     model = check.result.model
     for proof in check.proofs:
-        yield Assumed(proof.property, [*assumed_delays(model, proof), *assumed_urgency(model)])
+        yield Assumed(proof.property, [*assumed_delays(model, proof), *assumed_urgency(model), *assumed_clocks(model)])
     if not has_timeouts(type(model)):
         return
     from conclave.checking.timing.without_durations import assumed_expiries, assumed_waiting

@@ -25,7 +25,13 @@ from conclave.checking.questions import further_questions, has_default_stall, wi
 from conclave.checking.saved.following import Followed, follow
 from conclave.checking.saved.judging import NoViolation, Undecided, judge
 from conclave.checking.saved.saved_run import SavedRun, has_counterexample, save
-from conclave.checking.saved.times import saved_ticks, with_common_tick, with_saved_offsets, with_saved_rates
+from conclave.checking.saved.times import (
+    saved_ticks,
+    with_common_tick,
+    with_saved_lengths,
+    with_saved_offsets,
+    with_saved_rates,
+)
 from conclave.checking.timing.real_runs import is_due_to_rounding
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.data.counters import ignoring_dead_counters, with_dead_counters_of
@@ -63,7 +69,7 @@ class Replayed:
 
 def replay_saved(model: Model, saved: SavedRun, is_bounded: bool = False) -> Replayed:
     """Raise ``UsageError`` if the model does not have the property."""
-    model = with_saved_offsets(model, saved)
+    model = with_saved_lengths(with_saved_offsets(model, saved), saved)
     model, saved = with_common_tick(with_saved_rates(model, saved), saved)
     first = call_on_large_stack(lambda: _replay(model, saved, is_bounded))
     if first.verdict is None and first.followed.obstacle and has_default_stall(model):

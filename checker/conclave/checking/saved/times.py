@@ -6,10 +6,11 @@ from dataclasses import replace
 from fractions import Fraction
 
 from conclave.base.errors import ConclaveError, UsageError
-from conclave.base.exact import as_fraction
+from conclave.base.exact import as_fraction, exact
 from conclave.checking.saved.saved_run import TIME, SavedRun, SavedStep
 from conclave.language.data.variant import ClockSetting, copy_model, variant_of
 from conclave.language.faults.skew import OFFSET, OFFSET_VARIABLES, is_clock_step, with_offsets
+from conclave.language.faults.suspends import LENGTH, is_suspend, with_lengths
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table
 from conclave.language.rules import Pace
@@ -18,6 +19,8 @@ from conclave.language.timeouts.rates import drift_rate_of
 from conclave.language.timeouts.timer_clocks import clocks_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_waits
+
+_TIME = r"[0-9]{1,15}(\.[0-9]{1,18}|/[1-9][0-9]{0,18})?"
 
 
 def with_saved_rates(model: Model, saved: SavedRun) -> Model:
@@ -38,6 +41,13 @@ def with_saved_offsets(model: Model, saved: SavedRun) -> Model:
     for initial in map(saved.initial.get, OFFSET_VARIABLES):
         texts += initial if isinstance(initial, list) else []
     return with_offsets(model, (int(text) for text in map(str, texts) if re.fullmatch("[0-9]{1,10}", text)))
+
+
+def with_saved_lengths(model: Model, saved: SavedRun) -> Model:
+    """Return the model with the lengths of the run's suspends, unless the user has given one."""
+    suspends = {rule.name for rule in model.rules if is_suspend(rule)}
+    texts = (str(step.arguments.get(LENGTH)) for step in saved.steps if step.rule in suspends)
+    return with_lengths(model, [exact(Fraction(text)) for text in texts if re.fullmatch(_TIME, text)])
 
 
 def with_common_tick(model: Model, saved: SavedRun) -> tuple[Model, SavedRun]:
@@ -73,7 +83,7 @@ def saved_ticks(model: Model, step: SavedStep) -> int:
 
 def _time_of(step: SavedStep) -> Fraction:
     text = str(step.arguments[TIME])
-    if not re.fullmatch(r"[0-9]{1,15}(\.[0-9]{1,18}|/[1-9][0-9]{0,18})?", text) or not Fraction(text):
+    if not re.fullmatch(_TIME, text) or not Fraction(text):
         raise UsageError(f"the saved run waits for {text}: a time must be a positive number below 10^15")
     return Fraction(text)
 

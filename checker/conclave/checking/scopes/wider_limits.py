@@ -1,4 +1,4 @@
-"""The one loop that widens all artificial limits together: the horizon, the default stall and clock offsets.
+"""The one loop that widens all artificial limits together: the horizon, the default stall, offsets and suspends.
 
 Each stage is a whole check of a wider model, so its proofs are true of the scope that they name. It may refute a
 property with a run that replays, prove it, or widen the scope of its ◐. A stage that does not end changes nothing,
@@ -113,12 +113,13 @@ class _Widening:
     def _is_open(self, verdict: Verdict) -> bool:
         """Early timeouts have a question of their own, which can prove any number."""
         if may_lack_run(verdict):
-            return has_default_stall(self._first.model) or self._lacks_offsets(verdict)
+            lacks_times = self._lacks(verdict, CutoffKind.OFFSETS) or self._lacks(verdict, CutoffKind.SUSPENDS)
+            return has_default_stall(self._first.model) or lacks_times
         is_narrow = any(one.can_be_widened and one.kind is not CutoffKind.EARLY_TIMEOUTS for one in verdict.bounded_by)
         return is_narrow and verdict.extent.method is not Method.EVERY_N
 
-    def _lacks_offsets(self, verdict: Verdict) -> bool:
-        return any(cutoff.kind is CutoffKind.OFFSETS for cutoff in cutoffs_of(self._first, verdict))
+    def _lacks(self, verdict: Verdict, kind: CutoffKind) -> bool:
+        return any(cutoff.kind is kind for cutoff in cutoffs_of(self._first, verdict))
 
     def _unmet(self, name: str, stop: Stop) -> Doubt:
         if stop.safeguard is Safeguard.MISSING_RUN:  # its reason names the wider limits
@@ -176,15 +177,24 @@ class _Widening:
             from conclave.checking.beyond.widening import widened_copies
 
             copies = widened_copies(self._request, first, names, factor)
-        if any(self._lacks_offsets(first.verdict(name)) for name in names):
+        if any(self._lacks(first.verdict(name), CutoffKind.OFFSETS) for name in names):
             from conclave.checking.offsets import with_more_offsets
 
             copies = (with_more_offsets(copy, factor, is_demanded=self._request.question.wider > 1) for copy in copies)
+        if any(self._lacks(first.verdict(name), CutoffKind.SUSPENDS) for name in names):
+            copies = self._with_more_lengths(copies, factor)
         extra_stall = (factor - 1) * longest_stall(model) if has_default_stall(model) else 0
         for copy in copies:
             with suppress(ModelMistake):  # the stall may have too many ticks
                 wider = with_longer_stall(copy, extra_stall) if extra_stall else copy
                 yield with_room_for_widening(wider, model, factor)
+
+    def _with_more_lengths(self, copies: Iterable[Model], factor: int) -> Iterator[Model]:
+        from conclave.checking.suspend_lengths import with_more_lengths
+
+        for copy in copies:
+            with suppress(UsageError):  # the longest may have too many ticks
+                yield with_more_lengths(copy, factor, is_demanded=self._request.question.wider > 1)
 
     def _wider_proofs(self, result: Run, found: Run, names: list[str], factor: int) -> Iterator[Evidence]:
         if result.costs or result.chances:  # these figures are about the first limits
@@ -214,7 +224,7 @@ class _Widening:
         """Return the verdict with a run of the user's model. One beyond a ``within`` may turn out to be spurious."""
         copy = found.model
         has_rules = Traits.of(copy).has_editable_rules
-        if has_rules and not is_widened(copy):  # only its stall and its offsets differ
+        if has_rules and not is_widened(copy):  # only its stall, its offsets and its suspends differ
             return verdict
         if has_rules:
             from conclave.checking.saved.replaying import replay_of_copy

@@ -75,12 +75,13 @@ def backlog_of_stalls(model: Model) -> dict[str, int]:
     Random runs rarely stall a link for long, so this counts what a run without faults sends in that time.
     """
     clock = timing_of(model)
-    if not clock.links or not any(map(model.parameters.get, (SLOW_LINKS, "pauses"))) or not may_interpret_first(model):
+    has_backlog = any(map(model.parameters.get, (SLOW_LINKS, "pauses"))) or clock.suspend_lengths
+    if not clock.links or not has_backlog or not may_interpret_first(model):
         return {}
     if any(network.node.size > _MAX_TIMED_NODES for network in model.networks.values()):
         return {}
 
-    stall = clock.longest_stall + clock.latency
+    stall = max([clock.longest_stall, *clock.suspend_lengths]) + clock.latency
     times = defaultdict[object, list[int]](list)
     backlog: dict[str, int] = {}
     with suppress(ModelFault, ModelMistake):  # the engine reports these in its own way

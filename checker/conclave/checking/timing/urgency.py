@@ -1,10 +1,11 @@
-"""What a *holds* assumes of urgent steps, for which time waits."""
+"""What a *holds* assumes of urgent steps, for which time waits, and of the pauses that delay them."""
 
 from collections.abc import Iterator
 
 from conclave.language.faults.clocks import Clocks
 from conclave.language.model import Model, Rule
 from conclave.language.rules import Pace
+from conclave.language.timeouts.suspend_parameters import has_suspend_parameter, suspends_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
@@ -35,6 +36,17 @@ def assumed_delays(model: Model, proof: Verdict) -> Iterator[Assumption]:
     problem = f"time stops if a bound on a link cuts off {join_with_or(names)}, which limits how late a message can be"
     text = f"{problem}; raise the bound until the link holds all that is sent during the longest timer"
     return (Assumption(AssumptionKind.SHORT_DELAYS, name, text=text, condition=condition) for name in names)
+
+
+def assumed_clocks(model: Model) -> Iterator[Assumption]:
+    """A lease on a monotonic clock survives a pause only because that clock runs on."""
+    if not model.parameters.get("pauses") or not isinstance(model, Clocks) or suspends_of(model):
+        return
+    from conclave.language.faults.suspends import has_node_clocks
+
+    if Traits.of(model).has_editable_rules and has_node_clocks(model):
+        hint = " (see suspends=)" if has_suspend_parameter(model) else ""
+        yield Assumption(AssumptionKind.CLOCKS_RUN_ON, text=f"the clocks of a paused node run on{hint}")
 
 
 def assumed_urgency(model: Model) -> Iterator[Assumption]:

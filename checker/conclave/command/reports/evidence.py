@@ -23,6 +23,7 @@ from conclave.command.reports.text import probability_rows, trace_text
 from conclave.command.reports.timeline.page import timeline_player
 from conclave.command.reports.trace_data import trace_data
 from conclave.command.reports.why_markup import deciding_source, why_markup
+from conclave.language.timeouts.suspend_parameters import suspends_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.probabilistic_results import Chances, Distribution, format_percent, format_rounded
 from conclave.semantics.results.verdict import Outcome, Verdict
@@ -218,7 +219,7 @@ def _legend(flow: MessageFlow) -> Markup:
         (flow.leading, "leads", band(class_="band")),
         (any(map(flow.rivalries, flow.leading)), "two lead at once", band(class_="band rivals")),
         (flow.down, "down", lane(class_="lane-down")),
-        (flow.paused, "paused", lane(class_="lane-paused")),
+        (flow.paused, "paused or suspended" if suspends_of(flow.trace.model) else "paused", lane(class_="lane-paused")),
         (fates & {"lost", "dropped", "vanished"}, "message lost", element("g", shaft, cross, class_="lost")),
         ("underway" in fates, "still on its way", element("g", shaft, class_="underway")),
     )

@@ -17,6 +17,7 @@ from conclave.language.data.types import Plain
 from conclave.language.model import Model, RuleAction, State
 from conclave.language.partitions import Partitions
 from conclave.language.rules import RuleKind
+from conclave.language.timeouts.suspend_parameters import suspends_of
 from conclave.semantics.interpreter.parties import is_party_of, is_same_party, node_type, parties
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome, arrows_of
@@ -92,6 +93,12 @@ class MessageFlow:
 
     def is_down(self, lane: int, position: int) -> bool:
         return any(span.lane == lane and span.first <= position <= span.last for span in self.down)
+
+    def is_suspended(self, lane: int, position: int) -> bool:
+        trace = self.trace
+        if not suspends_of(trace.model) or self.lanes[lane] is None:
+            return False
+        return query_view(trace, trace.states[position], "__is_suspended__", self.lanes[lane]) is True
 
 
 def drop_idle_lanes(flow: MessageFlow) -> MessageFlow:
@@ -174,6 +181,8 @@ def final_statuses(flow: MessageFlow) -> Iterator[FinalStatus]:
 
         if flow.is_down(k, last):
             yield FinalStatus("down")
+        elif flow.is_suspended(k, last):
+            yield FinalStatus("suspended")
         elif k in leaders:
             yield FinalStatus("leads", leads=True)
         elif followed is not None and any(is_same_party(followed, owner) for owner in flow.lanes):

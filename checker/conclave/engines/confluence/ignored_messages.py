@@ -233,6 +233,7 @@ def _without_deadlines(system: TransitionSystem, clock: Timing) -> Iterator[Inst
     is_control = system.deadlines is not None
     if is_control:  # these read wide durations, and change only with another variable or with the mark of their timer
         ignored |= {name for timeout in clock.timeouts.values() for name in (timeout.kept, timeout.recent)}
+        ignored |= {timeout.postponed for timeout in clock.timeouts.values()}
     for instance in system.instances:
         rule = system.rules[instance.rule]
         is_twin = is_control and rule.expiry is Expiry.TOGETHER

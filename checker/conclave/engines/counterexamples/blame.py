@@ -25,6 +25,7 @@ from conclave.language.model import RuleAction, State
 from conclave.language.network import Order
 from conclave.language.rules import Pace
 from conclave.language.timeouts.expansion import slow_link
+from conclave.language.timeouts.suspend_parameters import suspends_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_fine_ticks
 from conclave.semantics.interpreter.interpreter import Message
@@ -180,6 +181,9 @@ class FaultEvents:
     def is_paused(self, state: State | None, node: Plain) -> bool:
         return self.query(state, "is_paused", node) is True
 
+    def is_suspended(self, state: State | None, node: Plain) -> bool:
+        return bool(suspends_of(self.trace.model)) and self.query(state, "__is_suspended__", node) is True
+
     def is_unreachable(self, state: State | None, source: Plain, target: Plain) -> bool:
         return self.query(state, "reaches", source, target) is False
 
@@ -202,6 +206,8 @@ class FaultEvents:
         return f"{self.name(party)} is down {self._describe_interval(number, self.is_down, party)}"
 
     def describe_pause(self, node: Plain, number: int) -> str:
+        if self.is_suspended(self.trace.states[number], node):
+            return f"{self.name(node)} is suspended {self._describe_interval(number, self.is_suspended, node)}"
         return f"{self.name(node)} is paused {self._describe_interval(number, self.is_paused, node)}"
 
     def describe_partition(self, source: Plain, target: Plain, number: int) -> str:

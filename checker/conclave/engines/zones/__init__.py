@@ -13,6 +13,7 @@ The automaton differs from the textbook's in these ways:
 * Each of these clocks has an invariant x <= U, its *deadline*. So the invariant is also the U bound, and these clocks
   need no extrapolation. No guard compares two clocks.
 * If the model lets time pass a deadline, the clock *ripens*: a silent edge replaces it by a mark in the location.
+* No clock stops. A suspend has a fixed length, which *postpones* the deadlines of its node's timers.
 * *Free* clocks have no invariant, and are capped at their L bound. They measure the *outage* (the time without a
   leader), and the time since a random timer expired, which tells whether the next expiry is a *tie*.
 * An unordered link is a queue in the order of sending, with an edge for each place (``unordered.py``). With partial

@@ -35,6 +35,7 @@ class Slot:
     is_due: whether the slot makes the location urgent.
     ripened: the marks that replace the oldest clock.
     copies: by the cell of a time, whether the last step has copied its clock into this slot. A copy overrides ``kept``.
+    future_l_bound: the L by which zones cover each other, if a suspend can raise ``l_bound`` before the next reset.
     """
 
     cell: int | None
@@ -46,11 +47,13 @@ class Slot:
     is_due: Expr
     ripened: Mapping[int, Expr] = field(default_factory=dict)
     copies: Mapping[int, Expr] = field(default_factory=dict)
+    future_l_bound: Expr | None = None
 
     @property
     def description(self) -> tuple[Expr, ...]:
         """The values that the kernel ``add_clocks`` reads, in its order."""
-        return self.count, self.l_bound, self.invariant, self.stops_time
+        l_bound = self.l_bound if self.future_l_bound is None else self.future_l_bound
+        return self.count, l_bound, self.invariant, self.stops_time
 
 
 @dataclass(frozen=True)
@@ -137,8 +140,8 @@ class Clocks:
         terms = self._terms
         is_ripe = self._has_mark(state.cell, RIPE)
         self.settled[state.cell] = terms.ite(is_ripe, terms.int(RIPE), terms.int(KEPT))
-        runs = state.runs if timer.timeout.has_deadline else terms.false
-        stops_time = terms.not_(state.is_suspended)
+        runs = terms.and_(state.runs, terms.not_(state.is_held)) if timer.timeout.has_deadline else terms.false
+        stops_time = terms.not_(state.may_be_late)
         return Slot(
             cell=state.cell,
             count=terms.and_(runs, terms.not_(is_ripe)),
@@ -148,6 +151,7 @@ class Clocks:
             stops_time=stops_time,
             is_due=terms.and_(runs, stops_time, terms.or_(is_ripe, terms.not_(terms.truth(state.longest)))),
             ripened={state.cell: terms.int(RIPE)},
+            future_l_bound=terms.ite(state.may_be_postponed, state.longest, state.shortest),
         )
 
     def _tie_slots(self) -> dict[RuleTimer, Slot]:

@@ -37,6 +37,7 @@ from conclave.language.instants import clock_variables, instant_leaves, is_readi
 from conclave.language.rules import Pace
 from conclave.language.timeouts.clock import NO_DURATION
 from conclave.language.timeouts.timer_clocks import clock_of, phase_stretch
+from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers, own_timers
 from conclave.language.timers import AWAITS_START
 from conclave.language.truncation import BOUNDARY, truncation_unit
@@ -207,10 +208,13 @@ class Phases:
                 continue
             stops = terms.and_(state.runs, terms.not_(substitute(terms, state.runs, updates, {})))
             stopped[state.cell] = terms.ite(stops, terms.int(0), values[state.cell])
+            index = system.places[timer.timeout.waited][1].index(state.cell)
             if timer.duration is None:
-                index = system.places[timer.timeout.waited][1].index(state.cell)
                 kept = system.places[timer.timeout.kept][1][index]
                 stopped[kept] = terms.ite(stops, terms.int(NO_DURATION), values[kept])
+            if timing_of(system.model).stops_in_suspend(timer):
+                postponed = system.places[timer.timeout.postponed][1][index]
+                stopped[postponed] = terms.ite(stops, terms.int(0), values[postponed])
         return updates | {cell: new for cell, new in stopped.items() if cell not in system.constants}
 
     def _wrap(self, boundary: int, crossed: Mapping[int, Expr]) -> dict[int, Expr]:
@@ -307,6 +311,10 @@ class Phases:
                 raise comparisons.refusal(
                     f"lets {{}} run for more than {UNBOUNDED // 2} ticks", [cell], "count in a larger unit"
                 )
+        for timer in own_timers(original.model):
+            if timer.stops_in_suspend:
+                cell = original.places[timer.variable][1][timer.leaf]
+                raise comparisons.refusal("stops {} in a suspend", [cell], "use an Instant of self.monotonic(i)")
         for cell, zero, number in self._initial_instants():
             if number:  # 0 may stand for None
                 comparisons.require_duration(number - zero - (ORIGIN if is_reading(number) else 0), [cell])

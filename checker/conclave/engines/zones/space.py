@@ -339,7 +339,7 @@ def _description(automaton: Automaton, covers_by_inclusion: bool = False) -> lis
     slots = automaton.clocks.slots
     if covers_by_inclusion:
         with_deadlines = set(automaton.clocks.with_deadlines)
-        slots = [replace(slot, l_bound=slot.invariant) if slot in with_deadlines else slot for slot in slots]
+        slots = [replace(slot, future_l_bound=slot.invariant) if slot in with_deadlines else slot for slot in slots]
     description = [value for slot in slots for value in slot.description]
     description.append(automaton.is_urgent)
 

@@ -46,6 +46,7 @@ from conclave.language.timeouts.expansion import (
     with_timing,
 )
 from conclave.language.timeouts.parameters import leader_limit, start_window
+from conclave.language.timeouts.suspend_parameters import reject_idle_length, suspends_of
 from conclave.language.timeouts.timing import TIMING, Clock, blank_timing, timing_of
 from conclave.language.timeouts.waits import has_drifting_timers
 from conclave.language.timers import TimerLeaf, has_instants, tick, timers_of
@@ -263,6 +264,18 @@ def _bind_late_starts(model: BoundModel, initializers: _Initializers) -> Iterato
     return start_rules(model)
 
 
+def _bind_suspends(model: BoundModel, initializers: _Initializers) -> list[Rule]:
+    """Add the variables of ``suspends``, and return its rules."""
+    from conclave.language.faults.suspends import add_suspends
+
+    rules, variables = add_suspends(model)
+    for name, hidden in variables.items():
+        model.variables[name] = hidden.type
+        vars(model)["_state"][name] = hidden.type.first
+        initializers[name] = (hidden.initial, None)
+    return rules
+
+
 def _fault_counter(cls: type[Declarations], network: str, fault: str) -> str:
     """Return the name of a network's fault counter; raise ``ModelMistake`` if the model already uses that name."""
     counter = f"{network}_{fault}_left"
@@ -300,6 +313,9 @@ def _bind_rules(model: BoundModel, initializers: _Initializers) -> None:
         _bind_clock(model, rules, initializers, of_instants)
     elif leader_limit(model) is not None:
         raise UsageError("leader_within needs durations: leave out early_timeouts=any, or give leader_within=unlimited")
+    reject_idle_length(model, timing_of(model).has_durations)
+    if suspends_of(model):
+        rules += _bind_suspends(model, initializers)
     if model._timers:
         rules.append(tick_rule(pass_time, model.rule_names))
     vars(model)["rules"] = tuple(with_timing(model, rules))

@@ -132,6 +132,8 @@ class Rule:
     """For the fault of a queued message, the same fault at the head of its link."""
     is_start: bool = False
     """Whether it is the first start of a node, which ``start_within`` adds."""
+    ends_suspend: bool = False
+    """Whether a host wakes up in it, which ``suspends`` adds."""
 
     @property
     def method(self) -> str:

@@ -42,6 +42,7 @@ from conclave.language.timeouts.parameters import (
     declare_time_parameters,
     has_durations,
 )
+from conclave.language.timeouts.suspend_parameters import declare_suspends
 from conclave.language.timers import Instant, declares_timer
 
 _VARIABLES = (domains.Variable, domains.Map, domains.Set, domains.Bag, domains.Fifo, Network)
@@ -158,6 +159,9 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
         from conclave.language.faults.skew import declare_skew
 
         declare_skew(cls)
+    has_node_clocks = hasattr(cls, "__advance_clocks__") and not hasattr(cls, "__conclave_facets__")
+    if has_node_clocks and (has_durations(cls) or declares_timer(variables)):
+        declare_suspends(cls)
 
 
 def _disinherit_clock_parameters(cls: type) -> None:

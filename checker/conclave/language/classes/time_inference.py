@@ -19,6 +19,7 @@ from conclave.language.data.expressions import Expression
 from conclave.language.data.sizes import nested_declarations
 from conclave.language.params import Parameter
 from conclave.language.timeouts.parameters import SLOW_LINKS, TimeParameter
+from conclave.language.timeouts.suspend_parameters import SuspendParameter
 from conclave.language.timers import Instant, Ticks
 from conclave.language.truncation import declared_units
 
@@ -36,6 +37,8 @@ def _is_built_in_time(cls: Any, name: str) -> bool:
     parameter = cls.declared_parameters[name]
     if isinstance(parameter, TimeParameter):
         return name != SLOW_LINKS
+    if isinstance(parameter, SuspendParameter):
+        return parameter.is_time
     if parameter.is_of_wall_clocks:
         return name == "skew"
     return name == "drift" and hasattr(cls, "spend_drift")

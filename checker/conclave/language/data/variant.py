@@ -74,6 +74,8 @@ class Variant:
     """The time that is added to the default stall. It is negative for a shorter one."""
     offsets: tuple[int, ...] = ()
     """The offsets of wall clocks that are tried beside 0 and the skew."""
+    suspend_lengths: tuple[Time, ...] = ()
+    """The lengths of suspends that are tried beside the default one."""
 
     # The runs that count, and what is asked of them.
     removed_rules: frozenset[str] = frozenset()
@@ -102,7 +104,7 @@ class Variant:
 
     def with_clocks_only(self) -> "Variant":
         """Return the model as it is written, but with these clocks."""
-        return Variant(clocks=self.clocks, offsets=self.offsets)
+        return Variant(clocks=self.clocks, offsets=self.offsets, suspend_lengths=self.suspend_lengths)
 
     @property
     def absent_rules(self) -> frozenset[str]:
@@ -127,6 +129,7 @@ _LIMITS = (
     "ceilings",
     "extra_stall",
     "offsets",
+    "suspend_lengths",
 )
 
 

@@ -10,5 +10,6 @@ Five modules take part in binding any model: ``fault_bounds.py`` gives a fault t
 ``partial_sends.py`` lets a crash cut a broadcast short, and ``queued_faults.py`` reaches behind the head of a link.
 With ``start_within``, ``late_starts.py`` keeps each node down until it starts.
 In a model with instants, ``skew.py`` lets wall clocks differ and jump.
+In a model with time, ``suspends.py`` lets a host stand still with its clocks.
 ``survived.py`` reads which faults a model is meant to survive.
 """

@@ -23,6 +23,7 @@ from conclave.language.params import UNLIMITED, Param
 from conclave.language.rules import Fairness, Pace, RuleKind, RuleMark, fault, rule, when
 from conclave.language.timeouts.budget import has_timeouts
 from conclave.language.timeouts.parameters import has_durations
+from conclave.language.timeouts.suspend_parameters import SetBySuspends
 from conclave.language.timeouts.timing import TickLength, timing_of
 from conclave.language.timers import count_down, has_instants, runs
 
@@ -126,7 +127,7 @@ class _Offsets(Expression):
 class Clocks(Crashes):
     """Paused nodes and drifting clocks, limited per run by the parameters.
 
-    pauses: a live node is suspended between two of its steps. It does not block time, its timers keep running, and
+    pauses: a live node is stopped between two of its steps. It does not block time, its timers keep running, and
         messages to it wait. It eventually resumes, unaware of the pause.
     hangs: the same, but only for the node's steps that have ``may_hang=True``.
     drift: the total time that the clocks of the nodes gain or miss, in ticks or in the unit of ``after=``.
@@ -140,6 +141,8 @@ class Clocks(Crashes):
     __has_monotonic__ = flags.MONOTONIC
     __parties__ = _AllParties()
     __offsets__ = _Offsets()
+    __suspend_totals__ = SetBySuspends((0,))
+    __next_suspend_totals__ = SetBySuspends(((0,),))
     __tick__ = TickLength("numerator")
     __unit__ = TickLength("denominator")  # ``drift_left`` counts so many parts of the unit of time
 
@@ -161,8 +164,17 @@ class Clocks(Crashes):
 
     def monotonic(self: Any, i: int) -> int:
         """Return the ``Instant`` that the monotonic clock of a process shows. It means nothing to another process."""
-        reading: int = self._party_clocks[i] if i in self.__parties__ else self._node_clocks[i]
+        reading: int = self._party_clocks[i] if i in self.__parties__ else self.__node_clock__(i)
         return reading
+
+    def __node_clock__(self: Any, i: int) -> Any:
+        if not self.__has_suspends__:
+            return self._node_clocks[i]
+        return self._host_stopped_at[i] if self._host_is_suspended[i] else self.__time_awake__(i)
+
+    def __time_awake__(self: Any, i: int) -> Any:
+        """Return the hidden clock of a node, less the suspends that have ended."""
+        return self._node_clocks[i] - self.__suspend_totals__[self._host_suspend_total[i]]
 
     def __offset__(self: Any, i: int) -> int:
         """Return by how much the wall clock of a process is ahead of real time."""
@@ -180,11 +192,13 @@ class Clocks(Crashes):
             self._party_clocks[party] += 1
 
     def is_paused(self, i: int) -> bool:
-        """Return whether node ``i`` is paused."""
+        """Return whether node ``i`` is paused, or its host is suspended."""
+        if self.__has_suspends__:
+            return self.__is_suspended__(i) or (i in self.Node and self.paused[i])
         return i in self.Node and self.paused[i]
 
     def is_hung(self, i: int) -> bool:
-        """Return whether the steps of node ``i`` that have ``may_hang=True`` are suspended."""
+        """Return whether the steps of node ``i`` that have ``may_hang=True`` are stopped."""
         return i in self.Node and self.hung[i]
 
     @fault(i=Crashes.Node)

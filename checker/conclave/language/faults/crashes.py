@@ -8,6 +8,7 @@ from conclave.language.model import Model
 from conclave.language.params import UNLIMITED, Param
 from conclave.language.rules import fault, when
 from conclave.language.timeouts.parameters import HasStartWindow
+from conclave.language.timeouts.suspend_parameters import SetBySuspends
 
 
 class Crashes(Model):
@@ -24,6 +25,7 @@ class Crashes(Model):
     __has_partial_sends__ = flags.PARTIAL_SENDS
     __may_start_late__ = True  # A subclass with time gets the parameter ``start_within``.
     __has_start_window__ = HasStartWindow()
+    __has_suspends__ = SetBySuspends(False)
 
     n = Param(3, "nodes", least=1)
     crashes = Param(0, "crashes in a run", least=0, unlimited=True)
@@ -57,6 +59,10 @@ class Crashes(Model):
         """Return whether some node has yet to start."""
         return self.__has_start_window__ and any(self.__awaits_start__(i) for i in self.Node)
 
+    def __is_suspended__(self: Any, i: int) -> bool:
+        """Return whether the host of a node stands still. Ask only if ``__has_suspends__``."""
+        return i in self.Node and bool(self._host_is_suspended[i])
+
     def forget(self, i: int) -> None:
         """Called when node ``i`` crashes. Override it to reset the volatile variables."""
 
@@ -86,6 +92,8 @@ class Crashes(Model):
     def restart(self, i: int) -> None:
         """A node restarts. Its variables keep their values, except those that the crash has reset."""
         when(not self.alive[i])
+        if self.__has_suspends__:
+            when(not self.__is_suspended__(i))
         if self.restarts != UNLIMITED:
             when(self.restarts_left > 0)
             self.restarts_left -= 1

@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Any, TypeVar
 
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.exact import Time, exact_text
 from conclave.language.classes.bound_rules import Rule, RuleParameter
 from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.data.domains import Anything, Bool, Map
@@ -47,12 +48,12 @@ class SkewParameter(Parameter):
 
 @dataclass(frozen=True)
 class OffsetType(IntType):
-    """The indices of the offsets that are tried. Each is shown, and so saved, as its time."""
+    """The indices of the offsets, or other times, that are tried. Each is shown, and so saved, as its time."""
 
-    offsets: tuple[int, ...]
+    offsets: tuple[Time, ...]
 
     def show(self, value: Plain) -> str:
-        return str(self.offsets[value])
+        return exact_text(self.offsets[value])
 
 
 def declare_skew(cls: Any) -> None:

@@ -14,5 +14,6 @@ A bound model has one ``Timing`` (``timing.py``), which all other code asks. Sta
 The compiler has a file of the same name for each of the two.
 
 ``rates.py`` declares ``drift_rate``. ``stretching.py`` applies it to durations, and ``timer_clocks.py`` to a ``Timer``.
+``suspend_parameters.py`` declares ``suspends``, which stops the timers of a node.
 ``open_clock.py`` builds the clock of a copy whose parameters have ranges, which ``open_ranges.py`` checks.
 """

@@ -115,6 +115,11 @@ class Timeout:
         """The number of instants, this one included, in which another expiry ties with this timer's last."""
         return f"_{self.rule.name}_recent"
 
+    @cached_property
+    def postponed(self) -> str:
+        """In the copy for zones, the ticks of the suspends that have begun since the timer started."""
+        return f"_{self.rule.name}_postponed"
+
     @property
     def bits(self) -> int:
         """The width of each end of a duration in its code. The lowest bit of a code is 1."""

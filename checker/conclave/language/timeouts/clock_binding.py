@@ -7,6 +7,7 @@ its timers and each network the ages of its messages, in variables that are just
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from enum import EnumMeta
+from functools import partial
 from itertools import chain, product
 from typing import Any
 
@@ -192,6 +193,20 @@ def _limit_outages(clock: Clock, model: Any, rules: Sequence[Rule], ticks: int) 
         if rule.name in repairs - clock.timeouts.keys() and rule.is_fair and rule.actor is None:
             clock.outages.append(rule.name)
             _add_alike(clock, model, Timeout(rule, ticks), Duration(0, ticks))
+
+
+def add_wake_ups(clock: Clock, model: Any, rule: Rule, suspends: int) -> dict[str, HiddenVariable]:
+    """Add the timeout that ends each of ``clock.suspend_lengths``. Return the variables that the clock gains."""
+    known = set(clock.variables)
+    timeout = Timeout(rule, max(clock.suspend_lengths))
+    add_variables(clock, model, timeout)
+    for node, length in _key_choices(rule):
+        ticks = clock.suspend_lengths[length.value]
+        add_timer(clock, model, timeout, (node, length), Duration(ticks, ticks))
+
+    for timer in filter(clock.stops_in_suspend, clock.timers.values()) if variant_of(model).is_control else ():
+        clock.variables[timer.timeout.postponed] = _for_each_timer(model, timer.timeout, suspends * timeout.most)
+    return {name: variable for name, variable in clock.variables.items() if name not in known}
 
 
 def _key_choices(rule: Rule) -> Iterator[tuple[Argument, ...]]:
@@ -397,22 +412,24 @@ def _nodes(model: Any) -> Any:
     return model._resolve(as_domain(declared)) if isinstance(declared, Domain | EnumMeta) else None
 
 
-def add_variables(clock: Clock, model: Any, timeout: Timeout) -> None:
+def _for_each_timer(model: Any, timeout: Timeout, most: int) -> HiddenVariable:
     rule = timeout.rule
     cls = type(model)
-    of_parties: dict[str, Any] = {"i": getattr(cls, "Node", None), "party": Bool}
-    domains = mark_value(cls, rule.name).parameters if rule.name in cls.rule_names else of_parties
+    built_in: dict[str, Any] = {"i": getattr(cls, "Node", None), "party": Bool, "length": Bool}
+    domains = mark_value(cls, rule.name).parameters if rule.name in cls.rule_names else built_in
 
-    def for_each_timer(most: int) -> HiddenVariable:
-        typ: Type = IntType(0, most)
-        declaration: Any = Bool  # any type that holds no node
-        for k in reversed(timeout.keys):
-            key: Any = rule.parameters[k]
-            typ = MapType(key.type, typ)
-            declaration = Map(domains[key.name], declaration)
-        return HiddenVariable(typ, declaration)
+    typ: Type = IntType(0, most)
+    declaration: Any = Bool  # any type that holds no node
+    for k in reversed(timeout.keys):
+        key: Any = rule.parameters[k]
+        typ = MapType(key.type, typ)
+        declaration = Map(domains[key.name], declaration)
+    return HiddenVariable(typ, declaration)
 
-    clock.timeouts[rule.name] = timeout
+
+def add_variables(clock: Clock, model: Any, timeout: Timeout) -> None:
+    for_each_timer = partial(_for_each_timer, model, timeout)
+    clock.timeouts[timeout.rule.name] = timeout
     clock.variables[timeout.waited] = for_each_timer(timeout.most)
     if timeout.function is not None:
         clock.variables[timeout.kept] = for_each_timer(timeout.encode(Duration(timeout.most, timeout.most)))

@@ -58,6 +58,8 @@ def fairness_for_starvation(model: Any) -> dict[str, Fairness]:
     repairs = active_repairs(model)
     if has_clock:  # time waits for the end of a long pause
         repairs -= {*RESUMPTIONS, *timing_of(model).outages}
+    else:
+        repairs |= {rule.name for rule in model.rules if rule.ends_suspend}
 
     changes = dict.fromkeys(repairs, Fairness.NONE)
     optional = (rule for rule in model.rules if rule.expiry is Expiry.ON_TIME and not rule.is_fair and not has_clock)
@@ -92,7 +94,7 @@ def with_timing(model: Any, rules: Sequence[Rule]) -> Iterator[Rule]:
         return
 
     cls = type(model)
-    repairs = _repairs_of(model)
+    repairs = _repairs_of(model) | {rule.name for rule in rules if rule.ends_suspend}
     names = {rule.name for rule in rules}
     for rule in rules:
         mark = mark_value(cls, rule.name) if rule.name in cls.rule_names else None
@@ -131,7 +133,7 @@ def _early(model: Any, rule: Rule) -> Iterator[Rule]:
 def _with_clock(model: Any, clock: Timing, rules: Sequence[Rule]) -> Iterator[Rule]:
     names = {rule.name for rule in rules}
     for rule in rules:
-        is_declared = rule.name in clock.timeouts.keys() - clock.outages and not rule.is_start
+        is_declared = rule.name in clock.timeouts.keys() - clock.outages and not (rule.is_start or rule.ends_suspend)
         if not is_declared or not mark_value(type(model), rule.name).is_timeout:
             yield rule
             continue

@@ -17,9 +17,14 @@ from conclave.language.timeouts.parameters import (
     TimeParameter,
 )
 from conclave.language.timeouts.rates import drift_rate_of
+from conclave.language.timeouts.suspend_parameters import SUSPEND_LENGTH, SuspendParameter, suspends_of
 from conclave.language.timeouts.timing import timing_of
 
-_MEANING_OF_ZERO = {LONGEST_STALL: "stands for the sum of all timeouts", START_WITHIN: "turns late starts off"}
+_MEANING_OF_ZERO = {
+    LONGEST_STALL: "stands for the sum of all timeouts",
+    SUSPEND_LENGTH: "stands for the sum of all timeouts",
+    START_WITHIN: "turns late starts off",
+}
 
 
 def check_ranges(model: Any, ranges: Ranges) -> None:
@@ -28,6 +33,8 @@ def check_ranges(model: Any, ranges: Ranges) -> None:
         raise CannotOpen((), f"{type(model).__name__} has no timeout with after=")
     if drift_rate_of(model) or (_has_drift(model) and model.parameters["drift"]):
         raise CannotOpen((), "clocks drift")
+    if suspends_of(model):
+        raise CannotOpen((), "a host is suspended")
 
     check_ends(model, ranges)
     for name in ranges:
@@ -45,13 +52,16 @@ def check_ends(model: Any, ranges: Ranges) -> None:
             parameter_values(type(model), {name: end.numerator if end.denominator == 1 else end})
         if low < 0:
             raise UsageError(f"the range of {name} has negative values: begin it at 0 or above")
-        if low == 0 and isinstance(model.declared_parameters[name], TimeParameter) and name in _MEANING_OF_ZERO:
+        is_built_in = isinstance(model.declared_parameters[name], TimeParameter | SuspendParameter)
+        if low == 0 and is_built_in and name in _MEANING_OF_ZERO:
             raise UsageError(f"{name}=0 {_MEANING_OF_ZERO[name]}: begin its range above 0")
 
 
 def may_be_duration(model: Any, parameter: Parameter) -> bool:
     """Return whether a parameter is one number, which does not count nodes or faults, or configure the clocks."""
     name = parameter.name
+    if isinstance(parameter, SuspendParameter):
+        return False
     if isinstance(parameter, TimeParameter):
         return name not in (SLOW_LINKS, RESOLUTION, LEADER_WITHIN)
     is_of_clocks = parameter.is_rate or parameter.is_of_wall_clocks or (name == "drift" and _has_drift(model))

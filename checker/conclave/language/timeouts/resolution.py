@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 
 from conclave.base.errors import Position, UsageError, with_position
 from conclave.base.exact import Time, as_fraction, exact, exact_text, marked_text
+from conclave.language.data.variant import variant_of
 from conclave.language.timeouts.parameters import (
     AUTOMATIC,
     LATENCY,
@@ -22,6 +23,7 @@ from conclave.language.timeouts.parameters import (
     outage_limit,
     start_window,
 )
+from conclave.language.timeouts.suspend_parameters import SUSPEND_LENGTH, given_length
 from conclave.language.timers import has_instants
 
 
@@ -51,7 +53,8 @@ def time_parameters(model: Any) -> list[NamedTime]:
     times |= {LONGEST_OUTAGE: outage_limit(model) or 0, START_WITHIN: start_window(model)}
     if hasattr(type(model), "spend_drift"):
         times["drift"] = max(model.parameters["drift"], 0)
-    return [NamedTime(name, value, parameter_position(model, name)) for name, value in times.items()]
+    lengths = ((SUSPEND_LENGTH, length) for length in (given_length(model), *variant_of(model).suspend_lengths))
+    return [NamedTime(name, value, parameter_position(model, name)) for name, value in (*times.items(), *lengths)]
 
 
 def finest_time(times: Collection[NamedTime]) -> NamedTime:

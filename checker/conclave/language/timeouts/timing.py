@@ -56,6 +56,8 @@ class Timing:
     """The longest duration of each timeout with ``after=``, and of each ``Timer``; one guess for all instants."""
     outages: list[str] = field(default_factory=list)
     """The rules that end a fault after at most ``longest_outage``. Each is among ``timeouts``."""
+    suspend_lengths: tuple[int, ...] = ()
+    """The lengths that a suspend may have, by the index that its step has as an argument."""
     common_duration: int = 1
     """The greatest common factor of the durations as they are written."""
     parts: int = 1
@@ -92,9 +94,16 @@ class Timing:
     @property
     def pauses(self) -> list[Timeout]:
         """What ends a pause or a hang after at most ``longest_stall``."""
-        starts = (name for name, timeout in self.timeouts.items() if timeout.rule.is_start)
-        others = {*self.waits, *self.outages, *starts}
+        others = {*self.waits, *self.outages, *(timeout.rule.name for timeout in self.starts_and_wake_ups)}
         return [timeout for name, timeout in self.timeouts.items() if timeout.has_deadline and name not in others]
+
+    @property
+    def starts_and_wake_ups(self) -> list[Timeout]:
+        return [timeout for timeout in self.timeouts.values() if timeout.rule.is_start or timeout.rule.ends_suspend]
+
+    def stops_in_suspend(self, timer: RuleTimer) -> bool:
+        """Return whether a timer has a duration, which a suspend of its node does not count towards."""
+        return bool(self.suspend_lengths) and timer.node is not None and timer.timeout.has_deadline
 
     def has_timer(self, rule: Rule) -> bool:
         """Return whether the rule is a timeout that the clock lets expire."""

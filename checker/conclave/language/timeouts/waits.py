@@ -66,7 +66,7 @@ def has_waits(model: Any) -> bool:
 
 def has_fine_ticks(model: Any) -> bool:
     timing = timing_of(model)
-    starts = (timeout.most for timeout in timing.timeouts.values() if timeout.rule.is_start)
+    starts = (timeout.most for timeout in timing.starts_and_wake_ups)
     return has_instants(model) or max([timing.latency, *starts, *longest_waits(model)]) > _MAX_COARSE_TICKS
 
 

@@ -29,7 +29,7 @@ from conclave.regression.suites.limits import assumptions_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.checker import Checker
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.assumptions import Assumption, AssumptionKind, gained
+from conclave.semantics.results.assumptions import UNSTORED_KINDS, Assumption, AssumptionKind, gained
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.scope_text import NO_FAULTS, Method, setting_of
 from conclave.semantics.results.verdict import Run
@@ -122,7 +122,7 @@ def _covered(model: Model) -> list[str]:
 
 
 def _without_environment(assumptions: list[Assumption]) -> list[Assumption]:
-    ignored = (AssumptionKind.ENVIRONMENT, AssumptionKind.COMMON_START, AssumptionKind.NOT_MODELED)
+    ignored = (AssumptionKind.ENVIRONMENT, *UNSTORED_KINDS)
     return [one for one in assumptions if one.kind not in ignored]
 
 

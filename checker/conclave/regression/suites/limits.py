@@ -19,6 +19,8 @@ def assumptions_of(verdict: Verdict, model: Model, with_limits: bool = True) -> 
         found.append(Assumption(AssumptionKind.ALMOST_SURE))
     if any(cutoff.kind is CutoffKind.OFFSETS for cutoff in (verdict.narrower or verdict).bounded_by):
         found.append(Assumption(AssumptionKind.OFFSETS, text="some of the clock offsets within the skew"))
+    if any(cutoff.kind is CutoffKind.SUSPENDS for cutoff in (verdict.narrower or verdict).bounded_by):
+        found.append(Assumption(AssumptionKind.SUSPENDS, text="some lengths of suspends"))
     if with_limits:
         stated = LimitKind.TIMING, LimitKind.RACES  # by the assumptions, and by the configuration
         found += [as_assumption(limit, model) for limit in verdict.limits if limit.kind not in stated]

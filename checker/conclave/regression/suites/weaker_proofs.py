@@ -14,7 +14,7 @@ from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic, comp
 from conclave.regression.suites.limits import assumptions_of, count_zones
 from conclave.regression.suites.renaming import Renaming
 from conclave.regression.suites.suite import Configuration
-from conclave.semantics.results.assumptions import Assumption, AssumptionKind, gained
+from conclave.semantics.results.assumptions import UNSTORED_KINDS, Assumption, AssumptionKind, gained
 from conclave.semantics.results.cutoffs import HORIZON_KINDS, Cutoff, describe_cutoffs
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.limits import LimitKind
@@ -22,8 +22,6 @@ from conclave.semantics.results.verdict import Run, Verdict
 
 _ALL_PROOFS = "*"
 """The key of the assumptions that all proofs of a configuration share."""
-
-_NOT_STORED = (AssumptionKind.COMMON_START, AssumptionKind.NOT_MODELED)
 
 
 def limits_entry(configuration: Configuration, result: Run) -> dict[str, list[str]]:
@@ -123,7 +121,7 @@ def _to_guard(configuration: Configuration, verdict: Verdict, model: Model, with
     """The early timeouts that a configuration states are a part of its question."""
     is_stated = "early_timeouts" in configuration.parameters and not has_unstated_budget(model)
     assumptions = assumptions_of(verdict, model, with_limits)
-    assumptions = [one for one in assumptions if one.kind not in _NOT_STORED]
+    assumptions = [one for one in assumptions if one.kind not in UNSTORED_KINDS]
     if configuration.engine != EXPLORER:
         assumptions = [one for one in assumptions if one.kind is not AssumptionKind.FAIR_CHOICES]
     return [one for one in assumptions if not (is_stated and one.kind is AssumptionKind.EARLY_TIMEOUTS)]

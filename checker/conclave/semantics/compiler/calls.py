@@ -230,17 +230,18 @@ def count_down(evaluator: Evaluator, arguments: Sequence[Any]) -> Static:
         remaining = context.current(cell)
         decremented = terms.narrow(terms.sub(remaining, terms.int(1)), 0, remaining.high)
         if cell in holds:
-            decremented = terms.ite(terms.truth(context.current(holds[cell])), remaining, decremented)
+            is_held = terms.or_(*(terms.truth(context.current(hold)) for hold in holds[cell]))
+            decremented = terms.ite(is_held, remaining, decremented)
         context.put(cell, terms.ite(terms.lt(terms.int(0), remaining), decremented, remaining))
     return NONE
 
 
-def timer_holds(model: Any, places: Any) -> dict[int, int]:
-    """For the cell of each timer that stands still until its node starts, return the cell that says whether it does."""
+def timer_holds(model: Any, places: Any) -> dict[int, list[int]]:
+    """For the cell of each timer that may stand still, return the cells that say whether it does."""
     return {
-        places[timer.variable].rows[0][timer.leaf]: places[timers.AWAITS_START].rows[0][timer.clock]
+        places[timer.variable].rows[0][timer.leaf]: [places[name].rows[0][timer.clock] for name in timer.holds]
         for timer in bound_timers(model)
-        if timer.awaits_start
+        if timer.holds
     }
 
 

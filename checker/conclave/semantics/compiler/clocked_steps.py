@@ -28,6 +28,7 @@ from conclave.language.timeouts.clock import (
 )
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import Timing
+from conclave.language.timers import IS_SUSPENDED
 from conclave.semantics.compiler.candidates import Candidate
 from conclave.semantics.compiler.context import Cells, Context
 from conclave.semantics.compiler.environment import is_stalled
@@ -106,6 +107,8 @@ class ClockedSteps:
         timer = self._clock.timer_of(rule, arguments)
         if timer is not None and rule.expiry is not None:
             context.guard(self._expires(context, timer, rule.expiry))
+        if timer is not None and rule.ends_suspend:
+            context.guard(self._expires(context, timer, Expiry.ON_TIME))
 
     def _hit_queued(self, context: Context, rule: Rule, arguments: Sequence[Argument]) -> None:
         """Lose or duplicate a message behind the head of its link."""
@@ -231,11 +234,17 @@ class ClockedSteps:
                 continue
             _, longest = self._duration(context, timer)
             is_over = terms.le(longest, self._old(context, timer.timeout.waited, timer.indices))
-            is_suspended = self._is_suspended(context, timer)
-            due.append(terms.and_(is_over, self._conditions.runs_before(timer, context), terms.not_(is_suspended)))
+            is_awake = terms.not_(self._is_stalled(context, timer))
+            due.append(terms.and_(is_over, self._conditions.runs_before(timer, context), is_awake))
         return terms.or_(*due)
 
-    def _is_suspended(self, context: Context, timer: RuleTimer) -> Expr:
+    def _is_stopped(self, context: Context, timer: RuleTimer) -> Expr:
+        """Return the condition that a suspend has stopped the clock of a timer."""
+        if timer.node is None or not self._clock.stops_in_suspend(timer):
+            return self._terms.false
+        return self._terms.truth(self._old(context, IS_SUSPENDED, (timer.node,)))
+
+    def _is_stalled(self, context: Context, timer: RuleTimer) -> Expr:
         if timer.process is None:
             return self._terms.false
         process = constant(self._terms, timer.process.type, timer.process.value)
@@ -362,6 +371,7 @@ class ClockedSteps:
                 waited = self._old(context, timer.timeout.waited, timer.indices)
                 _, longest = self._duration(context, timer)
                 counts = terms.and_(self._conditions.runs_before(timer, context), terms.lt(waited, longest))
+                counts = terms.and_(counts, terms.not_(self._is_stopped(context, timer)))
                 context.put(self._cell(timer.timeout.waited, timer.indices), terms.add(waited, terms.int(1)), counts)
         if not advances[None]:
             return

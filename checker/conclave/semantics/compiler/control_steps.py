@@ -2,12 +2,16 @@
 
 No guard of this copy asks what time it is. The variables of the clock hold marks instead, from which the search reads
 what a step has started, stopped or received; see ``engines/zones/clocks.py``.
+
+The clock of a zone cannot stop. So a suspend *postpones* each running timer of its node: it adds its length to both
+ends of the duration. Until the node wakes up, it takes no step that could tell the difference.
 """
 
 from dataclasses import replace
 
 from conclave.language.classes.bound_rules import Expiry, Rule
 from conclave.language.timeouts.clock import RuleTimer, indices_of
+from conclave.language.timers import SUSPENDS_LEFT
 from conclave.semantics.compiler.candidates import Candidate
 from conclave.semantics.compiler.clocked_steps import ClockedSteps
 from conclave.semantics.compiler.context import Context
@@ -26,20 +30,39 @@ BEGUN = 2
 class ControlSteps(ClockedSteps):
     def deadlines(self) -> Deadlines:
         state = Context(self._cells, writable=False)
-        timers = {
-            timer: TimerState(
-                self._cell(timer.timeout.waited, timer.indices),
-                self._conditions.runs_before(timer, state),
-                self._is_suspended(state, timer),
-                self._is_random(state, timer),
-                *self._duration(state, timer),
-            )
-            for timer in self._timers
-        }
+        timers = {timer: self._timer_state(state, timer) for timer in self._timers}
         receivable = {self._cell(*link): self._is_receivable(*link) for link in self._due}
         selective = (link for link in self._due if self._is_selective(*link))
         overdue = {self._cell(*link): self._is_receivable(*link, with_clock=0) for link in selective}
         return Deadlines(timers, receivable, overdue)
+
+    def _timer_state(self, state: Context, timer: RuleTimer) -> TimerState:
+        terms = self._terms
+        shortest, longest = self._duration(state, timer)
+        plain = TimerState(
+            cell=self._cell(timer.timeout.waited, timer.indices),
+            runs=self._conditions.runs_before(timer, state),
+            is_held=terms.false,
+            may_be_late=self._is_stalled(state, timer),
+            may_be_postponed=terms.false,
+            is_random=self._is_random(state, timer),
+            shortest=shortest,
+            longest=longest,
+        )
+        if not self._clock.stops_in_suspend(timer):
+            return plain
+
+        postponed = self._old(state, timer.timeout.postponed, timer.indices)
+        is_stopped = self._is_stopped(state, timer)
+        is_ripe = terms.eq(self._old(state, timer.timeout.waited, timer.indices), terms.int(RIPE))
+        return plain._replace(
+            is_held=terms.and_(is_stopped, terms.not_(terms.truth(postponed))),
+            # The suspend ends by the postponed deadline, so nothing needs to ripen in it.
+            may_be_late=terms.and_(plain.may_be_late, terms.or_(is_ripe, terms.not_(is_stopped))),
+            may_be_postponed=terms.truth(self._old(state, SUSPENDS_LEFT, ())),
+            shortest=terms.add(shortest, postponed),
+            longest=terms.add(longest, postponed),
+        )
 
     def with_deadlines(self, step: Instance) -> Instance:
         network = self._clock.stalled_by(self._model.rules[step.rule])
@@ -53,6 +76,23 @@ class ControlSteps(ClockedSteps):
         if (network := self._clock.stalled_by(rule)) is not None and context.enabled is not self._terms.false:
             stall = self._cell(self._clock.links[network].stall, indices_of(step.arguments))
             context.put(stall, self._terms.int(BEGUN))
+        for timer in filter(self._clock.stops_in_suspend, self._timers):
+            if context.enabled is not self._terms.false:
+                self._update_postponed(context, timer, rule, step)
+
+    def _update_postponed(self, context: Context, timer: RuleTimer, rule: Rule, step: Candidate) -> None:
+        """Add the length of a suspend that the step begins, and forget all of them if it resets the timer."""
+        terms = self._terms
+        cell = self._cell(timer.timeout.postponed, timer.indices)
+        if rule.counter == SUSPENDS_LEFT:
+            node, length = indices_of(step.arguments)
+            if node == timer.node:
+                longer = terms.add(context.current(cell), terms.int(self._clock.suspend_lengths[length]))
+                most = self._cells.cells[cell].leaf.high  # the budget keeps the sum within it
+                context.put(cell, terms.narrow(longer, 0, most), self._conditions.runs_before(timer, context))
+        mark = self._cell(timer.timeout.waited, timer.indices)
+        if mark in context.changes:
+            context.put(cell, self._zero, terms.eq(context.current(mark), self._zero))
 
     def _is_receivable(self, network: str, link: Link, with_clock: int = 1) -> Expr:
         """Return the condition that a step can take a ripe message, or one of the next ``with_clock``."""

@@ -7,6 +7,7 @@ when it has waited its longest duration. A message is due when it has waited the
 * Time does not pass while a due timeout or message can be taken.
 * A link stalls only if time can then pass, given the slow links that are left. An earlier stall would add states and no
   behavior, since the messages of an instant are received in every order anyway.
+* A timer does not count the ticks in which its node is suspended.
 * After each step, the timers that it has stopped are reset, and the others keep the durations with which they started.
 
 ``language/timeouts/clock.py`` describes the variables.
@@ -43,6 +44,7 @@ from conclave.language.timeouts.durations import Duration, EndlessRange, entry, 
 from conclave.language.timeouts.parameters import RESOLUTION, SLOW_LINKS
 from conclave.language.timeouts.timing import Timing, timing_of
 from conclave.language.timeouts.waits import is_wait, ticks_of
+from conclave.language.timers import IS_SUSPENDED
 from conclave.semantics.interpreter.parties import is_party_of
 from conclave.semantics.interpreter.timed_steps import Attempt, Steps
 
@@ -180,6 +182,8 @@ class ClockedSteps:
     def _allows(self, now: "Moment", rule: Rule, step: Step, timer: RuleTimer | None) -> bool:
         if timer is not None and rule.expiry is not None:
             return now.expiry(timer) is rule.expiry
+        if timer is not None and rule.ends_suspend:
+            return now.expiry(timer) is Expiry.ON_TIME
         if rule.timing is Pace.TICK:
             return not now.due_ends and not now.has_due_timer
         if (network := self.clock.released_by(rule)) is not None:
@@ -198,7 +202,8 @@ class ClockedSteps:
             after.write(*clock_variable(node), 0)
 
         for timer in self.clock.timers.values():
-            if timer.node in advanced and before.runs(timer) and before.waited(timer) < before.duration(timer).longest:
+            counts = timer.node in advanced and before.counts(timer)
+            if counts and before.waited(timer) < before.duration(timer).longest:
                 after.write(timer.timeout.waited, timer.indices, before.waited(timer) + ticks)
         if None not in advanced:
             return
@@ -312,6 +317,11 @@ class Moment:
         if timer not in self._runs:
             self._runs[timer] = self._is_enabled(timer, self._steps.attempt_awake)
         return self._runs[timer]
+
+    def counts(self, timer: RuleTimer) -> bool:
+        """Return whether a timer runs, and no suspend has stopped its clock."""
+        is_stopped = self._clock.stops_in_suspend(timer) and self.values[IS_SUSPENDED][timer.node]
+        return not is_stopped and self.runs(timer)
 
     def _is_enabled(self, timer: RuleTimer, attempt: Attempt) -> bool:
         steps = (Step(timer.timeout.rule.name, arguments) for arguments in timer.draws)
@@ -463,7 +473,7 @@ class Moment:
     @cached_property
     def next_deadline(self) -> int | None:
         """The ticks until the next time runs out, if any does. If one tick can pass, so can all of these."""
-        running = filter(self.runs, self._clock.timers.values())
+        running = filter(self.counts, self._clock.timers.values())
         left = (self.duration(timer).longest - self.waited(timer) for timer in running)
         return min(filter(None, chain(left, self._real_time_left())), default=None)
 

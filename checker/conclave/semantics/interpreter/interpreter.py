@@ -361,8 +361,8 @@ class Interpreter:
                 view.place().write(after_fault(view.plain, place, rule.action))
         elif rule.is_node_step and rule.actor is not None and not model.is_up(arguments[rule.actor]):
             raise Disabled
-        may_be_suspended = rule.is_node_step and not self._ignores_pauses
-        if may_be_suspended and rule.actor is not None and _is_suspended(model, arguments[rule.actor], rule.may_hang):
+        may_be_stalled = rule.is_node_step and not self._ignores_pauses
+        if may_be_stalled and rule.actor is not None and _is_stalled(model, arguments[rule.actor], rule.may_hang):
             raise Disabled
 
         assert rule.function is not None
@@ -409,7 +409,7 @@ def instance_arguments(rule: Rule, step: Step) -> tuple[Argument, ...]:
     return step.arguments
 
 
-def _is_suspended(model: Any, node: Plain, may_hang: bool) -> bool:
+def _is_stalled(model: Any, node: Plain, may_hang: bool) -> bool:
     """Return whether a live node is paused, or hung for this kind of step, in a model that defines these."""
     if hasattr(type(model), "is_paused") and model.is_paused(node):
         return True

@@ -12,7 +12,7 @@ from typing import Any
 from conclave.language.instants import clock_variables, map_instants, map_state
 from conclave.language.model import Model, State
 from conclave.language.timeouts.waits import own_timers
-from conclave.language.timers import AWAITS_START
+from conclave.language.timers import is_held
 from conclave.semantics.interpreter.int_proxy import Comparison, IntProxy, by_value, first_change
 
 
@@ -27,7 +27,7 @@ class Readings:
         values = dict(zip(model.variables, state, strict=True))
         leaves: dict[str, list[Any]] = {}
         for timer in own_timers(model):
-            if timer.awaits_start and values[AWAITS_START][timer.clock]:
+            if is_held(values, timer):
                 continue
             name = timer.variable
             if name not in leaves:

@@ -25,7 +25,7 @@ def ticks_to_wait(
     changes = [latest]
     if interpreter.clocked is not None:
         now = interpreter.clocked.moment(state)
-        running = filter(now.runs, interpreter.clocked.clock.timers.values())
+        running = filter(now.counts, interpreter.clocked.clock.timers.values())
         changes += (now.duration(timer).shortest - now.waited(timer) for timer in running)
     if has_phases(interpreter.model):
         changes.append(interpreter.stretches.until_change(state, rules or interpreter.model.rules) or latest)

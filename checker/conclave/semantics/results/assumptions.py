@@ -29,6 +29,10 @@ class AssumptionKind(Enum):
     """Only some offsets of wall clocks are tried. A verdict has this as a cutoff, and suites store it as such."""
     WALL_CLOCKS = "wall clocks"
     """They agree, or none is behind ``START``."""
+    SUSPENDS = "suspend lengths"
+    """Likewise, only some lengths of suspends are tried."""
+    CLOCKS_RUN_ON = "clocks run on"
+    """No pause stops the clocks of its node. That is what ``pauses`` means, so suites do not store this."""
     WHOLE_UNITS = "whole units"
     """A clock shows whole numbers, so no reading lies strictly between two neighboring ones."""
     LATENCY = "latency"
@@ -99,6 +103,9 @@ class Assumption:
             return f"runs with {self.condition}" + (f" ({self.subject})" if self.subject else "")
         return self.text or self.stored
 
+
+UNSTORED_KINDS = AssumptionKind.COMMON_START, AssumptionKind.NOT_MODELED, AssumptionKind.CLOCKS_RUN_ON
+"""Suites and ``diff`` do not count them when they ask whether a proof has become weaker."""
 
 ON_TIME = "timeouts expire on time"
 COMMON_START = Assumption(AssumptionKind.COMMON_START, text="all nodes start in the same instant")

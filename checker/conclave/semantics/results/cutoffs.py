@@ -20,6 +20,7 @@ class CutoffKind(Enum):
     """The length of a tick, where ticks are not exact."""
     OFFSETS = "clock offsets"
     """The offsets of wall clocks that are tried within the skew."""
+    SUSPENDS = "suspend lengths"
     RACES = "races"
     ENVIRONMENT = "environment"
     """A limit of the environment in which actors and programs run."""
@@ -43,7 +44,8 @@ class Cutoff:
     @property
     def can_be_widened(self) -> bool:
         """Whether ``--wider`` applies to it."""
-        return self.kind in {*HORIZON_KINDS, CutoffKind.STALL, CutoffKind.EARLY_TIMEOUTS, CutoffKind.OFFSETS}
+        of_time = CutoffKind.STALL, CutoffKind.EARLY_TIMEOUTS, CutoffKind.OFFSETS, CutoffKind.SUSPENDS
+        return self.kind in {*HORIZON_KINDS, *of_time}
 
 
 def cutoff_while(kind: CutoffKind, condition: str) -> Cutoff:

@@ -11,6 +11,7 @@ _REMEDIES = {
     CutoffKind.EARLY_TIMEOUTS: "give early_timeouts=",
     CutoffKind.RACES: "give more --races",
     CutoffKind.OFFSETS: "--wider tries more offsets",
+    CutoffKind.SUSPENDS: "give suspend_length=, or try more lengths with --wider",
 }
 
 

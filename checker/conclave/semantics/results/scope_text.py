@@ -26,6 +26,13 @@ from conclave.language.party import party_argument
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of, has_unstated_budget
 from conclave.language.timeouts.parameters import SLOW_LINKS, START_WITHIN, start_window
+from conclave.language.timeouts.suspend_parameters import (
+    SUSPEND_LENGTH,
+    SUSPENDS,
+    given_length,
+    has_suspend_parameter,
+    suspends_of,
+)
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import has_instants
 from conclave.semantics.results.limits import Limit, LimitKind, describe_bounds
@@ -142,6 +149,9 @@ def _fault_phrases(model: Model) -> list[str]:
     phrases.append(_describe_early_timeouts(model))
     phrases = [phrase for phrase in phrases if phrase]
 
+    if suspends := suspends_of(model):
+        length = f" of {given_length(model)}" if given_length(model) else ""
+        phrases.append(_describe_budget(suspends, "suspend", "suspends") + length)
     if has_instants(model):
         from conclave.language.faults.skew import clock_steps_of, skew_of
 
@@ -279,6 +289,8 @@ def _parameter_phrases(model: Model, method: Method) -> list[str]:
         covered.add(EARLY_TIMEOUTS)
     if start_window(model):
         covered.add(START_WITHIN)
+    if suspends_of(model):
+        covered |= {name for name in (SUSPENDS, SUSPEND_LENGTH) if has_suspend_parameter(model, name)}
 
     parts = []
     for name, parameter in model.declared_parameters.items():

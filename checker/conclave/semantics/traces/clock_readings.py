@@ -31,7 +31,7 @@ def wall_reading(model: Any, process: Plain, state: State) -> int:
 def monotonic_reading(model: Any, process: Plain, state: State) -> int:
     """Return what the monotonic clock of a process shows in a state."""
     model.load(state)
-    return int(getattr(model, NODE_CLOCKS if process in model.Node else PARTY_CLOCKS)[process])
+    return int(model.__node_clock__(process) if process in model.Node else getattr(model, PARTY_CLOCKS)[process])
 
 
 def initial_offsets(trace: Trace) -> dict[str, int]:

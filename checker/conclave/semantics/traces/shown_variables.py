@@ -7,6 +7,7 @@ from typing import NamedTuple
 from conclave.language.data.types import IntType, MapType, Plain, Type
 from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.model import Model
+from conclave.language.timeouts.suspend_parameters import suspends_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers
 
@@ -32,7 +33,7 @@ class _Time(IntType):
 
 def shown_variables(model: Model) -> Iterator[ShownVariable]:
     clock = timing_of(model)
-    timeouts = {timeout.waited: timeout for timeout in clock.timeouts.values()}
+    timeouts = {timeout.waited: timeout for timeout in clock.timeouts.values() if not timeout.rule.ends_suspend}
     hidden = hidden_names(model)
     for number, (name, typ) in enumerate(model.variables.items()):
         if name not in hidden:
@@ -43,6 +44,10 @@ def shown_variables(model: Model) -> Iterator[ShownVariable]:
 
 def hidden_names(model: Model) -> frozenset[str]:
     hidden = frozenset(timing_of(model).variables).union(last_sent_variables(model))
+    if suspends_of(model):
+        from conclave.language.faults.suspends import SUSPEND_VARIABLES
+
+        hidden = hidden.union(model.variables.keys() & SUSPEND_VARIABLES)
     if not has_drifting_timers(model):
         return hidden
     from conclave.language.timeouts.timer_clocks import remainder_variables

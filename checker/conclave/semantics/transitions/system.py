@@ -304,11 +304,18 @@ class IgnoredMessages(NamedTuple):
 
 
 class TimerState(NamedTuple):
-    """A timer in the current state. ``cell`` is its place in ``Timeout.waited``, and its duration is in ticks."""
+    """A timer in the current state. ``cell`` is its place in ``Timeout.waited``, and its duration is in ticks.
+
+    is_held: whether it has started during a suspend of its node, and so counts only from the end of that.
+    may_be_late: whether time can pass its deadline, because its node is paused or hung.
+    may_be_postponed: whether a further suspend can make its duration longer.
+    """
 
     cell: int
     runs: Expr
-    is_suspended: Expr
+    is_held: Expr
+    may_be_late: Expr
+    may_be_postponed: Expr
     is_random: Expr
     shortest: Expr
     longest: Expr

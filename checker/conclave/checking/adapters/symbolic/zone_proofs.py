@@ -20,6 +20,7 @@ from conclave.checking.asking.unknown import stop_with_remedy
 from conclave.checking.cutoffs import stall_cutoffs
 from conclave.checking.engine import timed_run
 from conclave.checking.offsets import describe_offsets
+from conclave.checking.suspend_lengths import length_cutoffs
 from conclave.checking.time_method import time_method
 from conclave.checking.verdicts.certificates import save_certificate, subject_with_sizes
 from conclave.engines.search.exploration import compile_for_search
@@ -199,6 +200,7 @@ def check_zone_certificate(text: str, request: Request, limits: Limits) -> Certi
         parts.append("about outages without a tie")
     if has_instants(request.model) and request.model.parameters.get("skew"):
         parts.append(describe_offsets(tried_offsets(request.model)))
+    parts += (cutoff.text for cutoff in length_cutoffs(request.model))
     return replace(check, reason="; ".join(parts))
 
 

@@ -12,6 +12,7 @@ from itertools import pairwise
 from conclave.command.reports.flow import MessageFlow, PartitionSpan
 from conclave.command.reports.sequence.labels import CHAR_WIDTH, ArrowLine, Label, Point, Rect, truncate
 from conclave.language.timeouts.expansion import slow_link, stall_ends
+from conclave.language.timers import SUSPENDS_LEFT
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome
 from conclave.semantics.traces.trace import TraceStep
 from conclave.semantics.traces.trace_text import format_content, format_step, node_name, partition_sides, printable
@@ -169,6 +170,8 @@ def box_text(step: TraceStep, max_chars: int) -> str:
     args = ", ".join(a.type.show(a.value) for k, a in enumerate(step.step.arguments) if k not in implied and a.is_shown)
     if step.rule.function in (slow_link, stall_ends):
         args = f"from {args}"
+    elif args and (step.rule.ends_suspend or step.rule.counter == SUSPENDS_LEFT):
+        args = f"{'after' if step.rule.ends_suspend else 'for'} {args}"
     if not args:
         return truncate(printable(step.step.rule), max_chars)
 

@@ -167,7 +167,9 @@ class _TextDiagram:
         line = [" "] * self.width
         leaders = {span.lane for span in self.flow.leading if span.first <= number <= span.last}
         for k in range(len(self.flow.lanes)):
-            if k in leaders:
+            if self.flow.is_suspended(k, number) and not self.flow.is_down(k, number):
+                line[self._x(k)] = "╎"
+            elif k in leaders:
                 line[self._x(k)] = "┃"
             elif self.flow.is_down(k, number):
                 line[self._x(k)] = "┊"

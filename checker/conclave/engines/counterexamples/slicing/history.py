@@ -153,6 +153,9 @@ class History:
         waited = moment.waited(timer) * unit
         if moment.waited(timer) == longest:  # The state counts no further, though a pause may delay the timeout.
             passed = self._times[at] - self._times[number]
+            if clocked.clock.stops_in_suspend(timer):
+                stopped = (k for k in range(number, at) if not clocked.moment(self.trace.states[k]).counts(timer))
+                passed -= sum(self._times[k + 1] - self._times[k] for k in stopped)
             if has_drifting_timers(self.model):  # only then does a duration count the time of its own clock
                 passed = floor(passed // unit * fixed_rates(self.model).get(timer.clock, 1)) * unit
             waited = max(waited, passed)

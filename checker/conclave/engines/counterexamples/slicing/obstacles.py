@@ -386,7 +386,8 @@ class Obstacles:
                 )
         elif not guards:
             is_paused = self._events.is_paused(self._last_state, actor)
-            reason = f"{self._events.name(actor)} is paused" if is_paused else "cannot be taken"
+            how = "suspended" if self._events.is_suspended(self._last_state, actor) else "paused"
+            reason = f"{self._events.name(actor)} is {how}" if is_paused else "cannot be taken"
             when = self._during if self._prevented else "at the end"
             text = f"{could} {reason} {when}"
             yield Obstacle(text, [_unexecuted(line)], actor, PAST, subject=str(step), step=self._before_step)

@@ -19,6 +19,7 @@ from conclave.language.faults.party_cuts import cut_declarations
 from conclave.language.model import Model
 from conclave.language.network import Network
 from conclave.language.timeouts.expansion import DUE, due_declaration
+from conclave.language.timeouts.suspend_parameters import suspends_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import AWAITS_START
 from conclave.semantics.compiler.packing import pack, queue_elements, queue_of, slot_content, unpack
@@ -41,6 +42,11 @@ def declaration_of(model: Model, name: str) -> Any:
     """Return the declaration of a variable; None for the counters of a network, which mention no node."""
     if name in (DUE, AWAITS_START) and name not in model.declared_variables:
         return due_declaration(model)
+    if suspends_of(model):
+        from conclave.language.faults.suspends import SUSPEND_VARIABLES, suspend_declaration
+
+        if name in SUSPEND_VARIABLES:
+            return suspend_declaration(model, name)
     clock = timing_of(model)
     if name in clock.variables:
         return clock.variables[name].declaration

@@ -1,0 +1,70 @@
+"""The parameters ``suspends`` and ``suspend_length``. ``language/faults/suspends.py`` has the fault."""
+
+from typing import Any
+
+from conclave.base.errors import UsageError
+from conclave.base.exact import Time, exact
+from conclave.language.data.expressions import Expression
+from conclave.language.params import Parameter
+from conclave.language.timeouts.parameters import AUTOMATIC, has_durations
+
+SUSPENDS = "suspends"
+SUSPEND_LENGTH = "suspend_length"
+
+_MAX_SUSPENDS = 8
+"""Each sum of their lengths adds a cut to the instants of a monotonic clock."""
+
+
+class SuspendParameter(Parameter):
+    """``suspends`` or ``suspend_length``, unless the model has its own of that name."""
+
+
+class SetBySuspends(Expression):
+    """As a member of a class, it lets rules read a constant that only a model with suspends has another value for."""
+
+    def __init__(self, default: Any) -> None:
+        super().__init__(lambda _: default, repr(default))
+        self._default = default
+
+    def __get__(self, model: Any, owner: type) -> Any:
+        return self if model is None else self._default
+
+
+def declare_suspends(cls: Any) -> None:
+    """Add the parameters to a class with time. They are no members, so that any subclass may have its own.
+
+    A parameter ``suspends`` would be the budget of a rule ``suspend``, so a class with such a rule gets none.
+    """
+    if hasattr(cls, SUSPENDS) or "suspend" in cls.rule_names:
+        return
+    _declare(cls, SUSPENDS, "times a host stands still in a run, with its monotonic clock and timers", _MAX_SUSPENDS)
+    if has_durations(cls) and not hasattr(cls, SUSPEND_LENGTH):
+        _declare(cls, SUSPEND_LENGTH, "time that each suspend lasts; 0: the sum of all timeouts", None).is_time = True
+
+
+def _declare(cls: Any, name: str, doc: str, most: int | None) -> Parameter:
+    parameter = cls.declared_parameters[name] = SuspendParameter(0, doc, least=0, most=most, unlimited=False)
+    parameter.name = name
+    return parameter
+
+
+def has_suspend_parameter(cls: Any, name: str = SUSPENDS) -> bool:
+    return isinstance(cls.declared_parameters.get(name), SuspendParameter)
+
+
+def suspends_of(model: Any) -> int:
+    """Return the budget of suspends; 0 if the model has no such parameter."""
+    return int(model.parameters[SUSPENDS]) if has_suspend_parameter(model) else 0
+
+
+def given_length(model: Any) -> Time:
+    """Return the time that each suspend lasts; ``AUTOMATIC`` if the user has left that open."""
+    return exact(model.parameters[SUSPEND_LENGTH]) if has_suspend_parameter(model, SUSPEND_LENGTH) else AUTOMATIC
+
+
+def reject_idle_length(model: Any, has_clock: bool) -> None:
+    """Raise ``UsageError`` for a length that no suspend would have."""
+    if given_length(model) and not suspends_of(model):
+        raise UsageError(f"{SUSPEND_LENGTH} has no effect without a suspend: give {SUSPENDS}=1, too")
+    if given_length(model) and not has_clock:
+        raise UsageError(f"{SUSPEND_LENGTH} needs durations: leave out early_timeouts=any")
