@@ -71,10 +71,13 @@ def _value(model: type[Model], name: str, given: Any) -> Any:
     return accepted if value is given else value  # it may have the mark of ``as_intended``
 
 
-_WITHOUT_SUSPENDS = {
-    False: "; it needs an Election with after=, an Instant or a Timer (but for a length), and no rule named suspend",
-    True: "; the clocks of actors and programs never stop, but pauses=1 stops their code",
-}
+def _why_no_suspends(model: type[Model], name: str) -> str:
+    if hasattr(model, "__conclave_facets__"):
+        return "; the clocks of actors and programs never stop, but pauses=1 stops their code"
+    if hasattr(model, "suspends") or "suspend" in model.rule_names:
+        return "; the fault needs the names suspends and suspend: rename those of the model"
+    times = "after=, an Instant or a Timer" if name == "suspends" else "after= or an Instant"
+    return f"; it needs an Election with {times}"
 
 
 def _parameter(model: type[Model], name: str) -> Parameter:
@@ -90,7 +93,7 @@ def _parameter(model: type[Model], name: str) -> Parameter:
     if name in ("start_within", "drift_rate"):
         hint = "; it needs an Election with time: give a @timeout a duration with after=, or declare a Timer"
     if name in ("suspends", "suspend_length"):
-        hint = _WITHOUT_SUSPENDS[hasattr(model, "__conclave_facets__")]
+        hint = _why_no_suspends(model, name)
     if name in ("skew", "clock_steps") and not hint and not hasattr(model, "__conclave_facets__"):
         hint = "; it needs an Election that reads self.now(i), and has no other use for the names now and skew"
     listed = ", ".join(f"{p.name}={p.show(p.default)}" for p in declared.values()) or "none"

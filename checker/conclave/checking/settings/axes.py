@@ -14,6 +14,7 @@ from conclave.language.params import Parameter, PerNodeParameter
 from conclave.language.timeouts.open_ranges import may_be_duration
 from conclave.language.timeouts.parameters import LEADER_WITHIN, LONGEST_STALL, RESOLUTION, START_WITHIN, TimeParameter
 from conclave.language.timeouts.rates import drift_rate_of
+from conclave.language.timeouts.suspend_parameters import SUSPEND_LENGTH, SuspendParameter
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import bound_timers, has_instants
 from conclave.semantics.results.outage import TIME_LIMIT
@@ -97,7 +98,9 @@ def _value(model: Model, name: str) -> Fraction | None:
 
 def _is_authors(parameter: Parameter) -> bool:
     """Return whether 0 is a time like any other. The parameters that Conclave adds are switched off by it."""
-    is_added = isinstance(parameter, TimeParameter) or parameter.is_rate or parameter.is_of_wall_clocks
+    is_added = (
+        isinstance(parameter, TimeParameter | SuspendParameter) or parameter.is_rate or parameter.is_of_wall_clocks
+    )
     return not is_added and parameter.name != "drift"
 
 
@@ -105,7 +108,7 @@ def _range_around(parameter: Parameter, value: Fraction, times: Mapping[str, Fra
     if parameter.is_rate:
         return Fraction(0), max(_HIGHEST_RATE, value)
     step = _coarsest_step(times.values()) if parameter.is_time else _coarsest_step([value])
-    may_be_zero = parameter.least == 0 and parameter.name not in (LONGEST_STALL, START_WITHIN)
+    may_be_zero = parameter.least == 0 and parameter.name not in (LONGEST_STALL, START_WITHIN, SUSPEND_LENGTH)
     low = Fraction(0) if may_be_zero else max(ceil(value * _LOWEST_SHARE / step) * step, Fraction(parameter.least or 0))
     high = max(2 * value, ceil(sum(times.values()) / step) * step)
     return low, high if parameter.most is None else min(high, Fraction(parameter.most))
