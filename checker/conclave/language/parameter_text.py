@@ -5,6 +5,8 @@ import sys
 from collections.abc import Mapping, Sequence
 from contextlib import redirect_stdout
 from dataclasses import is_dataclass
+from importlib import import_module
+from importlib.util import find_spec
 from typing import Any
 
 from conclave.base.errors import ModelMistake, UsageError
@@ -96,8 +98,21 @@ def _parameter(model: type[Model], name: str) -> Parameter:
         hint = _why_no_suspends(model, name)
     if name in ("skew", "clock_steps") and not hint and not hasattr(model, "__conclave_facets__"):
         hint = "; it needs an Election that reads self.now(i), and has no other use for the names now and skew"
+    if timed := _timed_variant_with(model, name):
+        hint += f"\n    the model {timed} has it: conclave list {timed}"
     listed = ", ".join(f"{p.name}={p.show(p.default)}" for p in declared.values()) or "none"
     raise UsageError(f"{model.__name__} has no parameter {name}{hint}\n    its parameters and defaults: {listed}")
+
+
+def _timed_variant_with(model: type[Model], parameter: str) -> str | None:
+    """Return a name such as ``bully-timed``, if a shipped model has such a variant, and that has the parameter."""
+    package, _, file = model.__module__.rpartition(".")
+    module = f"{model.__module__}_timed"
+    if package != "conclave.models" or find_spec(module) is None:
+        return None
+    variant = getattr(import_module(module), f"{model.__name__}Timed", None)
+    has_parameter = variant is not None and parameter in variant.declared_parameters
+    return f"{file.replace('_', '-')}-timed" if has_parameter else None
 
 
 def instantiate(model: type[Model], values: Mapping[str, Any]) -> Model:

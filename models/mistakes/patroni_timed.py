@@ -1,0 +1,21 @@
+"""Known bugs of Patroni's timing."""
+
+from __future__ import annotations
+
+from conclave import when
+from conclave.models.patroni_timed import PatroniTimed, Phase
+
+
+class WatchdogDisabledEarly(PatroniTimed):
+    """The agent disables the watchdog while its database is still stopping, and may take writes.
+
+    Patroni did so before 4.1.4, once primary_stop_timeout had passed (https://github.com/patroni/patroni/pull/3661).
+    Here that timeout is 0.
+    """
+
+    shows = "uniqueness"
+    where = {"n": 2, "party_cuts": 1, "watchdog": "required", "demotion": 60}
+
+    def reboot(self, i: int) -> None:
+        when(self.phase[i] is not Phase.DEMOTING)
+        super().reboot(i)

@@ -1,0 +1,212 @@
+"""Patroni's loop with its timeouts and its watchdog, in seconds.
+
+Source: Patroni 4.1.4 with etcd (``ha.py``, ``__main__.py``, ``config.py``, ``dcs/etcd.py``, ``watchdog/base.py``).
+
+The primary's agent begins a loop every ``loop_wait``, or at once if the last loop took longer. It reads the cluster,
+renews the lock for ``ttl``, feeds the watchdog, and updates its member key. The read and the renewal each keep trying
+for ``retry_timeout``. If one of them fails, the agent demotes its database. With ``party_cuts=1``, a member loses etcd.
+
+Properties, and the assumptions they need:
+
+* Two databases never accept writes at once. If the primary loses etcd, that needs Patroni's rule,
+  ``loop_wait + 2 * retry_timeout <= ttl``. It also needs ``3 * retry_timeout <= ttl``, since a loop may outlast
+  ``loop_wait``. Neither leaves time for ``demotion``. If the agent is killed, only a watchdog helps. If it hangs, it
+  may feed the watchdog late, so the watchdog must expire within half of ``ttl``, as with ``safety_margin=-1``.
+* After a crash, another member leads within ``ttl + 2 * retry_timeout + promotion``.
+
+Not modeled: ``failsafe_mode``, the paused mode, replication lag, and stores other than etcd. A real replica also
+refrains from taking the lock if the old primary's agent tells it that its database still accepts writes. Here it never
+gets that answer, as if a member that loses etcd lost the other members, too. If etcd accepts connections but is silent,
+the real client spends a second ``retry_timeout`` on the list of etcd's members: count that in ``demotion``.
+"""
+
+from __future__ import annotations
+
+from enum import Enum
+from typing import Any
+
+from conclave import Bool, Election, Map, Optional, Param, Party, Var, fault, restart_timer, rule, timeout, when
+from conclave.errors import UsageError
+
+_LEAST = {"ttl": 20, "loop_wait": 1, "retry_timeout": 3}
+
+
+class Watchdog(Enum):
+    OFF = "off"
+    AUTOMATIC = "automatic"
+    REQUIRED = "required"
+
+
+class Phase(Enum):
+    """What the agent is doing. The database accepts writes in all phases but the first."""
+
+    FOLLOWING = 0
+    SLEEPING = 1
+    READING = 2
+    RENEWING = 3
+    FEEDING = 4
+    REPORTING = 5
+    DEMOTING = 6
+    KILLED = 7
+
+
+class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
+    """The primary renews a lock in etcd in every loop, and demotes its database if that fails."""
+
+    __assumes__ = {
+        "a member that loses etcd cannot tell the others that it is still primary": "acquire answer last_try",
+        "PostgreSQL stops within demotion= after a call has failed, by default at once": "",
+        "a call fails after retry_timeout (if etcd is silent, a real one may take twice as long)": "",
+        "at most retry_timeout passes from a renewal to the end of its loop, and a third of it until the watchdog is "
+        "fed (with only one member of etcd, both may take longer)": "",
+        "a takeover takes at least promotion=, and no agent hangs between taking the lock and promoting": "",
+        "failsafe_mode is off, the cluster is not paused, and the timeouts are whole seconds": "",
+    }
+
+    time_unit = "s"
+
+    ttl = Param(30, "time after its last renewal at which the lock expires", least=1)
+    loop_wait = Param(10, "time between the beginnings of two loops", least=1)
+    retry_timeout = Param(10, "time that a call of etcd keeps trying", least=1)
+    enforces_rule = Param(True, "whether Patroni changes timeouts that break its rule, as it does since 3.2")
+    watchdog = Param(Watchdog.OFF, "the mode of the watchdog; without a device, automatic is the same as off")
+    safety_margin = Param(
+        5, "the watchdog expires after ttl - safety_margin; with -1, after ttl // 2", least=-1, time=True
+    )
+    demotion = Param(0, "longest time from the end of retry_timeout until the database takes no writes", least=0)
+    promotion = Param(0.1, "shortest time from the expiry of the lock until a replica takes writes", least=0)
+    kills = Param(0, "times in a run that the primary's agent is killed while its database goes on", least=0)
+
+    etcd = Party("etcd")
+    lock = Var(Optional(Election.Node))
+
+    phase = Map(Election.Node, Phase)
+    is_loop_due = Map(Election.Node, Bool)
+
+    def check_parameters(self) -> None:
+        """Refuse a setting that Patroni would not use as it is written, and say what Patroni does instead."""
+        if self.enforces_rule and not self.follows_rule():
+            adjusted = _adjusted(self.ttl, self.loop_wait, self.retry_timeout)
+            raise UsageError(
+                "Patroni requires loop_wait + 2 * retry_timeout <= ttl, ttl >= 20 and retry_timeout >= 3, and would "
+                f"run with {adjusted}: check that setting, or add enforces_rule=false to check yours unchanged"
+            )
+        if self.watchdog is not Watchdog.OFF and self.watchdog_timeout() < self.loop_wait:
+            effect = "promotes no replica" if self.watchdog is Watchdog.REQUIRED else "runs as with watchdog=off"
+            raise UsageError(
+                f"the watchdog would expire before loop_wait has passed, so Patroni {effect}: "
+                "raise ttl, or lower loop_wait or safety_margin"
+            )
+
+    def follows_rule(self) -> bool:
+        has_minimums = all(getattr(self, name) >= least for name, least in _LEAST.items())
+        return has_minimums and self.loop_wait + 2 * self.retry_timeout <= self.ttl
+
+    def watchdog_timeout(self) -> Any:
+        return self.ttl // 2 if self.safety_margin == -1 else self.ttl - self.safety_margin
+
+    @timeout(etcd=etcd, after=ttl)
+    def expire(self, etcd: int) -> None:
+        """The lock expires."""
+        when(self.lock is not None)
+        self.lock = None
+
+    @timeout(i=Election.Node, after=(promotion, promotion + 2 * retry_timeout), may_hang=True)
+    def acquire(self, i: int) -> None:
+        """A replica finds the lock free or its own, writes it, and promotes its database."""
+        when(self.phase[i] is Phase.FOLLOWING and self.reaches(i, self.etcd) and self.lock in (None, i))
+        self.write_lock(i)
+
+    @timeout(i=Election.Node, after=loop_wait)
+    def loop_is_due(self, i: int) -> None:
+        """The primary's last loop began loop_wait ago."""
+        when(self.is_leader(i) and not self.is_loop_due[i])
+        self.is_loop_due[i] = True
+
+    @rule(i=Election.Node, prompt=True, may_hang=True)
+    def begin_loop(self, i: int) -> None:
+        """The agent begins to read the cluster."""
+        when(self.phase[i] is Phase.SLEEPING and self.is_loop_due[i])
+        self.is_loop_due[i] = False
+        self.phase[i] = Phase.READING
+
+    @rule(i=Election.Node, may_hang=True)
+    def answer(self, i: int) -> None:
+        """The read or the renewal reaches etcd."""
+        when(self.is_calling(i) and self.reaches(i, self.etcd))
+        self.end_call(i)
+
+    @timeout(i=Election.Node, after=retry_timeout, may_hang=True)
+    def last_try(self, i: int) -> None:
+        """The read or the renewal reaches etcd at the last moment, or fails."""
+        when(self.is_calling(i))
+        self.end_call(i)
+
+    def is_calling(self, i: int) -> bool:
+        return self.phase[i] in (Phase.READING, Phase.RENEWING)
+
+    def end_call(self, i: int) -> None:
+        if not self.reaches(i, self.etcd) or self.lock not in (None, i):
+            self.phase[i] = Phase.DEMOTING
+        elif self.phase[i] is Phase.READING:
+            self.phase[i] = Phase.RENEWING
+            restart_timer(self.last_try, i)
+        else:
+            self.write_lock(i)
+
+    def write_lock(self, i: int) -> None:
+        self.lock = i
+        restart_timer(self.expire, self.etcd)
+        self.phase[i] = Phase.FEEDING
+
+    # With three members of etcd, a request gets a third of retry_timeout. The status and the member key take one each,
+    # and the last third is for a late answer to the renewal.
+    @timeout(i=Election.Node, after=(0, retry_timeout / 3), may_hang=True)
+    def feed_watchdog(self, i: int) -> None:
+        """The agent has written its status to etcd, and feeds the watchdog."""
+        when(self.phase[i] is Phase.FEEDING)
+        restart_timer(self.reboot, i)
+        self.phase[i] = Phase.REPORTING
+
+    @timeout(i=Election.Node, after=(0, 2 * retry_timeout / 3), may_hang=True)
+    def end_loop(self, i: int) -> None:
+        """The agent has updated its member key, or has failed to."""
+        when(self.phase[i] is Phase.REPORTING)
+        self.phase[i] = Phase.SLEEPING
+
+    @timeout(i=Election.Node, after=(0, demotion))
+    def demote(self, i: int) -> None:
+        """The database stops taking writes, and the agent disables the watchdog."""
+        when(self.phase[i] is Phase.DEMOTING)
+        self.forget(i)
+
+    # A watchdog that is off must not restrict safety_margin, so any valid duration does.
+    @timeout(i=Election.Node, after=lambda m, i: m.ttl if m.watchdog is Watchdog.OFF else m.watchdog_timeout())
+    def reboot(self, i: int) -> None:
+        """The watchdog resets the host, which comes back as a replica."""
+        when(self.watchdog is not Watchdog.OFF and self.is_leader(i))
+        self.forget(i)
+
+    @fault(i=Election.Node)
+    def kill(self, i: int) -> None:
+        """The primary's agent is killed, while its database goes on."""
+        when(self.is_leader(i) and self.phase[i] is not Phase.KILLED)
+        self.phase[i] = Phase.KILLED
+
+    def forget(self, i: int) -> None:
+        """Reset the member: its database comes back as a replica."""
+        self.phase[i] = Phase.FOLLOWING
+        self.is_loop_due[i] = False
+
+    def is_leader(self, i: int) -> bool:
+        return self.phase[i] is not Phase.FOLLOWING
+
+
+def _adjusted(ttl: int, loop_wait: int, retry_timeout: int) -> str:
+    """Return the setting that Patroni uses: it shortens ``loop_wait`` first, and ``retry_timeout`` only if it must."""
+    ttl = max(ttl, _LEAST["ttl"])
+    shortest_loop = _LEAST["loop_wait"]
+    retry = max(retry_timeout, _LEAST["retry_timeout"])
+    if shortest_loop + 2 * retry > ttl:
+        return f"ttl={ttl} loop_wait={shortest_loop} retry_timeout={(ttl - shortest_loop) // 2}"
+    return f"ttl={ttl} loop_wait={min(loop_wait, ttl - 2 * retry)} retry_timeout={retry}"
