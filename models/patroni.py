@@ -1,6 +1,6 @@
 """Patroni: a lock in etcd determines which member of a PostgreSQL cluster accepts writes.
 
-Source: Patroni 4.1 (``patroni/ha.py``). The rules quote its log lines in parentheses.
+Source: Patroni 4.1.4 (``patroni/ha.py``). The rules quote its log lines in parentheses.
 
 Each member is an agent and a database. The agent that holds the lock renews it in every loop, and its database accepts
 writes. When the lock expires, the first healthy agent to acquire it promotes its database. An agent that cannot reach
@@ -9,11 +9,11 @@ etcd demotes its database before the lock expires.
 Properties, and the assumptions they need:
 
 * Two databases never accept writes at once. Needs running agents: a hung agent (``hangs``) misses the expiry of its
-  lock, and its database accepts writes beside the new primary until the agent resumes. A watchdog prevents that.
+  lock, and its database accepts writes beside the new primary until the agent resumes. A watchdog can prevent that.
 * Eventually one database accepts writes, and all members follow it.
 
 Not modeled: replication lag, and the lock's duration: it may expire as soon as its owner stops renewing it. etcd itself
-does not fail; an outage means that one member cannot reach it.
+does not fail; an outage means that one member cannot reach it. ``patroni_timed.py`` has the timeouts and the watchdog.
 """
 
 from __future__ import annotations
@@ -24,7 +24,11 @@ from conclave import Bool, Election, Map, Optional, Param, Var, fault, lemma, ov
 class Patroni(Election):
     """The member that holds the lock in etcd is the primary."""
 
-    __assumes__ = {"the lock expires only if its holder is down, hangs or is cut off": "renews"}
+    __assumes__ = {
+        "the lock expires only if its holder is down, hangs or is cut off": "renews",
+        "a primary that loses etcd stops taking writes before its lock expires (patroni-timed checks that)": "",
+        "an agent is not killed while its database goes on, failsafe_mode is off, and the cluster is not paused": "",
+    }
 
     hangs = Param(0, "times in a run that an agent hangs while its database goes on", least=0, unlimited=True)
     outages = Param(0, "times in a run that a member does not reach etcd for a while", least=0, unlimited=True)
