@@ -112,6 +112,8 @@ class Disk(Model):
         return self.votes <= 1
 """
 BUDGET_GUARD = "self.used < int(self.blackouts)"
+FEW_TICKS = {"patroni-timed": {"loop_wait": 10, "retry_timeout": 30, "ttl": 70, "promotion": 10}}
+"""Times for models whose defaults have so short a tick that the first levels would show nothing else."""
 
 Loader = Callable[[str], type[Model]]
 
@@ -175,7 +177,8 @@ def test_shipped_models_have_the_same_states_with_a_fault_that_is_not_tried(name
     """The faults that a model of rules refuses are known before any row gets time."""
     cls = find_model(name)
     n = 3 if name in ("franklin", "hirschberg-sinclair") else 2  # a node needs two different neighbors
-    assert_same_states(cls, check_faults(name, n=n, seconds=0).not_tried, n=n, **times_in_seconds(cls))
+    times = FEW_TICKS.get(name) or times_in_seconds(cls)
+    assert_same_states(cls, check_faults(name, n=n, seconds=0).not_tried, n=n, **times)
 
 
 @pytest.mark.parametrize("name", some(["lamport", "raft"], 1))
