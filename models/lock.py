@@ -1,7 +1,7 @@
 """Election by a lock: a record that is tied to a session and acquired by compare-and-set.
 
 Source: *Sessions and distributed locks* and *Application leader election* in the documentation of Consul, where a
-session acquires a key. In etcd, a key with a lease and a transaction does the same.
+session acquires a key; read at commit 0b742a0. In etcd, a key with a lease and a transaction does the same.
 
 A client that reads an empty record writes its name into it, unless another client was faster. It leads until it resigns
 or its session may have expired. The service clears the record when the session expires.
@@ -20,6 +20,11 @@ from conclave import Bool, Coordination, Election, Map, lemma, rule, when
 
 class Lock(Coordination):
     """The client whose name is in the record leads."""
+
+    __assumes__ = {
+        "only its timeout ends a session; Consul's default health check may end it sooner": "",
+        "a leader steps down by its own clock; etcd's Session.Done may come over 1 s after the session has ended": "",
+    }
 
     may_acquire = Map(Election.Node, Bool)  # the client has read an empty record
     leads = Map(Election.Node, Bool)

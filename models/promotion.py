@@ -1,7 +1,7 @@
 """Database failover: a controller promotes a replica when the primary is unreachable.
 
-Sources: the documentation of Patroni (*Replication modes*) and of Redis (*High availability with Redis Sentinel*);
-GitHub's *October 21 post-incident analysis*, 2018; S. Sougoumarane, *Consensus algorithms at scale*, 2020.
+Sources: the documentation of Patroni 4.1.0 (*Replication modes*) and of Redis (*High availability with Redis
+Sentinel*); GitHub's *October 21 post-incident analysis*, 2018; S. Sougoumarane, *Consensus algorithms at scale*, 2020.
 
 Clients write to any node that considers itself the primary, and replicas copy its data. When a replica cannot reach the
 primary and the controller sees a majority, the controller *fences* the old primary (cuts its power or detaches its
@@ -42,6 +42,7 @@ class Promotion(Election):
     __assumes__ = {
         "a replica copies and confirms the data of its primary in one step": "replicate acknowledge rejoin",
         "the controller reads and changes all nodes that it reaches in one step": "promote",
+        "fencing never fails, and a primary without a quorum never falls back to asynchronous replication": "",
     }
 
     replication = Param(Replication.QUORUM, "when a write is acknowledged")

@@ -1,8 +1,8 @@
 """Raft's election, with the message flow of etcd.
 
 Sources: D. Ongaro and J. Ousterhout, *In search of an understandable consensus algorithm*, USENIX ATC 2014; D. Ongaro,
-*Consensus: bridging theory and practice*, Stanford 2014 (PreVote: 9.6); etcd's package ``raft``. A step here
-corresponds to etcd's handling of one message (``raft.Step``) or one timeout.
+*Consensus: bridging theory and practice*, Stanford 2014 (PreVote: 9.6); etcd's package ``raft`` 3.7.0. A step
+here corresponds to etcd's handling of one message (``raft.Step``) or one timeout. For durations, see ``etcd``.
 
 A node that hears from no leader for a while starts a new term, votes for itself, and requests votes (VOTE). A node
 votes once per term, and only for a candidate whose log is at least as up to date as its own. A candidate with a
@@ -99,6 +99,7 @@ class Raft(Election):
         "synchronous: a timeout waits until no message is in transit, and no leader is heard": "timeout",
         "nodes know at once whom they hear, and who needs a heartbeat": "heartbeat reaches_quorum is_in_lease",
         "a full or cut link drops a new message": "tell",
+        "a restarted node still has its term, vote and log: no write is left unsynced": "",
     }
 
     prevote = Param(False, "whether nodes ask if they would be elected before they begin a new term")

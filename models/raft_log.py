@@ -1,7 +1,7 @@
 """Raft with its log: election, replication and commitment.
 
 Source: D. Ongaro and J. Ousterhout, *In search of an understandable consensus algorithm*, USENIX ATC 2014, figures 2
-and 8.
+and 8; the same rules are in chapter 3 of D. Ongaro, *Consensus: bridging theory and practice*, revision of May 2016.
 
 A leader appends entries to its log and replicates them. An entry of the leader's own term is committed once a majority
 has it, together with all earlier entries. A node votes only for a candidate whose log is at least as up to date as its
@@ -69,6 +69,7 @@ class RaftLog(Election):
         "no messages: a request and its answer are one step": "request_vote write replicate heartbeat read",
         "a leader knows at once which logs have an entry": "followers_with begins_as_committed drop_first",
         "a node knows at once who leads in its term": "leader_of",
+        "a restarted node still has its term, vote and log: no write is left unsynced": "",
     }
 
     entries = Param(2, "entries that a log holds", least=1)

@@ -1,8 +1,8 @@
 """Raft with membership changes: one member at a time, or by joint consensus.
 
 Sources: D. Ongaro and J. Ousterhout, *In search of an understandable consensus algorithm*, USENIX ATC 2014, section 6
-(joint consensus); D. Ongaro, *Consensus: bridging theory and practice*, Stanford 2014, chapter 4 (single changes), with
-his correction of 2015 on the mailing list raft-dev.
+(joint consensus); D. Ongaro, *Consensus: bridging theory and practice*, Stanford 2014, in the revision of May
+2016, chapter 4 (single changes), with his correction of 2015 on the mailing list raft-dev.
 
 Every log entry carries a configuration, and a node uses its last one, committed or not. If a change adds or removes one
 member, every old majority intersects every new majority. So no two leaders commit different entries, provided that a
@@ -19,7 +19,7 @@ By default only members become candidates. A leader that removes itself and lose
 the longest log but cannot be a candidate, and it refuses its vote to the others. So no node may ever be elected again.
 This also happens under joint consensus, where only the new members become candidates. Runs beyond the horizon then
 violate *progress* and *lasting leader*, and *no dead end* is unknown. With ``removed_stand`` such a node becomes a
-candidate, and they hold.
+candidate, as the dissertation demands, and they hold.
 
 The omissions are those of ``raft_log``. A new member receives the log as a member, or beforehand as a learner.
 """
@@ -65,6 +65,8 @@ def is_informed(m: RaftLog, i: int) -> bool:
 
 class RaftMembers(RaftLog):
     """A leader adds or removes one member at a time, by entries of the log."""
+
+    __assumes__ = {"a change of members takes effect when it is appended, not when it is applied as in etcd": ""}
 
     members = Param(3, "nodes that are members at first", least=1)
     lease = Param(True, "whether a node that hears from a leader ignores vote requests")

@@ -1,6 +1,8 @@
 """Raft's election as it is deployed: with heartbeats and random timeouts. Durations are in milliseconds.
 
-Source: D. Ongaro, "Consensus: Bridging Theory and Practice", 2014. All logs are equally long here.
+Source: D. Ongaro, "Consensus: Bridging Theory and Practice", 2014, in the revision of May 2016. All logs are equally
+long here. A node refuses pre-votes until its own timeout expires, and not only for ``shortest``. For the settings of
+etcd, which counts ticks, see ``etcd``.
 
 * There is at most one leader in a term, under any timing.
 * One node eventually leads permanently. Needs a majority, and ``shortest > period + latency``.

@@ -1,7 +1,7 @@
 """Redlock: a lock over several independent stores.
 
-Sources: *Distributed locks with Redis*, in the documentation of Redis; M. Kleppmann, *How to do distributed locking*,
-2016; S. Sanfilippo's reply, *Is Redlock safe?*, 2016.
+Sources: *Distributed locks with Redis*, in the documentation of Redis as of June 2025; M. Kleppmann, *How to do
+distributed locking*, 2016; S. Sanfilippo's reply, *Is Redlock safe?*, 2016.
 
 A node sets an expiring key in each store that has none, one store at a time. With a majority of the keys it leads until
 the first one may expire, counted from before it was set. Otherwise it removes its keys and retries later.
@@ -37,6 +37,11 @@ from conclave import (
 
 class Redlock(Election):
     """A node that has locked a majority of the stores leads until the first of its locks may expire."""
+
+    __assumes__ = {
+        "a store keeps its keys in a crash, which needs appendonly yes and appendfsync always": "",
+        "a leader's work stops when its lock ends, even if it is paused": "",
+    }
 
     stores = Param(3, "stores, each with a key that expires", least=1)
     duration = Param(2, "ticks after which a key expires", least=1)

@@ -1,6 +1,6 @@
 """Redis Sentinel: the sentinels elect one of themselves to replace an unresponsive primary.
 
-Source: ``src/sentinel.c`` of Redis 7.0. Its log lines are quoted in parentheses.
+Source: ``src/sentinel.c`` of Redis 7.0.15. Its log lines are quoted in parentheses.
 
 A sentinel that gets no reply from the primary considers it down (+sdown). If ``quorum`` sentinels agree, it starts a
 new epoch, votes for itself and requests votes. Each sentinel votes once per epoch, for the first requester. A candidate
@@ -17,7 +17,8 @@ Properties, and the assumptions they need:
   infinitely often, which is why their delays are random (``rivals``).
 
 Not modeled: the choice of a suitable replica, the delay between attempts, and the inactivity after a pause (TILT).
-Sentinels know at once whether others consider the primary down. Epochs are unbounded counters.
+Sentinels know at once whether others consider the primary down; a real one trusts a reply for 5 s. A real candidate
+votes for itself a moment later, and only if it knows of no vote for another. Epochs are unbounded counters.
 """
 
 from __future__ import annotations
@@ -69,6 +70,8 @@ class Sentinel(Election):
         "synchronous: a sentinel waits for the votes and the news of others": "try_failover ask_again give_up demote",
         "a sentinel learns the view of another in one step": "stand hello hear_epoch",
         "a full link drops a new message": "tell",
+        "every sentinel reaches every server; a primary that is cut off or slow goes on taking writes (see naps=)": "",
+        "no data: a failover may lose acknowledged writes": "",
     }
 
     claims = ("uniqueness",)

@@ -1,6 +1,6 @@
 """ZooKeeper's Fast Leader Election, as in version 3.8.
 
-Source: Apache ZooKeeper 3.8, ``FastLeaderElection``, ``Vote`` and ``QuorumPeer``. The fields of a notification are
+Source: Apache ZooKeeper 3.8.4, ``FastLeaderElection``, ``Vote`` and ``QuorumPeer``. The fields of a notification are
 named as in its log.
 
 A LOOKING server starts a round, votes for itself, and notifies all others. It adopts every better vote that it receives
@@ -74,6 +74,7 @@ class Zookeeper(Election):
         "synchronous: a timeout waits until no notification is in transit": "is_quiet is_calm reconsider",
         "a leader and its followers see and synchronize each other in one step": "has_lost serve",
         "a full link keeps the newest notification, and a restarted server gets the last one again": "send wake",
+        "all servers have the same members and one vote each; tickTime, initLimit and syncLimit are not checked": "",
     }
 
     led = Param(False, "whether the highest server leads at first, and all follow it")

@@ -8,7 +8,7 @@ from conclave.models.lock import Lock
 class DeletesTheLockOfOthers(Lock):
     """A client that has resigned empties the record when it is back, although somebody else holds the lock by then.
 
-    ``Resign`` in etcd's package ``concurrency`` compares the revision of the key before it deletes it.
+    ``Resign`` in the package ``concurrency`` of etcd 3.7.1 compares the creation revision of the key first.
     """
 
     shows = "uniqueness"
@@ -21,7 +21,7 @@ class DeletesTheLockOfOthers(Lock):
 class NotCompared(Lock):
     """A client reads that nobody holds the lock, and then writes without comparing.
 
-    ``Campaign`` in etcd's package ``concurrency`` creates its key in a transaction that compares first.
+    Consul's ``acquire`` succeeds only if no other session holds the key.
     """
 
     shows = "uniqueness"

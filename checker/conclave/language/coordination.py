@@ -59,6 +59,8 @@ class Coordination(Election):
     The service itself never fails: it represents a replicated service that has a majority.
     """
 
+    __assumes__ = {"a client counts its session from the same instant as the service, not from a later response": ""}
+
     session_timeout = Param(2, "ticks without a word from a client after which its session ends", least=1)
     margin = Param(0, "ticks before that at which a client gives up its session", least=0)
     lock_delay = Param(0, "ticks that nobody gets the record after the session of its holder has ended", least=0)

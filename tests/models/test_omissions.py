@@ -1,0 +1,22 @@
+"""A proof names what the model leaves out of the real system, where that system has two leaders."""
+
+import pytest
+
+from conclave import check
+
+
+@pytest.mark.parametrize(
+    ("name", "fault", "words"),
+    [
+        ("latch", {"party_cuts": 1}, "Session.Done"),
+        ("lock", {"party_cuts": 1}, "health check"),
+        ("lock", {"party_cuts": 1}, "later response"),
+        ("redlock", {"store_crashes": 1}, "appendfsync always"),
+        ("sentinel", {"partitions": 1}, "every sentinel reaches every server"),
+        ("promotion", {"partitions": 1}, "fencing never fails"),
+        ("lease", {}, "never loses the row"),
+    ],
+)
+def test_a_proof_names_the_omission(name: str, fault: dict[str, int], words: str) -> None:
+    verdict = check(name, properties="uniqueness", n=2, **fault).verdict("uniqueness")
+    assert any(words in assumption.text for assumption in verdict.assumptions)
