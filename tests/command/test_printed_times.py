@@ -78,6 +78,14 @@ def test_the_table_of_faults_has_the_unit_and_the_warning(conclave):
     assert re.search(r"no fault +1 s ", output) and "write leave=1000ms" in output
 
 
+@pytest.mark.parametrize("options", ["", "--property recovery"], ids=["formula", "samples"])
+def test_settings_has_the_unit_and_warns_only_of_bare_numbers(conclave, tmp_path, options):
+    (tmp_path / "handover.py").write_text(MODEL.replace(" / 7", ""))
+    output = conclave(f"settings handover.py leave=1000 enter=2h..7202s {options}")[1]
+    assert "times are in s" in output
+    assert re.findall(r"warning: (\w+)=", output) == ["leave"]
+
+
 def test_list_shows_the_unit(conclave):
     output = conclave("list handover.py")[1]
     assert "unit of time: s" in output and re.search(r"leave=1 .*\(in s, ", output)

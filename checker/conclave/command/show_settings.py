@@ -44,6 +44,7 @@ def settings_as_dict(result: SafeSettings) -> dict[str, Any]:
         "parameters": as_given(result.parameters),
         "properties": result.properties,
         "box": result.box,
+        "time_unit": result.time_unit,
         "requirements": result.requirements,
         "verdict": result.outcome.value,
         "exact": result.is_exact,

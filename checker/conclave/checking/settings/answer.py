@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from fractions import Fraction
+from typing import TypeVar
 
 from conclave.base.deadline import (
     ENDINGS,
@@ -29,6 +30,7 @@ from conclave.checking.settings.question import Question, Unopened, invariants_o
 from conclave.checking.settings.ranges import Box
 from conclave.checking.settings.replaying import Replay, ReplayingOracle
 from conclave.checking.settings.result import Bug, Clause, FailoverFormula, SafeSettings, conjuncts, shares_text
+from conclave.checking.settings.sampled import SampledSettings
 from conclave.checking.settings.sampling import OwnCallback, Sampling
 from conclave.checking.settings.scope import assumed_in_box, covered_runs, cutoffs_in_box
 from conclave.checking.settings.spot_checks import SpotChecks
@@ -44,10 +46,14 @@ from conclave.engines.settings.samples import Interval, room
 from conclave.engines.settings.summary import Summary, summarize
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.parameter_text import shown_parameters
+from conclave.language.time_values import UNIT_WARNING
+from conclave.language.units import time_unit_of
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.property_selection import existing_properties
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
+
+Settings = TypeVar("Settings", bound=SafeSettings)
 
 DEFAULT_SECONDS = 60.0
 
@@ -78,17 +84,28 @@ def safe_settings(request: Request, box: Box, on_own: OwnCallback | None = None)
     If there is no formula, check samples. ``on_own`` then receives the verdict on the model's own setting at once.
     """
 
+    def report_own(result: SampledSettings) -> None:
+        if on_own is not None:
+            on_own(_with_unit(result, request))
+
     def find() -> SafeSettings:
         deadline = with_grace(request.deadline)
         try:
             with _ending_at(deadline):
                 question = open_question(request, box)
-            answer = Sampling(question, on_own) if isinstance(question, Unopened) else _prepared(question, deadline)
+            answer = Sampling(question, report_own) if isinstance(question, Unopened) else _prepared(question, deadline)
         except ENDINGS as problem:
             return _unanswered(request, box, deadline.cause_of(problem), problem)
         return answer.find()
 
-    return call_on_large_stack(find)
+    return _with_unit(call_on_large_stack(find), request)
+
+
+def _with_unit(result: Settings, request: Request) -> Settings:
+    """Add the unit of time. Only the user's own values can be meant in another, so only they get that warning."""
+    own = [warning for warning in warnings_of(request.model) if warning.kind == UNIT_WARNING]
+    others = [warning for warning in result.warnings if warning.kind != UNIT_WARNING]
+    return replace(result, time_unit=time_unit_of(type(request.model)), warnings=(*own, *others))
 
 
 def _prepared(question: Question, deadline: Deadline) -> "_Answer":

@@ -19,7 +19,7 @@ from conclave.checking.faults.untried import faults_to_add
 from conclave.checking.loading.find_model import shipped_models
 from conclave.checking.settings.axes import Axis, axes_of, can_be_sampled, has_time
 from conclave.checking.settings.opening import open_around, open_model
-from conclave.checking.settings.ranges import Box, Commands
+from conclave.checking.settings.ranges import Box, Commands, RangeWithUnits
 from conclave.engines.settings.confirmation import existing_point
 from conclave.engines.settings.notation import lattice_texts
 from conclave.engines.settings.parametric import ParametricAutomaton
@@ -30,6 +30,7 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import format_title, instantiate, parse_parameters, shown_parameters
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import Scope
+from conclave.language.time_values import as_intended
 from conclave.language.timeouts.open_ranges import check_ends
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION, has_durations
 from conclave.semantics.requests.request import Request
@@ -83,7 +84,10 @@ def bind_in_box(model: type[Model], values: Mapping[str, Any], box: Box) -> Mode
         values = {**values, RESOLUTION: AUTOMATIC}
 
     def bind(setting: Setting) -> Model:
-        return instantiate(model, {**values, **dict(zip(box, map(exact, setting), strict=True))})
+        chosen = dict(zip(box, map(exact, setting), strict=True))
+        with_units = (name for name, ends in box.items() if isinstance(ends, RangeWithUnits))
+        chosen |= {name: as_intended(model, name, chosen[name]) for name in with_units}
+        return instantiate(model, {**values, **chosen})
 
     try:
         return bind(tuple(_nearest_value(model, name, *ends) for name, ends in box.items()))

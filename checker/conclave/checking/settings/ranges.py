@@ -11,7 +11,7 @@ from conclave.base.exact import exact, exact_text
 from conclave.language.model import Model
 from conclave.language.parameter_text import parameters_from_keywords, parse_parameters
 from conclave.language.params import Parameter, exact_number
-from conclave.language.time_values import explaining_units, range_in_model_unit, written_time
+from conclave.language.time_values import explaining_units, has_unit, range_in_model_unit, written_time
 from conclave.language.timeouts.rates import RATE_UNITS
 
 Box = dict[str, tuple[Fraction, Fraction]]
@@ -20,6 +20,10 @@ Box = dict[str, tuple[Fraction, Fraction]]
 _GRID_STEPS = 4
 _LARGEST = 10**12
 """Of a numerator or denominator. No model can use more, since its ticks are limited."""
+
+
+class RangeWithUnits(tuple[Fraction, Fraction]):
+    """Its ends were written with a unit, so no value in it can be meant in another."""
 
 
 def split_assignments(model: type[Model], assignments: Sequence[str]) -> tuple[dict[str, Any], Box]:
@@ -83,7 +87,7 @@ def _parse_range(model: type[Model], name: str, text: str) -> tuple[Fraction, Fr
     for end in (low, high):
         with explaining_units(model, {name: end}):
             parameter.accept(exact(end))
-    return low, high
+    return RangeWithUnits((low, high)) if has_unit([first, last]) else (low, high)
 
 
 def _rates(parameter: Parameter, *ends: str) -> list[Fraction | None]:

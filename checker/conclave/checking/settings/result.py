@@ -109,6 +109,7 @@ class SafeSettings:
     warnings: tuple[ModelWarning, ...] = ()
     lattice: Lattice = DENSE
     untried: UntriedFaults | None = None
+    time_unit: str | None = None
 
     @property
     def title(self) -> str:
@@ -186,7 +187,7 @@ class SafeSettings:
         return {
             "covered": [self.scope],
             "assumed": ["; ".join(self.assumptions)],
-            "note": [*self.notes],
+            "note": [*self.notes, *([f"times are in {self.time_unit}"] if self.time_unit else [])],
             "next": untried,
         }
 

@@ -20,6 +20,7 @@ from conclave.checking.run_engine import run_engine
 from conclave.checking.settings.scope import covered_runs
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
+from conclave.language.units import time_unit_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.covering import shared_cutoffs
 from conclave.semantics.results.cutoffs import Cutoff
@@ -131,7 +132,7 @@ def _finding_of(result: Run) -> Finding:
         "; ".join(vacuous),
         bounded_by=shared_cutoffs(result.verdicts),
         is_vacuous=bool(vacuous),
-        failover=_plain(result.failover.text) if result.failover else "",
+        failover=_plain(result.failover.text_in(time_unit_of(type(result.model)))) if result.failover else "",
         scope=covered_runs(result),
         assumptions=tuple(dict.fromkeys(_plain(phrase) for phrase in phrases if phrase)),
     )
