@@ -143,12 +143,21 @@ class Flaky(ClientGo):
             super().poll(i)
 
 
+class Renamed(ClientGo):
+    poll = None
+
+    @timeout(i=Election.Node, after=2000)
+    def look(self, i):
+        ClientGo.poll(self, i)
+
+
 def test_subclasses_keep_their_meaning():
     assert uniqueness(Exact, party_cuts=1, lease=12500, retry=2500) == "holds"
     assert uniqueness(FromRenewal, party_cuts=1, lease=11000) == "holds"
     assert uniqueness(InSeconds, party_cuts=1) == "holds"
     assert uniqueness(InSeconds, party_cuts=1, lease=11) == "violated"
     assert uniqueness(Flaky) == "holds"
+    assert uniqueness(Renamed) == "holds"
 
 
 def test_a_rejected_setting_only_warns_a_subclass():

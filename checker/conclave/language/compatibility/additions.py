@@ -258,19 +258,21 @@ def _unusable_members(cls: type) -> Iterator[tuple[type, str]]:
         return
 
     changed = set()
+    removed = {name for base in user_classes for name, member in vars(base).items() if member is None}
     for base in user_classes:
         for name, member in vars(base).items():
             original = getattr(shipped[0], name, None)
             if isinstance(original, FunctionType) and not _can_override(member, original):
                 changed.add(name)
-    if not changed:
+    if not changed and not removed:
         return
 
     for base in shipped:
         for name, value in vars(base).items():
             is_for_proofs = isinstance(value, FunctionType) and not vars(value).keys().isdisjoint(_PROOF_MARKS)
             is_gained_rule = hasattr(value, RULE_MARK) and name in names_gained_by(base)
-            if (is_for_proofs or is_gained_rule) and changed & reachable_names(base, [name]):
+            unusable = changed | removed if is_gained_rule else changed
+            if (is_for_proofs or is_gained_rule) and unusable & reachable_names(base, [name]):
                 yield base, name
 
 
