@@ -19,7 +19,7 @@ AREAS = {
     "hulls": Area(("checking/adapters/explorer/zones/hulls.py", "engines/zones/kernels_*.py::*_hull"), "hull"),
     "phases": Area(
         ("engines/zones/phases.py", "engines/zones/comparisons.py", "semantics/compiler/time_forms.py"),
-        "phases|instant|skew|leases",
+        "phases|instant|skew|leases|truncation",
     ),
     "drift": Area(
         (

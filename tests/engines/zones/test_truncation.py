@@ -344,6 +344,17 @@ def test_passing_seconds_hide_no_stuck_state_and_make_none():
     assert signs(Once(ever_leads=False), *names) == "✗✗✗"
 
 
+class Flicker(Once):
+    """After its step, node 0 leads in the first half of each second."""
+
+    def is_leader(self, i):
+        return self.noted is not None and self.now(i) - self.truncate(self.now(i)) < 500
+
+
+def test_a_property_of_quiescent_states_must_hold_throughout_the_second():
+    assert signs(Flicker(), "agreement", "uniqueness") == "✗✓"
+
+
 def test_the_time_without_a_leader_covers_the_worst_phase():
     """The step may have to wait for 999, and the third second begins 2001 after it."""
     assert search(Once(), "recovery").verdict("recovery").failover.time == 3000
@@ -385,3 +396,10 @@ def test_a_counterexample_has_no_step_for_a_second_and_can_be_replayed(tmp_path,
 def test_a_solver_gives_no_verdict_for_one_phase_alone(engine):
     verdict = check(Watch, properties="never begins at 1000", engine=engine).verdict("never begins at 1000")
     assert verdict.sign == "?" and "do not encode a Truncation" in verdict.reason
+
+
+def test_the_seconds_go_on_in_a_suspend():
+    """The monotonic clock of the holder misses 500, so its hold must be shorter by that."""
+    suspend = {"suspends": 1, "suspend_length": 500}
+    assert signs(Row(hold=1501, **suspend), "uniqueness") == "✓"
+    assert signs(Row(hold=1502, **suspend), "uniqueness") == "✗"

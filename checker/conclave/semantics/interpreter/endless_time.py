@@ -6,7 +6,7 @@ if no comparison gets another result as these drift apart, which the model's Pyt
 A run may also end, although time passes: if waiting changes nothing that can be observed, the tick is a stutter step.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from conclave.language.classes.bound_rules import Rule
 from conclave.language.instants import clock_variables, elapsed, instants_of
@@ -47,6 +47,25 @@ def is_idle(interpreter: Interpreter, state: State, predicates: Sequence[Predica
             return later is not None
         state = later
     return False
+
+
+def rests_in_rounds(
+    interpreter: Interpreter, state: State, predicates: Sequence[Predicate], busy: Collection[Rule]
+) -> bool:
+    """Return whether all rounds of a ``Truncation`` are alike from a state on, and enable none of the ``busy`` rules.
+
+    The predicates may change within a round. Their present values then recur forever.
+    """
+    assert interpreter.clocked is not None
+    unit = truncation_unit(interpreter.model)
+    one_round = wait(interpreter.model, unit)
+    if unit == 1 or (later := _after(interpreter, state, one_round)) is None:
+        return False
+    for inner in _within(interpreter, state, one_round, predicates):
+        is_busy = any(interpreter.is_enabled(inner, step) for step in interpreter.steps(inner, [*busy]))
+        if is_busy or interpreter.clocked.moment(inner).waiting_clocks:
+            return False
+    return repeats_forever(interpreter, [state, later], [one_round], predicates)
 
 
 def repeats_forever(

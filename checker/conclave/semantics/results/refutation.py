@@ -64,9 +64,12 @@ def _confirm_scope(interpreter: Interpreter, prop: Property, state: State) -> No
     rules = {rule.name: rule for rule in interpreter.model.rules}
     for step in interpreter.enabled_steps(state):
         if has_instants(interpreter.model) and rules[step.rule].timing is Pace.TICK:
-            from conclave.semantics.interpreter.endless_time import is_idle
+            from conclave.semantics.interpreter.endless_time import is_idle, rests_in_rounds
 
-            if is_idle(interpreter, state, [prop.function]):
+            others = (rule for rule in rules.values() if rule.timing is not Pace.TICK)
+            busy = [rule for rule in others if not is_checked_if_enabled(rule, prop.scope)]
+            asked = [prop.function]
+            if is_idle(interpreter, state, asked) or rests_in_rounds(interpreter, state, asked, busy):
                 continue
         if not is_checked_if_enabled(rules[step.rule], prop.scope):
             raise ReplayError(f"{prop.name} is not asked in a state where {step} is possible")
