@@ -26,7 +26,7 @@ from conclave import UNLIMITED, Bool, Election, Map, Optional, Param, Timer, Var
 from conclave.errors import UsageError
 
 
-class Kubernetes(Election):
+class Kubernetes(Election, survives="crashes=1 party_cuts=1"):
     """The node that renews a record in time leads; a node that sees no renewal for long takes it over."""
 
     __assumes__ = {

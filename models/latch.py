@@ -35,7 +35,7 @@ class Phase(Enum):
     LEAD = 4
 
 
-class Latch(Coordination):
+class Latch(Coordination, survives="party_cuts=1"):
     """The client whose file has the lowest number leads, and each other one watches the file before its own."""
 
     __assumes__ = {

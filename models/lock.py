@@ -18,7 +18,7 @@ from __future__ import annotations
 from conclave import Bool, Coordination, Election, Map, lemma, rule, when
 
 
-class Lock(Coordination):
+class Lock(Coordination, survives="crashes=1 party_cuts=1"):
     """The client whose name is in the record leads."""
 
     __assumes__ = {

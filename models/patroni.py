@@ -21,7 +21,7 @@ from __future__ import annotations
 from conclave import Bool, Election, Map, Optional, Param, Var, fault, lemma, override, rule, when
 
 
-class Patroni(Election):
+class Patroni(Election, survives="crashes=1 restarts=1 party_cuts=1"):
     """The member that holds the lock in etcd is the primary."""
 
     __assumes__ = {

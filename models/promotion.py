@@ -36,7 +36,7 @@ class Replication(Enum):
     """Once the primary has the write; replicas get it later."""
 
 
-class Promotion(Election):
+class Promotion(Election, survives="crashes=1 restarts=1 partitions=1"):
     """A controller promotes a replica to primary when the old primary is down."""
 
     __assumes__ = {

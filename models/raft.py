@@ -91,7 +91,7 @@ class Kind(Enum):
     APP_RESP = 6
 
 
-class Raft(Election):
+class Raft(Election, survives="crashes=1 restarts=1 partitions=1"):
     """A node with the votes of a majority leads for one term."""
 
     __rivals__ = {"early_timeouts": 2}  # safety needs no timing, so the default check tries this too

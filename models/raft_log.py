@@ -61,7 +61,7 @@ class Role(Enum):
     LEADER = 2
 
 
-class RaftLog(Election):
+class RaftLog(Election, survives="crashes=1 restarts=1"):
     """The node with the votes of a majority leads for one term, and replicates its log."""
 
     __assumes__ = {

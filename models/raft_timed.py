@@ -31,7 +31,7 @@ Role = Enum("Role", "FOLLOWER PRE_CANDIDATE CANDIDATE LEADER")
 Kind = Enum("Kind", "PRE_REQUEST PRE_VOTE REQUEST VOTE HEARTBEAT ACK NEWER_TERM")
 
 
-class RaftTimed(Election):
+class RaftTimed(Election, survives="crashes=1"):
     """Raft's election with heartbeats and durations; PreVote and CheckQuorum are parameters."""
 
     time_unit = "ms"

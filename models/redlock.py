@@ -35,7 +35,7 @@ from conclave import (
 )
 
 
-class Redlock(Election):
+class Redlock(Election, survives="crashes=1 pauses=1"):
     """A node that has locked a majority of the stores leads until the first of its locks may expire."""
 
     __assumes__ = {

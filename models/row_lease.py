@@ -21,7 +21,7 @@ from __future__ import annotations
 from conclave import Election, Instant, Map, Optional, Param, Var, timeout
 
 
-class RowLease(Election):
+class RowLease(Election, survives="pauses=1 skew=500"):
     """A node writes an expiry time into a row, and leads until its wall clock almost shows that time."""
 
     __assumes__ = {

@@ -63,7 +63,7 @@ class Kind(Enum):
     VOTE = 1
 
 
-class Sentinel(Election):
+class Sentinel(Election, survives="crashes=1 restarts=1"):
     """The sentinel that a majority votes for promotes a replica."""
 
     __assumes__ = {

@@ -66,7 +66,7 @@ class State(Enum):
     LEADING = 2
 
 
-class Zookeeper(Election):
+class Zookeeper(Election, survives="crashes=1 restarts=1"):
     """Servers adopt the best vote that they hear of, and follow the server that a majority votes for."""
 
     __rivals__ = {"final_wait": False}  # safety needs no timing, so the default check tries this too

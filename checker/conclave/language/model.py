@@ -28,7 +28,7 @@ from conclave.language.data.initial_values import InitialKind, InitialValues
 from conclave.language.data.values import Slot
 from conclave.language.data.variant import AS_WRITTEN, SIZES, VARIANT
 from conclave.language.diagnostics.mistakes import did_you_mean
-from conclave.language.diagnostics.source_positions import position_of
+from conclave.language.diagnostics.source_positions import current_position, position_of
 from conclave.language.diagnostics.warnings import warn
 from conclave.language.faults.party_cuts import reject_ignored_cuts
 from conclave.language.faults.survived import SURVIVES, declare_survived_faults
@@ -76,7 +76,7 @@ class Model(Namespace):
         super().__init_subclass__(**keywords)
         read_declarations(cls, Model)
         if survived is not None:
-            declare_survived_faults(cls, survived)
+            declare_survived_faults(cls, survived, current_position())
 
     def __init__(self, **parameters: Any) -> None:
         cls = type(self)

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from conclave import Election, Instant, Map, Network, Param, Party, Var, invariant, receive, rule, timeout
-from conclave.checking.faults.untried import faults_to_add, untried_faults
+from conclave import Actor, Election, Instant, Map, Network, Param, Party, Var, check, invariant, receive, rule, timeout
+from conclave.checking.faults.untried import faults_to_add, untried_faults, untried_in
 from conclave.checking.loading.find_model import find_model
 from conclave.errors import ModelMistake
 
@@ -198,3 +198,23 @@ def test_the_json_and_the_page_of_a_run_say_it(conclave):
 def test_a_parameter_is_not_given_under_both_of_its_names():
     kubernetes = find_model("kubernetes")
     assert "outages=0" not in untried_faults(kubernetes(outages=0)).added_to(["outages=0"])
+
+
+def test_an_actor_declares_its_faults_in_the_same_way():
+    class Quiet(Actor, survives="crashes=2"):
+        def on_start(self):
+            self.leader = 0
+
+    assert untried_in(check(Quiet, properties="uniqueness", n=2)).parameters == {"crashes": "2"}
+
+
+@pytest.mark.parametrize("asked", ["bully-timed n=2 answer=100..300", "client-go n=2 lease=11000..13000"])
+def test_settings_name_the_faults_with_a_formula_and_with_samples(conclave, asked):
+    _, output = conclave(f"settings {asked}")
+    assert "no fault was tried; the model is meant to survive" in output
+
+
+def test_a_program_loses_its_store_by_a_partition():
+    pytest.importorskip("redis")
+    result = check(Path(__file__).parents[3] / "examples" / "redis_lock.py", properties="uniqueness", n=2)
+    assert untried_in(result).parameters == {"partitions": "1"}

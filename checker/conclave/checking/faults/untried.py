@@ -189,6 +189,8 @@ class _Configuration:
         has_store = self._accepts({PARTY_CUTS: "1"})
         if has_store:
             yield PARTY_CUTS, "1"
+        elif model.declared_parties and PARTY_CUTS not in model.declared_parameters:
+            yield "partitions", "1"  # these cut a program off from its store
         if WALL in self._clocks or (MONOTONIC in self._clocks and not has_store):
             yield "pauses", "1"
         for clock, fault in ((WALL, CLOCK_SKEW), (MONOTONIC, CLOCK_RATE)):

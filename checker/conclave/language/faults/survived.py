@@ -5,40 +5,40 @@ The declaration changes no verdict. It is a keyword of the class, so it takes no
 
 from typing import Any
 
-from conclave.base.errors import UsageError
+from conclave.base.errors import ModelMistake, Position, UsageError
 from conclave.language.diagnostics.mistakes import did_you_mean
-from conclave.language.diagnostics.source_positions import mistake_here
 from conclave.language.time_values import without_units
 
 SURVIVES = "survives"
-_DECLARED = "__survives__"
+SURVIVED_FAULTS = "__survives__"
+"""The class attribute that holds the text."""
 _REMEDY = f'write parameters as on the command line: {SURVIVES}="crashes=1 partitions=1", or {SURVIVES}="" for none'
 
 
-def declare_survived_faults(cls: Any, text: object) -> None:
+def declare_survived_faults(cls: Any, text: object, position: Position | None) -> None:
     """Raise ``ModelMistake`` unless the text assigns valid values to parameters of the class."""
     subject = f"{SURVIVES}={text!r} on {cls.__name__}"
     if not isinstance(text, str):
-        raise mistake_here(f"{subject} is no string", _REMEDY)
+        raise ModelMistake(f"{subject} is no string", _REMEDY, position)
 
     for assignment in text.split():
         name, equals, value = assignment.partition("=")
         if not equals or not name:
-            raise mistake_here(f"{subject}: {assignment} is not of the form name=value", _REMEDY)
+            raise ModelMistake(f"{subject}: {assignment} is not of the form name=value", _REMEDY, position)
         if name not in cls.declared_parameters:
             hint = did_you_mean(name, cls.declared_parameters)
-            raise mistake_here(f"{subject}: the model has no parameter {name}{hint}", _REMEDY)
+            raise ModelMistake(f"{subject}: the model has no parameter {name}{hint}", _REMEDY, position)
         try:
             if isinstance(plain := without_units(cls, name, value), str):
                 cls.declared_parameters[name].parse(plain)
         except UsageError as error:
-            raise mistake_here(f"{subject}: {error}", _REMEDY) from None
-    setattr(cls, _DECLARED, text)
+            raise ModelMistake(f"{subject}: {error}", _REMEDY, position) from None
+    setattr(cls, SURVIVED_FAULTS, text)
 
 
 def survived_faults(cls: Any) -> dict[str, str] | None:
     """Return the values as text, by parameter; None if neither the class nor a base declares any."""
-    text: str | None = getattr(cls, _DECLARED, None)
+    text: str | None = getattr(cls, SURVIVED_FAULTS, None)
     if text is None:
         return None
     assignments = (assignment.partition("=") for assignment in text.split())

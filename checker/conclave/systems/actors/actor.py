@@ -11,6 +11,7 @@ from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, ClassVar, Protocol, TypeVar
 
 from conclave.language.election import Claims
+from conclave.language.faults.survived import SURVIVED_FAULTS, SURVIVES
 from conclave.language.params import Parameter
 from conclave.language.party import Parties
 from conclave.systems.actors.predicates import truth_of
@@ -81,6 +82,8 @@ class Actor:
     """Whether each process imports the class anew, and so has its own version of each property."""
 
     def __init_subclass__(cls, **keywords: Any) -> None:
+        if SURVIVES in keywords:  # its model class validates it
+            setattr(cls, SURVIVED_FAULTS, keywords.pop(SURVIVES))
         super().__init_subclass__(**keywords)
         for name, value in list(vars(cls).items()):
             if isinstance(value, Parameter | Parties):

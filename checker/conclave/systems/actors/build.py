@@ -13,6 +13,7 @@ from conclave.language.compatibility.additions import READ_ELSEWHERE, additions_
 from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.faults.partial_sends import PARTIAL_SENDS
 from conclave.language.faults.party_cuts import PARTY_CUTS
+from conclave.language.faults.survived import SURVIVED_FAULTS, declare_survived_faults
 from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.language.party import Parties
@@ -65,9 +66,12 @@ def build_model_class(cls: type[Actor], kind: SubjectKind) -> type[Model]:
         remedy = "write partitions, which also cuts a program off from a party"
         raise ModelMistake(f"{cls.__name__} has no fault {PARTY_CUTS}", remedy, declared[PARTY_CUTS].position)
     body[FACETS] = kind.facets
-    return new_model_class(
+    model = new_model_class(
         cls, system, body | attrs, predicates=[prop.predicate for prop in properties], binder_for=kind.binder_for
     )
+    if (survived := getattr(cls, SURVIVED_FAULTS, None)) is not None:
+        declare_survived_faults(model, survived, class_position(cls))
+    return model
 
 
 def _without_position(party: Parties) -> Parties:
