@@ -179,7 +179,9 @@ def explaining_units(cls: Any, values: Mapping[str, Any]) -> Iterator[None]:
         yield
     except (UsageError, ModelMistake) as error:
         lines = [f"warning: {warning.words}" for warning in unit_warnings(cls, values)]
-        error.args = ("\n    ".join([str(error), *(line for line in lines if line not in str(error))]),)
+        message = str(error)
+        extended = "\n    ".join([message, *(line for line in lines if line not in message)])
+        error.args = tuple(extended if part == message else part for part in error.args)  # it may have other parts
         raise
 
 
