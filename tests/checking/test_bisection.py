@@ -23,15 +23,26 @@ def bands(start: int, *changes: tuple[int, Mark]) -> Callable[[int], Mark]:
 
 @pytest.mark.parametrize("between", [Mark.OTHER, Mark.UNDECIDED, Mark.REJECTED])
 @pytest.mark.parametrize("end", [0, 40_000])
-def test_each_change_is_narrowed_to_one_step_whatever_the_guesses(between: Mark, end: int) -> None:
+def test_each_change_is_narrowed_down_whatever_the_guesses(between: Mark, end: int) -> None:
     random = Random(0)
     for _ in range(200):
         first, second = sorted(random.sample(range(1, 15_000), 2))
         guesses = sorted(random.sample(range(40_000), random.randrange(9)))
         marks = visited(15_000, end, bands(15_000, (first, between), (second, Mark.OTHER)), guesses)
-        changes = [abs(far - 15_000) for near, far in pairwise(marks) if marks[near] is not marks[far]]
-        assert changes == ([first] if between is Mark.OTHER else [first, second])
-        assert all(abs(near - far) == 1 for near, far in pairwise(marks) if marks[near] is not marks[far])
+        near, far = ([abs(value - 15_000) for value in side] for side in zip(*changes_in(marks), strict=True))
+        assert (near[0], far[0]) == (first - 1, first)
+        if between is not Mark.OTHER:
+            assert near[1] < second <= far[1] <= near[1] + (30 if between is Mark.UNDECIDED else 1)
+
+
+def changes_in(marks: dict[int, Mark]) -> list[tuple[int, int]]:
+    return [(near, far) for near, far in pairwise(marks) if marks[near] is not marks[far]]
+
+
+def test_the_other_verdict_is_found_between_undecided_and_rejected_values() -> None:
+    mark_at = bands(2000, (2702, Mark.UNDECIDED), (2705, Mark.OTHER), (7801, Mark.REJECTED))
+    marks = visited(2000, 42_000, mark_at, [4702, 25_000])
+    assert [*marks.items()][-3:] == [(4701, Mark.SAME), (4702, Mark.UNDECIDED), (4706, Mark.OTHER)]
 
 
 def test_any_verdicts_end_the_walk() -> None:

@@ -148,7 +148,7 @@ def test_an_unsafe_setting_fails_and_a_rejected_one_is_no_violation() -> None:
     ("asked", "name", "precision"),
     [
         ({"drift_rate": "0%..10%"}, "drift_rate", 0.0003),
-        ({"drift_rate": "1%", "silence": (9000, 10000)}, "silence", 3),
+        ({"drift_rate": "1%", "silence": (9000, 10000)}, "silence", 12),
     ],
 )
 def test_the_border_of_drift(asked: dict[str, Any], name: str, precision: float) -> None:
@@ -249,6 +249,7 @@ def test_a_sample_without_time_is_unknown(monkeypatch: pytest.MonkeyPatch) -> No
     assert "patience: ✓ at 4321, ? at 2600 (unfinished)" in output and "--seconds" in output
 
 
+@pytest.mark.filterwarnings("ignore:no node leads")
 def test_no_edit_is_proposed_that_would_not_give_a_formula() -> None:
     safe: Any = find_settings(Halved, ttl=(15000, 15001), seconds=NO_LIMIT)
     assert safe.why_no_formula.startswith("a step reads ttl") and "//" not in safe.why_no_formula

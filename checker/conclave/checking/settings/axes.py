@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from fractions import Fraction
 from itertools import combinations, permutations
-from math import ceil, floor, lcm
+from math import ceil, lcm
 
 from conclave.base.exact import as_fraction
 from conclave.checking.settings.ranges import Box
@@ -66,8 +66,10 @@ def axes_of(model: Model, box: Box, properties: Sequence[str]) -> list[Axis]:
     declared = model.declared_parameters
     names = (name for name in declared if name in box or _is_time_or_rate(model, name))
     values = {name: value for name in names if (value := _value(model, name)) is not None}
-    if TIME_LIMIT not in properties and isinstance(declared.get(LEADER_WITHIN), TimeParameter) and not box:
-        values.pop(LEADER_WITHIN)
+    # Neither of these times races with another.
+    for name in (START_WITHIN,) if TIME_LIMIT in properties else (START_WITHIN, LEADER_WITHIN):
+        if name not in box and isinstance(declared.get(name), TimeParameter):
+            del values[name]
     times = {name: value for name, value in values.items() if value > 0 and not declared[name].is_rate}
     if not box:
         used = (name for name, value in values.items() if value > 0 or (value == 0 and _is_authors(declared[name])))
@@ -151,4 +153,4 @@ def _tolerated_rates(times: Sequence[Fraction]) -> Iterator[Fraction]:
 
 
 def _in_steps(values: Iterable[Fraction], step: Fraction) -> list[int]:
-    return sorted({rounded(value / step) for value in values if value > 0 for rounded in (floor, ceil)})
+    return sorted({value // step for value in values if value > 0})

@@ -6,6 +6,7 @@ Values are whole numbers of steps. The choice only saves checks: what is printed
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from enum import Enum, auto
+from itertools import pairwise
 
 
 class Mark(Enum):
@@ -24,6 +25,8 @@ Marks = Mapping[int, Mark]
 
 _NARROW_BAND = 2
 """With drift, a value or two at a border may be undecided. Up to so many, their neighbors are tried first."""
+_TOLERANCE_PARTS = 1000
+"""Undecided values take longest, so the other verdict behind them is only narrowed down to this part of the value."""
 
 
 @dataclass(frozen=True)
@@ -66,21 +69,30 @@ class Bisection:
         if any(marks[value] is Mark.TOO_LARGE for value in values):
             return None
         last_same = max(k for k, value in enumerate(values) if marks[value] is Mark.SAME)
-        has_border = marks[values[-1]] is Mark.OTHER
-        undecided = [value for value in values[last_same:] if marks[value] is Mark.UNDECIDED]
+        is_narrow = sum(marks[value] is Mark.UNDECIDED for value in values[last_same:]) <= _NARROW_BAND
+        for near, far in pairwise(values[last_same:]):
+            if (value := self._in_gap(near, far, marks, is_narrow)) is not None:
+                return value
+        has_ended = marks[values[-1]] is Mark.OTHER or values[-1] == self.end
+        return None if has_ended else self._outward(values[-1])
 
-        gaps = [values[last_same : last_same + 2]] if last_same + 1 < len(values) else []
-        if has_border:
-            gaps.append([values[-1], values[-2]])
-        for decided, other in gaps:
-            if abs(decided - other) <= 1:
-                continue
-            if marks[other] is Mark.REJECTED:
-                return self._at_edge_of_accepted(decided, other)
-            if marks[other] is Mark.UNDECIDED and len(undecided) <= _NARROW_BAND:
-                return other + _direction(other, decided)
-            return self._between(decided, other)
-        return None if has_border or values[-1] == self.end else self._outward(values[-1])
+    def _in_gap(self, near: int, far: int, marks: Marks, is_narrow: bool) -> int | None:
+        """Return the value to check between two neighboring samples, if their marks differ and they are apart."""
+        if marks[near] is marks[far] or abs(near - far) <= 1:
+            return None
+        if marks[far] is Mark.REJECTED:
+            return self._at_edge_of_accepted(near, far)
+        if marks[near] is Mark.REJECTED:
+            return self._at_edge_of_accepted(far, near)
+        if marks[far] is Mark.UNDECIDED and is_narrow:
+            return far + _direction(far, near)
+        if marks[near] is Mark.UNDECIDED:
+            tolerance = max(1, near // _TOLERANCE_PARTS)
+            if abs(near - far) <= tolerance:
+                return None
+            if is_narrow:
+                return near + tolerance * _direction(near, far)
+        return self._between(near, far)
 
     def _outward(self, last: int) -> int:
         """Return a likely border at twice or half the value, or further. Checks at the ends are often the slowest."""
