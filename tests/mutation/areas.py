@@ -31,6 +31,10 @@ AREAS = {
         ),
         "drift",
     ),
+    "suspends": Area(
+        ("semantics/compiler/control_steps.py::_timer_state", "semantics/compiler/control_steps.py::_update_postponed"),
+        "suspends",
+    ),
     "tiles": Area(
         (
             "engines/settings/kernels_tile.py",

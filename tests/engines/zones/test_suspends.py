@@ -6,9 +6,13 @@ from random import Random
 import pytest
 
 from conclave import Election, Instant, Map, Param, Var, check, invariant, timeout
+from conclave.engines.zones.automaton import Automaton
 from conclave.errors import UsageError
 from conclave.language.data.variant import copy_model
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import control_copy
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.transitions.evaluate_expr import evaluate
 from tests.durations.test_against_reference import case_of
 from tests.engines.zones.test_against_ticks import compare, generated_election, require_answers
 from tests.generation.examples import batches
@@ -116,3 +120,13 @@ def test_leases_near_their_borders(seeds: range) -> None:
         run = check(Lease, properties=tuple(expected), threads=1, **settings)
         found = {name: run.verdict(name).sign for name in expected}
         assert found == {name: "✓" if holds else "✗" for name, holds in expected.items()}, settings
+
+
+@pytest.mark.parametrize(("suspends", "expected"), [(0, 2), (1, 5)])
+def test_no_age_of_a_timer_covers_another_while_a_suspend_can_postpone_it(suspends, expected) -> None:
+    """A later guard would tell them apart, and the audit would miss the older one. No verdict shows this."""
+    control = compile_model(control_copy(Lease(soonest=2, latest=5, suspends=suspends)), [])
+    automaton = Automaton(control)
+    start = automaton.phases.completed(control.encode(next(control.model.initial_states())))
+    slots = (slot for timer, slot in automaton.clocks.timers.items() if timer.node is not None)
+    assert [*evaluate([slot.description[1] for slot in slots], start)] == [expected, expected]

@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from conclave.language.classes.bound_rules import Expiry, Rule
 from conclave.language.timeouts.clock import RuleTimer, indices_of
+from conclave.language.timeouts.suspend_parameters import suspends_of
 from conclave.language.timers import SUSPENDS_LEFT
 from conclave.semantics.compiler.candidates import Candidate
 from conclave.semantics.compiler.clocked_steps import ClockedSteps
@@ -53,12 +54,8 @@ class ControlSteps(ClockedSteps):
             return plain
 
         postponed = self._old(state, timer.timeout.postponed, timer.indices)
-        is_stopped = self._is_stopped(state, timer)
-        is_ripe = terms.eq(self._old(state, timer.timeout.waited, timer.indices), terms.int(RIPE))
         return plain._replace(
-            is_held=terms.and_(is_stopped, terms.not_(terms.truth(postponed))),
-            # The suspend ends by the postponed deadline, so nothing needs to ripen in it.
-            may_be_late=terms.and_(plain.may_be_late, terms.or_(is_ripe, terms.not_(is_stopped))),
+            is_held=terms.and_(self._is_stopped(state, timer), terms.not_(terms.truth(postponed))),
             may_be_postponed=terms.truth(self._old(state, SUSPENDS_LEFT, ())),
             shortest=terms.add(shortest, postponed),
             longest=terms.add(longest, postponed),
@@ -88,7 +85,7 @@ class ControlSteps(ClockedSteps):
             node, length = indices_of(step.arguments)
             if node == timer.node:
                 longer = terms.add(context.current(cell), terms.int(self._clock.suspend_lengths[length]))
-                most = self._cells.cells[cell].leaf.high  # the budget keeps the sum within it
+                most = suspends_of(self._model) * max(self._clock.suspend_lengths)
                 context.put(cell, terms.narrow(longer, 0, most), self._conditions.runs_before(timer, context))
         mark = self._cell(timer.timeout.waited, timer.indices)
         if mark in context.changes:

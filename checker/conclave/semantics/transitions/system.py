@@ -307,7 +307,7 @@ class TimerState(NamedTuple):
     """A timer in the current state. ``cell`` is its place in ``Timeout.waited``, and its duration is in ticks.
 
     is_held: whether it has started during a suspend of its node, and so counts only from the end of that.
-    may_be_late: whether time can pass its deadline, because its node is paused or hung.
+    may_be_late: whether time can pass its deadline, because its node is paused, suspended or hung.
     may_be_postponed: whether a further suspend can make its duration longer.
     """
 
