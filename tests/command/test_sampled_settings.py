@@ -186,6 +186,7 @@ def test_the_way_from_an_unsafe_setting_to_a_safe_one(tmp_path: Path) -> None:
     assert status == EXIT_FAILED
     assert "✗ silence  violated at patience=2222" in output
     assert "patience: ✗ at 2999, ✓ at 3000;" in output
+    assert re.search("covered  at patience=3000: .*\nassumed  timeouts expire on time", output)
     page = (tmp_path / "safe.html").read_text()
     assert "✗ at 2999, ✓ at 3000" in page and "sample holds" in page and "<polygon" not in page
 

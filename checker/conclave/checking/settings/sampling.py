@@ -166,6 +166,8 @@ class Sampling:
         samples = {self._own: self._sample(self._own, own)}
         sides = [self._side(k, bisection, samples) for k, bisection in bisections]
         shown = [samples[self._own], *(sample for side in sides for sample in side.shown)]
+        proved = [setting for setting, one in samples.items() if one.outcome is Outcome.HOLDS and one in shown]
+        proof = self._checks.findings[proved[0]] if proved else own
         failing = [setting for setting, sample in samples.items() if sample.fails and sample in shown]
         if cause is None and (lacking := next((one for one in shown if one.cause in _LACKS), None)):
             cause = lacking.cause
@@ -180,12 +182,12 @@ class Sampling:
             moved=self._question.moved,
             bugs=tuple(self._bug(setting, samples[setting]) for setting in failing),
             bounded_by=own.bounded_by,
-            scope=own.scope,
-            assumptions=own.assumptions,
+            scope=f"at {samples[proved[0]].label}: {proof.scope}" if proved else "",
+            assumptions=proof.assumptions,
             reason=reason,
             cause=cause,
             warnings=own.warnings or tuple(warnings_of(request.model)),
-            untried=self._untried() if any(one.outcome is Outcome.HOLDS for one in shown) else None,
+            untried=self._untried() if proved else None,
             samples=tuple(samples.values()),
             sides=tuple(sides),
             why_no_formula=self._question.why,
