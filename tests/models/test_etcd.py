@@ -2,7 +2,7 @@
 
 import pytest
 
-from conclave import check
+from conclave import Param, Var, check, invariant, timeout, when
 from conclave.errors import UsageError
 from conclave.models.etcd import Etcd
 
@@ -28,3 +28,22 @@ def test_a_member_waits_at_most_one_tick_less_than_twice_the_whole_ticks(
 def test_a_round_trip_must_fit_into_one_tick_less_than_the_timeout(latency: int, holds: bool) -> None:
     settings = {"heartbeat_interval": 10, "election_timeout": 59, "latency": latency}
     assert check(Etcd, properties="stability", n=2, **settings).holds == holds
+
+
+class Watched(Etcd):
+    limit = Param(899)
+    is_over = Var(bool)
+
+    @timeout(after=limit)
+    def end_watch(self):
+        when(not self.is_over)
+        self.is_over = True
+
+    @invariant
+    def nobody_leads_early(self):
+        return self.is_over or not self.is_leader(0)
+
+
+@pytest.mark.parametrize(("limit", "holds"), [(899, True), (901, False)])
+def test_a_member_may_campaign_one_tick_before_the_election_timeout(limit: int, holds: bool) -> None:
+    assert check(Watched, properties="nobody leads early", n=1, limit=limit).holds == holds
