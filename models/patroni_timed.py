@@ -17,7 +17,8 @@ Properties, and the assumptions they need:
 Not modeled: ``failsafe_mode``, the paused mode, replication lag, and stores other than etcd. A real replica also
 refrains from taking the lock if the old primary's agent tells it that its database still accepts writes. Here it never
 gets that answer, as if a member that loses etcd lost the other members, too. If etcd accepts connections but is silent,
-the real client spends a second ``retry_timeout`` on the list of etcd's members: count that in ``demotion``.
+the real client spends a second ``retry_timeout`` on the list of etcd's members: count that in ``demotion``. A request
+gets a third of ``retry_timeout`` only if etcd has three members; with two it gets half, and with one all of it.
 """
 
 from __future__ import annotations
@@ -56,9 +57,12 @@ class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
     __assumes__ = {
         "a member that loses etcd cannot tell the others that it is still primary": "acquire answer last_try",
         "PostgreSQL stops within demotion= after a call has failed, by default at once": "",
-        "a call fails after retry_timeout (if etcd is silent, a real one may take twice as long)": "",
-        "at most retry_timeout passes from a renewal to the end of its loop, and a third of it until the watchdog is "
-        "fed (with only one member of etcd, both may take longer)": "",
+        "a call fails after retry_timeout; if etcd goes silent, a real one takes twice as long, which without a "
+        "watchdog can give two primaries, even with the defaults: to check that, add retry_timeout to demotion=": "",
+        "at most retry_timeout passes from a renewal to the end of its loop; with one member of etcd, it can be twice "
+        "as long: add retry_timeout to demotion= once more": "",
+        "the watchdog is fed within a third of retry_timeout after a renewal; with fewer than three members of etcd, "
+        "or after a late answer, it can take all of retry_timeout or more, and safety_margin must cover that": "",
         "a takeover takes at least promotion=, and no agent hangs between taking the lock and promoting": "",
         "failsafe_mode is off, the cluster is not paused, and the timeouts are whole seconds": "",
     }

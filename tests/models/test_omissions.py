@@ -14,6 +14,8 @@ from conclave import check
         ("redlock", {"store_crashes": 1}, "appendfsync always"),
         ("sentinel", {"partitions": 1}, "every sentinel reaches every server"),
         ("promotion", {"partitions": 1}, "fencing never fails"),
+        ("patroni-timed", {"party_cuts": 1}, "two primaries, even with the defaults"),
+        ("patroni-timed", {"kills": 1, "watchdog": "required"}, "fewer than three"),
         ("lease", {}, "never loses the row"),
     ],
 )
