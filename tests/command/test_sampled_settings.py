@@ -81,6 +81,8 @@ class Handover(Election):
 class Watchdog(Model):
     """Its patience is rounded down to whole seconds, and must exceed the period: from 3000 on."""
 
+    __assumes__ = {"the bowl is never empty": "", "nobody else feeds it": ""}
+
     patience = Param(4321)
     meals = Var(Range(3))
     barks = Var(bool)
@@ -189,6 +191,23 @@ def test_the_way_from_an_unsafe_setting_to_a_safe_one(tmp_path: Path) -> None:
     assert re.search("covered  at patience=3000: .*\nassumed  timeouts expire on time", output)
     page = (tmp_path / "safe.html").read_text()
     assert "✗ at 2999, ✓ at 3000" in page and "sample holds" in page and "<polygon" not in page
+
+
+def test_a_safe_sample_beside_an_unsafe_setting_has_its_scope() -> None:
+    output = settings(Watchdog, "patience=2222")[1]
+    assert re.search(r"^covered  at patience=3000: all interleavings", output, re.MULTILINE)
+    assert "the bowl is never empty" in output
+
+
+def test_each_assumption_has_a_line() -> None:
+    lines = [line.strip() for line in settings(Watchdog, "patience=4321..4322")[1].splitlines()]
+    assert {"the bowl is never empty", "nobody else feeds it"} <= {*lines}
+
+
+def test_the_check_with_faults_keeps_the_time_and_the_memory() -> None:
+    output = settings(Row, "ttl=15000..15001", "--memory", "2G", "--require-proof")[1]
+    (line,) = re.findall(r"to check that:\s+(conclave settings .*)", output)
+    assert line.endswith(f"--seconds {NO_LIMIT} --memory 2G --require-proof")
 
 
 def test_a_limit_gives_no_proof() -> None:

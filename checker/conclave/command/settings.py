@@ -77,7 +77,7 @@ def run(args: argparse.Namespace) -> int:
 
     try:
         print_verdict(result)
-        options = [word for name in args.property for word in ("--property", name)]
+        options = _options_to_repeat(args)
         command = result.untried.command("settings", args.model, args.parameters, options) if result.untried else ""
         print(json.dumps(settings_as_dict(result), indent=2) if args.json else details_text(result, command))
     finally:  # write the file even if the reader of the output has left
@@ -87,3 +87,11 @@ def run(args: argparse.Namespace) -> int:
             write_file(args.report, settings_report(result, deadline))
     announce_report(args)
     return EXIT_OK if result.succeeds and not (args.require_proof and result.has_limits) else EXIT_FAILED
+
+
+def _options_to_repeat(args: argparse.Namespace) -> list[str]:
+    """A check with more faults needs at least the time and the memory of this one."""
+    options = [word for name in args.property for word in ("--property", name)]
+    options += [] if args.seconds is None else ["--seconds", f"{args.seconds:g}"]
+    options += ["--memory", args.memory] if args.memory else []
+    return options + ["--require-proof"] * args.require_proof

@@ -186,7 +186,7 @@ class SafeSettings:
         untried = [] if self.untried is None else [self.untried.text]
         return {
             "covered": [self.scope],
-            "assumed": ["; ".join(self.assumptions)],
+            "assumed": [*self.assumptions],
             "note": [*self.notes, *([f"times are in {self.time_unit}"] if self.time_unit else [])],
             "next": untried,
         }
