@@ -35,6 +35,7 @@ class ReadLease(Election, survives="partitions=1"):
     __assumes__ = {
         "the leadership is never transferred, and a follower that restarts casts no vote for a whole silence": "",
         "the election takes no time, and no vote is split": "",
+        "clocks drift by at most drift_rate=, by default not at all; the defaults of TiKV tolerate no drift": "",
     }
 
     time_unit = "ms"

@@ -16,6 +16,7 @@ from conclave import check
         ("promotion", {"partitions": 1}, "fencing never fails"),
         ("patroni-timed", {"party_cuts": 1}, "two primaries, even with the defaults"),
         ("patroni-timed", {"kills": 1, "watchdog": "required"}, "fewer than three"),
+        ("read-lease", {"partitions": 1, "slow_links": 0}, "tolerate no drift"),
         ("lease", {}, "never loses the row"),
     ],
 )
