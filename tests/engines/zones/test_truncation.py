@@ -403,3 +403,33 @@ def test_the_seconds_go_on_in_a_suspend():
     suspend = {"suspends": 1, "suspend_length": 500}
     assert signs(Row(hold=1501, **suspend), "uniqueness") == "✓"
     assert signs(Row(hold=1502, **suspend), "uniqueness") == "✗"
+
+
+class Overtaken(Election):
+    """Node 0 takes a lease at 1000. Node 1 looks once, ``margin`` before a lease without truncation would end."""
+
+    n = Param(2)
+    margin = Param(100)
+    claims = ("uniqueness",)
+
+    truncate = Truncation(1000)
+    expires_at = Var(Instant)
+    has_tried = Map(Election.Node, bool)
+    leads = Map(Election.Node, bool)
+
+    @timeout(i=Election.Node, after=lambda m, i: 4000 - m.margin if i else 1000)
+    def acquire(self, i):
+        when(not self.has_tried[i])
+        self.has_tried[i] = True
+        if self.expires_at <= self.now(i):
+            self.expires_at = self.truncate(self.now(i)) + 3000
+            self.leads[i] = True
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+
+@pytest.mark.parametrize(("margin", "expected"), [(100, "✗"), (999, "✗"), (1000, "?")])
+def test_random_runs_begin_at_any_phase(margin, expected):
+    result = check(Overtaken, margin=margin, engine="simulate", options={"runs": 100})
+    assert result.verdict("uniqueness").sign == expected

@@ -11,7 +11,7 @@ from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.kernels_lassos import MAX_WAITS, NO_LOOP, NOVELTY_BUCKETS, LassoRun
 from conclave.engines.zones.kernels_runs import FAULT, STALL
 from conclave.engines.zones.run_formulas import RunFormulas
-from conclave.engines.zones.runs import REPAIR_PLAN, Find, TimedWalker
+from conclave.engines.zones.runs import REPAIR_PLAN, Find, Start, TimedWalker
 from conclave.engines.zones.schedule import Schedule
 from conclave.language.formulas.formula import Formula
 from conclave.language.rules import Fairness
@@ -121,7 +121,7 @@ class LassoWalker(TimedWalker):
         script = self._simplified(lasso.run.script[: lasso.calm_start])
         self._prepare()
         self._run.set(wanted=0, max_steps=min(2 * lasso.run.steps, self._max_steps))
-        self.space.kernels.follow_script(self._run, *self._starts[lasso.run.start], script, len(script))
+        self.space.kernels.follow_script(self._run, *self._beginning(lasso.run.start), script, len(script))
         return self._calm(lasso.run.start, self._random.choice([lasso.policy, self._random.getrandbits(64)]))
 
     def _simplified(self, script: Int64Array) -> Int64Array:
@@ -144,10 +144,10 @@ class LassoWalker(TimedWalker):
 
     def _walk_to_loop(self, wanted: int, max_steps: int, stalls: int, faults: int) -> TimedLasso | Find | None:
         start = self._plan_run(wanted, max_steps, stalls + faults)
-        self.space.kernels.disturb_run(self._lasso, *self._starts[start], stalls, faults)
+        self.space.kernels.disturb_run(self._lasso, *self._beginning(start), stalls, faults)
         return self._calm(start, self._random.getrandbits(64))
 
-    def _calm(self, start: int, policy: int) -> TimedLasso | Find | None:
+    def _calm(self, start: Start, policy: int) -> TimedLasso | Find | None:
         """Finish the run under way by a policy."""
         calm_start = self._run.length
         self._taken_at.fill(-1)

@@ -18,7 +18,7 @@ from conclave.engines.zones.kernels_locations import Edge
 from conclave.engines.zones.kernels_matrix import MAX_CLOCKS
 from conclave.engines.zones.kernels_runs import TimedRun
 from conclave.engines.zones.schedule import Event, Schedule
-from conclave.engines.zones.search import first_valuation, initial_locations
+from conclave.engines.zones.search import first_ages, first_valuation, initial_locations
 from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.symmetry import identity
 from conclave.language.classes.bound_rules import Expiry
@@ -34,16 +34,22 @@ _EVENTS_PER_CALL = 20
 """A run costs at least as much as so many events, so that empty runs use up a budget, too."""
 
 
+class Start(NamedTuple):
+    """The index of an initial state, and the value with which the clock of a ``Truncation`` begins."""
+
+    state: int
+    age: int
+
+
 class Find(NamedTuple):
     """A run that ends in a violation.
 
     violated: the bits of the predicates, or ``MODEL_ERROR``.
-    start: the index of its initial state.
     script: a row for each event, with its delay and its label.
     """
 
     violated: int
-    start: int
+    start: Start
     script: Int64Array
     faults: int
     steps: int
@@ -142,7 +148,7 @@ class TimedWalker:
         edges = self._arrays["edges"][: self._run.length].tolist()
         delays = self._arrays["delays"][: self._run.length].tolist()
         records = (self.space.record(Edge, edge) if edge else None for edge in edges)
-        return Schedule(self._starts[find.start][0], [*map(Event, delays, records)])
+        return Schedule(self._starts[find.start.state][0], [*map(Event, delays, records)], age=find.start.age)
 
     def _without_needless_events(self, find: Find, end: int) -> Find:
         """Delete ever shorter pieces of a run, from its last to its first, until the work reaches ``end``."""
@@ -158,20 +164,38 @@ class TimedWalker:
 
     def _walk(self, wanted: int, max_steps: int, max_faults: int) -> Find | None:
         start = self._plan_run(wanted, max_steps, max_faults)
-        self.space.kernels.take_timed_run(self._run, *self._starts[start])
+        self.space.kernels.take_timed_run(self._run, *self._beginning(start))
         return self._finish(start)
 
-    def _plan_run(self, wanted: int, max_steps: int, max_faults: int) -> int:
-        """Set the limits and the seed of a random run, and return the index of its initial state."""
+    def _plan_run(self, wanted: int, max_steps: int, max_faults: int) -> Start:
+        """Set the limits and the seed of a random run, and return its start."""
         self._prepare()
-        start = self._random.randrange(len(self._starts))
+        start = self._draw_start()
         self._run.set(wanted=wanted, max_steps=max_steps, max_faults=max_faults, random=self._random.getrandbits(64))
         return start
+
+    def _draw_start(self) -> Start:
+        """Half of the ages lie at an end of their range, where truncation takes off the most or the least."""
+        random = self._random
+        state = random.randrange(len(self._starts))
+        _, oldest = first_ages(self.space, self._starts[state][0])
+        if not oldest:
+            return Start(state, 0)
+        return Start(state, random.choice([0, oldest]) if random.randrange(2) else random.randint(0, oldest))
+
+    def _beginning(self, start: Start) -> tuple[int, Int64Array]:
+        """Return the location and the valuation in which a run begins."""
+        location, valuation = self._starts[start.state]
+        if start.age:
+            clock, _ = first_ages(self.space, location)
+            valuation = valuation.copy()
+            valuation[clock] += start.age
+        return location, valuation
 
     def _follow(self, find: Find, script: Int64Array) -> Find | None:
         self._prepare()
         self._run.set(wanted=find.violated, max_steps=self._max_steps)
-        self.space.kernels.follow_script(self._run, *self._starts[find.start], script, len(script))
+        self.space.kernels.follow_script(self._run, *self._beginning(find.start), script, len(script))
         return self._finish(find.start)
 
     def _prepare(self) -> None:
@@ -180,13 +204,13 @@ class TimedWalker:
             self.space.clear()
             self._starts = self._find_starts()
 
-    def _finish(self, start: int) -> Find | None:
+    def _finish(self, start: Start) -> Find | None:
         """Count the work of the last run, and return what it has found."""
         run = self._run
         self.work += max(run.length, _EVENTS_PER_CALL)
         return self._last_run(run.found, start) if run.found else None
 
-    def _last_run(self, violated: int, start: int) -> Find:
+    def _last_run(self, violated: int, start: Start) -> Find:
         run = self._run
         script = np.column_stack([self._arrays["delays"][: run.length], self.labels])
         return Find(violated, start, script, run.faults, run.steps)
