@@ -15,6 +15,7 @@ from conclave import (
     check_faults,
     fault,
     invariant,
+    restart_timer,
     rule,
     timeout,
     when,
@@ -159,6 +160,29 @@ class SharedTimer(Election):
     row = Timer(most=3)
 
 
+class Watchful(Election):
+    """Node 0 leads until it crashes, or its watchdog of 30 expires before its heartbeat of 10."""
+
+    n = Param(2)
+    has_quit = Var(bool)
+
+    @timeout(i=Election.Node, after=10)
+    def beat(self, i):
+        when(i == 0 and not self.has_quit)
+        restart_timer(self.quit)
+
+    @timeout(after=30)
+    def quit(self):
+        when(not self.has_quit)
+        self.has_quit = True
+
+    def is_leader(self, i):
+        return i == 0 and not self.has_quit
+
+    def leader_of(self, i):
+        return None if self.has_quit else 0
+
+
 class NeverPaused(MonotonicLease):
     def is_paused(self, i):
         return False
@@ -174,13 +198,30 @@ class NeverPaused(MonotonicLease):
         (MonotonicLease, {"drift_rate": "1%"}, "does not work with drift_rate"),
         (TimerLease, {"drift": 1}, "does not work with drift"),
         (MonotonicLease, {"suspend_length": 2**30}, "is too long"),
-        (MonotonicLease, {"suspends": 0, "suspend_length": 5}, "give suspends=1, too"),
+        (Watchful, {"early_timeouts": "any"}, "suspends needs durations"),
         (TimerLease, {"engine": "every-n"}, "every-n stops no clocks"),
     ],
 )
 def test_what_cannot_have_the_fault_refuses_it(model, settings, message):
     with pytest.raises(UsageError, match=message):
         check(model, **{"suspends": 1, **settings})
+
+
+def test_a_length_without_a_suspend_gets_a_warning():
+    with pytest.warns(match="suspend_length=5 has no effect"):
+        check(MonotonicLease, suspend_length=5)
+
+
+@pytest.mark.parametrize(("length", "sign"), [(19, "✓"), (20, "✗")])
+def test_the_table_of_faults_takes_a_length_for_its_row(length, sign, capsys):
+    main(["faults", f"{__file__}:Watchful", f"suspend_length={length}", "--property", "no_deposal"])
+    assert f"{sign} suspend " in capsys.readouterr().out
+
+
+def test_a_given_length_does_not_hide_which_fault_deposes_the_leader():
+    result = check(Watchful, properties="stability", suspends=1, suspend_length=5, pauses=1)
+    (note,) = (note for note in result.notes if "deposes" in note)
+    assert note.startswith("pause deposes") and "suspends=1" not in note
 
 
 class OwnParameter(TimerLease):
@@ -224,3 +265,38 @@ def test_the_fault_takes_other_names_if_the_model_has_its_steps():
     steps = [str(step.step) for step in uniqueness(OwnSteps, suspends=1).trace]
     assert any(step.startswith("suspend_(") and "length=20000" in step for step in steps)
     assert any(step.startswith("wake_up_(") for step in steps)
+
+
+class Countdown(Election):
+    """The row expires 5000 after it is taken, and its holder steps down after ``lease``."""
+
+    n = Param(2)
+    lease = Param(3000)
+    claims = ("uniqueness",)
+
+    is_taken = Var(bool)
+    leads = Map(Election.Node, bool)
+
+    @timeout(i=Election.Node, after=1000)
+    def take(self, i):
+        when(not self.is_taken)
+        self.is_taken = True
+        self.leads[i] = True
+
+    @timeout(i=Election.Node, after=lease)
+    def step_down(self, i):
+        when(self.leads[i])
+        self.leads[i] = False
+
+    @timeout(after=5000)
+    def expire(self):
+        when(self.is_taken)
+        self.is_taken = False
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+
+def test_a_sum_of_waits_tells_a_suspend_from_the_timer_that_it_stops(capsys):
+    main(["run", f"{__file__}:Countdown", "suspends=1", "suspend_length=3500", "lease=2500"])
+    assert "can take 6000 (suspend 3500 + step_down 2500)" in " ".join(capsys.readouterr().out.split())

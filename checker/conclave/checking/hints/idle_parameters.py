@@ -30,7 +30,7 @@ from conclave.language.partitions import Partitions
 from conclave.language.party import party_argument
 from conclave.language.timeouts.budget import EarlyTimeouts
 from conclave.language.timeouts.parameters import LONGEST_OUTAGE, SLOW_LINKS, TimeParameter
-from conclave.language.timeouts.suspend_parameters import SuspendParameter
+from conclave.language.timeouts.suspend_parameters import SuspendParameter, suspends_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.advisor import Advisor
@@ -138,7 +138,10 @@ def _reasons(model: Model, name: str, source: _Source) -> Iterator[str]:
         if name == LONGEST_OUTAGE and not timing_of(model).outages:
             cuts = "the cut from a Party" if model.__has_own_cuts__ else "party_cuts="
             yield f"it limits only partitions=, broken_links=, {cuts} and the crash of a Party that restarts"
-    elif parameter.is_rate or parameter.is_of_wall_clocks or isinstance(parameter, SuspendParameter):
+    elif isinstance(parameter, SuspendParameter):
+        if not suspends_of(model):
+            yield "no host is suspended without suspends="
+    elif parameter.is_rate or parameter.is_of_wall_clocks:
         return
     elif all(map(is_user_class, owners)):
         yield from _reasons_for_own(model, parameter, source)

@@ -32,6 +32,7 @@ LATENCY = "latency"
 LATE_MESSAGE = "late message"
 REST = "rest of"
 DELAY = "delay of"
+SUSPEND = "suspend"
 
 _MAX_FURTHER_STEPS = 120
 """Bounds the time of an explanation. An event that comes later gets no sum."""
@@ -104,9 +105,20 @@ class Chains:
             if is_shorter and timer is not None:
                 name = f"{REST} {name}"
                 timer = None
-            chain.append(Wait(start, number, name, exact(self.times[number] - self.times[start]), timer))
+            suspended = self._suspended_time(timer, start, number)
+            chain.append(Wait(start, number, name, exact(self.times[number] - self.times[start] - suspended), timer))
+            if suspended:
+                chain.append(Wait(start, start, SUSPEND, suspended))
             number = start
         return chain[::-1]
+
+    def _suspended_time(self, timer: RuleTimer | None, start: int, end: int) -> Time:
+        """Return for how long suspends have stopped a timer that runs between two steps."""
+        if timer is None or not self._timing.stops_in_suspend(timer):
+            return 0
+        steps = self._trace.steps[start:end]
+        stopped = (step.number for step in steps if not moment_of(self._interpreter, step.before).counts(timer))
+        return exact(sum(self.times[number] - self.times[number - 1] for number in stopped))
 
     def _is_overdue(self, step: TraceStep, start: int, timer: RuleTimer | None) -> bool:
         """Return whether a timeout has waited for more than its timer, as for the end of a pause."""

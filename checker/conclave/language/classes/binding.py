@@ -46,7 +46,7 @@ from conclave.language.timeouts.expansion import (
     with_timing,
 )
 from conclave.language.timeouts.parameters import leader_limit, start_window
-from conclave.language.timeouts.suspend_parameters import reject_idle_length, suspends_of
+from conclave.language.timeouts.suspend_parameters import suspends_of
 from conclave.language.timeouts.timing import TIMING, Clock, blank_timing, timing_of
 from conclave.language.timeouts.waits import has_drifting_timers
 from conclave.language.timers import TimerLeaf, has_instants, tick, timers_of
@@ -313,7 +313,6 @@ def _bind_rules(model: BoundModel, initializers: _Initializers) -> None:
         _bind_clock(model, rules, initializers, of_instants)
     elif leader_limit(model) is not None:
         raise UsageError("leader_within needs durations: leave out early_timeouts=any, or give leader_within=unlimited")
-    reject_idle_length(model, timing_of(model).has_durations)
     if suspends_of(model):
         rules += _bind_suspends(model, initializers)
     if model._timers:

@@ -25,6 +25,7 @@ from conclave.language.faults.skew import OffsetType
 from conclave.language.rules import Fairness, RuleKind, when
 from conclave.language.timeouts.clock import HiddenVariable
 from conclave.language.timeouts.clock_binding import MAX_TICKS, add_wake_ups
+from conclave.language.timeouts.parameters import has_durations
 from conclave.language.timeouts.rates import drift_rate_of
 from conclave.language.timeouts.suspend_parameters import SUSPEND_LENGTH, SUSPENDS, given_length, suspends_of
 from conclave.language.timeouts.timing import Clock, timing_of
@@ -147,6 +148,10 @@ def _require_stoppable_clocks(model: Any) -> None:
     if timers and has_instants(model):
         remedy = "replace it by an Instant of self.monotonic(i), or by a @timeout with after="
         raise UsageError(f"{SUSPENDS} cannot stop the Timer {timers[0]} in a model with an Instant: {remedy}")
+    is_any_timing = has_durations(type(model)) and not timing_of(model).has_durations
+    if is_any_timing and (given_length(model) or not timers):
+        needy = SUSPEND_LENGTH if timers else SUSPENDS
+        raise UsageError(f"{needy} needs durations: leave out early_timeouts=any, or give pauses=1 in its place")
     if not has_node_clocks(model):
         raise UsageError(f"{SUSPENDS} has no effect, since no timer runs on the clock of a node: give pauses=1")
 

@@ -2,7 +2,6 @@
 
 from typing import Any
 
-from conclave.base.errors import UsageError
 from conclave.base.exact import Time, exact
 from conclave.language.data.expressions import Expression
 from conclave.language.params import Parameter
@@ -60,11 +59,3 @@ def suspends_of(model: Any) -> int:
 def given_length(model: Any) -> Time:
     """Return the time that each suspend lasts; ``AUTOMATIC`` if the user has left that open."""
     return exact(model.parameters[SUSPEND_LENGTH]) if has_suspend_parameter(model, SUSPEND_LENGTH) else AUTOMATIC
-
-
-def reject_idle_length(model: Any, has_clock: bool) -> None:
-    """Raise ``UsageError`` for a length that no suspend would have."""
-    if given_length(model) and not suspends_of(model):
-        raise UsageError(f"{SUSPEND_LENGTH} has no effect without a suspend: give {SUSPENDS}=1, too")
-    if given_length(model) and not has_clock:
-        raise UsageError(f"{SUSPEND_LENGTH} needs durations: leave out early_timeouts=any")
