@@ -181,3 +181,9 @@ def test_a_suite_of_0_12_names_the_correction(suite, name, words, tmp_path, caps
     assert status == (EXIT_FAILED if words else EXIT_OK)
     assert words in out
     assert ("was corrected" in out) == bool(words)
+
+
+@pytest.mark.parametrize(("margin", "is_vacuous"), [(14999, False), (15000, True)])
+def test_a_margin_that_leaves_no_lease_makes_uniqueness_vacuous(margin, is_vacuous, capsys):
+    assert main(["run", "row-lease", "n=2", f"margin={margin}", "--property", "uniqueness"]) == EXIT_OK
+    assert ("○ uniqueness" in capsys.readouterr().out) == is_vacuous

@@ -9,6 +9,7 @@ from conclave.base.errors import ModelMistake, Position
 from conclave.language.election import AllBut, AlmostSure, Election
 from conclave.language.model import Model, did_you_mean
 from conclave.language.properties import SUPERSEDED, Property, TemporalProperty, properties_in, temporal_in
+from conclave.language.timeouts.waits import has_phases
 
 MAY_BE_ALMOST_SURE = ("termination", "recovery")
 """The properties that a model may claim with probability 1."""
@@ -164,5 +165,8 @@ _CLAIMS_ASSIGNMENT = re.compile(r"\s+claims\s*(:[^=]+)?=")
 
 
 def may_be_trivial(model: Model) -> bool:
-    """Return whether a model is tested for having steps and leaders at all. The shipped ones are known to."""
-    return not type(model).__module__.startswith("conclave.")
+    """Return whether a model is tested for having steps and leaders at all.
+
+    The shipped ones are known to, unless they count a lease, of which a margin may leave nothing.
+    """
+    return not type(model).__module__.startswith("conclave.") or has_phases(model)
