@@ -6,7 +6,6 @@ import signal
 import sys
 from collections.abc import Iterator
 from pathlib import Path
-from time import thread_time
 
 import pytest
 from hypothesis import settings
@@ -15,8 +14,6 @@ from hypothesis.internal.conjecture import providers
 from tests import random_cases
 
 pytest_plugins = ["tests.selection"]
-
-_TIMED_SLICING = ("chains", "obstacles", "origins", "overrides", "safety")
 
 # Tests start the commands of this environment, such as conclave, even if it is not activated.
 os.environ["PATH"] = os.pathsep.join([str(Path(sys.executable).parent), *os.get_exec_path()])
@@ -73,14 +70,14 @@ def pytest_sessionfinish() -> None:
 
 
 @pytest.fixture(autouse=True, scope="session")
-def unhurried_explanations() -> Iterator[None]:
-    """Slow the clock of *Why*, which omits what it has no time for, so that a slow machine fails no test of it."""
-    modules = ["checking.shrinking.simplification"]
-    modules += [f"engines.counterexamples.{name}" for name in ("causality", "counterfactual")]
-    modules += [f"engines.counterexamples.slicing.{name}" for name in _TIMED_SLICING]
+def strict_explanations() -> Iterator[None]:
+    """Fail a test in which a part of *Why* raises. Users get a note in its place."""
+
+    def fail(part: str, name: str, error: Exception) -> str:
+        raise pytest.fail.Exception(f"{part} of {name}: {error!r}") from error
+
     with pytest.MonkeyPatch.context() as patch:
-        for module in modules:
-            patch.setattr(f"conclave.{module}.thread_time", lambda: thread_time() / 2)
+        patch.setattr("conclave.checking.shrinking.effort.failure_note", fail)
         yield
 
 

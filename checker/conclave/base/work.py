@@ -9,7 +9,7 @@ So that such work cannot hang a check, each allowance also has a *backstop*: a g
 
 import time
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import Context, ContextVar
 from dataclasses import dataclass, field
@@ -39,6 +39,8 @@ STORED_ZONE = Unit("stored zone", 18_000)
 ORDER_BIT = Unit("order bit of two times", 2_000_000)
 RANDOM_STEP = Unit("step of a compiled random run", 1_000)
 INTERPRETED_STEP = Unit("step of the interpreter", 75_000)
+RECORDED_STEP = Unit("step whose lines are recorded", 1_000_000)
+TRIAL_STEP = Unit("step of a changed counterexample", 100_000)
 TIMED_EVENT = Unit("event of a run that follows zones", 650_000)
 ACTOR_MOVE = Unit("move of an actor", 50_000)
 SNAPSHOT_VALUE = Unit("value in the snapshot of an actor", 2_000)
@@ -97,10 +99,12 @@ class Allowance:
     """A budget of ``seconds`` nominal seconds, and the work that has been charged to it.
 
     purpose: what a note calls the work if the backstop ends it.
+    units: the only kinds of work that count, if not all do.
     """
 
     seconds: float
     purpose: str = "a further search"
+    units: Collection[Unit] | None = None
     counts: Counter[Unit] = field(default_factory=Counter)
     _nanoseconds: int = 0
     clock: _RunningTime = field(default_factory=_RunningTime, compare=False)
@@ -123,9 +127,15 @@ class Allowance:
     def is_spent(self) -> bool:
         return self.remaining <= 0 or self.is_overdue()
 
+    def portion(self, share: float) -> Callable[[], bool]:
+        """Return a test of whether a share of the work that is left now has been spent."""
+        end = self.spent + share * self.remaining
+        return lambda: self.spent >= end
+
     def charge(self, unit: Unit, count: int) -> None:
-        self.counts[unit] += count
-        self._nanoseconds += count * unit.nanoseconds
+        if self.units is None or unit in self.units:
+            self.counts[unit] += count
+            self._nanoseconds += count * unit.nanoseconds
 
 
 _allowances: ContextVar[tuple[Allowance, ...]] = ContextVar("allowances", default=())
@@ -155,6 +165,12 @@ def is_metered() -> bool:
 
 def is_work_spent() -> bool:
     return any(allowance.is_spent() for allowance in _allowances.get())
+
+
+def portion(share: float) -> Callable[[], bool]:
+    """Return a portion of the innermost allowance. Without one, it is never spent."""
+    active = _allowances.get()
+    return active[-1].portion(share) if active else bool
 
 
 @contextmanager

@@ -159,6 +159,13 @@ TRIAL_STATES = 500_000
 DEPOSAL_WORK = 6.0
 """For the faults that depose a leader although *stability* holds. Each takes about a second to compile."""
 
+# Explanations.
+
+WHY_WORK = 2.0
+"""For the *Why* of one verdict. Each part takes a ``portion`` of what is left, and keeps what it has found by then."""
+WHY_SHARE_OF_OBJECTS = 0.4
+"""A step of actors or programs takes several times its price."""
+
 # Shrinking. With lower limits, more counterexamples keep a needless fault.
 
 SHRINKING_SEARCHES = 8

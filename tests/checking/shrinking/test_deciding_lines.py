@@ -3,16 +3,22 @@
 import json
 import pickle
 import signal
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
 from conclave import check
 from conclave.base.deadline import check_deadlines
-from conclave.checking.shrinking import deciding_lines
+from conclave.base.work import INTERPRETED_STEP, spend
+from conclave.checking import budgets
+from conclave.checking.shrinking import deciding_lines, effort
+from conclave.checking.shrinking.effort import failure_note
+from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.command.main import main
 from conclave.command.show import violations_text
 from conclave.engines.counterexamples import why_violated
+from tests.checking.test_budgets import clock_speed
 
 MODEL = """
 from conclave import Election, Map, Param, rule, when
@@ -42,12 +48,19 @@ def model_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     Path("grabs.py").write_text(MODEL)
 
 
+@pytest.fixture
+def lenient(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Give the notes that users get. In other tests, an explanation that raises is a failure."""
+    monkeypatch.setattr(effort, "failure_note", failure_note)
+
+
 def fail(*arguments: object) -> None:
     raise KeyError("unforeseen")
 
 
 def spin(*arguments: object) -> None:
     while True:
+        spend(INTERPRETED_STEP)
         check_deadlines()
 
 
@@ -60,7 +73,7 @@ def press_ctrl_c(*arguments: object) -> None:
 @pytest.mark.parametrize(
     "part", [(deciding_lines, "find_deciding_lines"), (why_violated, "explain_violation")], ids=["slice", "sentences"]
 )
-def test_the_verdict_outlives_its_explanation(trouble, part, monkeypatch, capsys) -> None:
+def test_the_verdict_outlives_its_explanation(trouble, part, monkeypatch, capsys, lenient) -> None:
     monkeypatch.setattr(*part, trouble)
     main([*RUN, "--json"])
     verdict = json.loads(capsys.readouterr().out)["properties"]["uniqueness"]
@@ -69,7 +82,39 @@ def test_the_verdict_outlives_its_explanation(trouble, part, monkeypatch, capsys
     assert ("deciding_lines" in verdict) is (why_violated in part)
 
 
-def test_without_sentences_why_has_the_findings_which_are_printed_once(monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize("command", [RUN, ["replay", "run.json"]], ids=["run", "replay"])
+def test_a_slice_that_raises_leaves_a_note(command, monkeypatch, capsys, lenient) -> None:
+    main([*RUN, "--save", "run.json"])
+    assert "Why lacks" not in capsys.readouterr().out
+    monkeypatch.setattr(deciding_lines, "find_deciding_lines", fail)
+    main(command)
+    note = "Why lacks the deciding lines of uniqueness due to a bug in Conclave (KeyError: 'unforeseen')"
+    assert note in " ".join(capsys.readouterr().out.split())
+
+
+def test_a_slice_that_raises_fails_a_test(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(deciding_lines, "find_deciding_lines", fail)
+    with pytest.raises(pytest.fail.Exception, match="unforeseen"):
+        check("grabs.py", properties=["uniqueness"])
+
+
+def test_why_depends_on_its_budget_and_not_on_the_machine(monkeypatch: pytest.MonkeyPatch) -> None:
+    result = check("row-lease", n=2, pauses=1, skew=501, properties=["uniqueness"])
+    verdict = replace(result.verdict("uniqueness"), why="", deciding_lines=())
+
+    def explanation(speed: float, work: float) -> tuple[object, ...]:
+        monkeypatch.setattr(budgets, "WHY_WORK", work)
+        with clock_speed(speed):
+            [shown] = simplify_traces(replace(result, verdicts=(verdict,)), may_search=False).verdicts
+        return str(shown.why), shown.deciding_lines
+
+    amounts = (0.02, 0.04, 0.06, 2.0)
+    fast = [explanation(0.1, work) for work in amounts]
+    assert fast == [explanation(1000, work) for work in amounts]
+    assert len(set(fast)) > 2
+
+
+def test_without_sentences_why_has_the_findings_which_are_printed_once(monkeypatch, lenient) -> None:
     monkeypatch.setattr(why_violated, "explain_violation", fail)
     verdict = check("grabs.py", properties=["uniqueness"]).verdict("uniqueness")
     fact = verdict.deciding_lines[0].text

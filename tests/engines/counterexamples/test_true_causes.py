@@ -123,7 +123,7 @@ KINDS = {
 def test_the_faults_that_are_named_are_those_that_matter(seed):
     prop = list(KINDS.values())[seed % len(KINDS)]
     hold, faults, end = scenario(seed)
-    why, _ = explain_violation(Counterfactual(run_of(hold, faults), prop, seconds=30))
+    why, _ = explain_violation(Counterfactual(run_of(hold, faults), prop))
 
     def leaders_without(times):
         rest = {at: fault for at, fault in faults.items() if at not in times}

@@ -37,7 +37,6 @@ from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
 
 _PROGRESS = ("agreement", "no stuck state", "termination", "recovery", "no dead end")
-_REPLAY_SECONDS = 0.5
 _SPLIT_VOTE = "in the loop, nodes time out together again and again, as in a split vote"
 _HEARTBEATS = (
     "let the leader send heartbeats from a @timeout(after=...), keep a longer one running at each follower, and call "
@@ -56,7 +55,7 @@ def _counterfactual(verdict: Verdict, trace: Trace) -> Counterfactual | None:
     targets |= {prop.name: resolve_atoms(trace.model, formula) for prop, formula in selection.temporal}
     if verdict.property not in targets:
         return None
-    return Counterfactual(trace, targets[verdict.property], seconds=_REPLAY_SECONDS)
+    return Counterfactual(trace, targets[verdict.property])
 
 
 def break_ties(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:

@@ -3,5 +3,6 @@
 ``simplification.py`` is the entry point. ``smallest.py`` deletes steps (``lifted/deletion.py``), and searches the model
 with lower fault budgets (``fault_counts.py``, ``changes.py``, ``variant_search.py``). ``diagnosis.py`` adds what that
 has shown to the explanation of the violation, and ``timing_hints.py`` the faults of timing that it needs.
-``deciding_lines.py`` adds the slice of the run. That comes first in the time for *Why*, and the sentences get the rest.
+``deciding_lines.py`` adds the slice of the run. That comes first in the budget for *Why* (``effort.py``), and the
+sentences get the rest.
 """

@@ -10,15 +10,15 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import replace
 from functools import partial
-from time import thread_time
 from typing import TYPE_CHECKING
 
-from conclave.base.deadline import Deadline, GaveUp, check_deadlines, deadline_scope, interruptible
-from conclave.base.errors import ConclaveError
+from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interruptible
+from conclave.base.errors import ConclaveError, ModelFault
 from conclave.base.text import Context, Phrase, Text, join_explanations, render
 from conclave.checking.asking.backstops import with_backstop_notes
 from conclave.checking.asking.simplest import keeps_its_length
 from conclave.checking.shrinking.diagnosis import Diagnosis
+from conclave.checking.shrinking.effort import Effort
 from conclave.engines.counterexamples.reordering import reorder_trace
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.data.sizes import size_overrides
@@ -29,6 +29,7 @@ from conclave.language.properties import Property, Scope, TemporalProperty
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.results.deciding_lines import Finding
 from conclave.semantics.results.engine_names import REPLAY
 from conclave.semantics.results.refutation import describe_violation as why_refuted
 from conclave.semantics.results.refutation import holds_at_end
@@ -48,12 +49,8 @@ _GRACE_SECONDS = 0.5
 """Time allowed for simplification after the deadline or Ctrl-C. With more, ``--seconds`` is overrun by more."""
 _EXPLANATION_SECONDS = 1.5
 """The same for all explanations together. With less, a check that runs out of time more often lacks its *Why*."""
-_WHY_SECONDS = 2.0
-"""The processor time for the *Why* of one verdict. Unlike real time, it does not depend on the load."""
-_SLICE_SECONDS = 1.5
-"""The part of it that the deciding lines may take. The sentences get what is left."""
-_WORDING_SECONDS = 0.3
-"""No trial begins in this last part, so that the results of earlier trials are not lost."""
+_TRIAL_SHARE = 0.8
+"""No trial goes on in the rest of the work, so that the results of earlier trials can still be put into words."""
 
 
 def simplify_traces(
@@ -76,24 +73,31 @@ def _simplify_traces(result: Run, explain: Collection[str] | None, deadline: Dea
     if others := result.in_other_instances:  # a formula about single nodes fits one number of nodes
         alone = (replace(result, model=others.get(v.property, result.model), verdicts=(v,)) for v in result.verdicts)
         verdicts: list[Verdict] = []
+        notes = dict.fromkeys(result.notes)
         interrupted = result.interrupted
         for run in alone:
             simplified = simplify_traces(replace(run, interrupted=interrupted), explain, deadline, may_search)
             verdicts += simplified.verdicts
+            notes |= dict.fromkeys(simplified.notes)
             interrupted = simplified.interrupted
-        return replace(result, verdicts=tuple(verdicts), interrupted=interrupted)
+        return replace(result, verdicts=tuple(verdicts), notes=tuple(notes), interrupted=interrupted)
 
     result, diagnoses = _shrink_all(result, explain, deadline, may_search)
     return _Presentation(result, diagnoses, explain, deadline).prepare()
 
 
 def sliced(result: Run, verdict: Verdict) -> Verdict:
-    """Return a verdict of ``result`` with its deciding lines. Its trace stays as it is."""
+    """Return a verdict of ``result`` with its deciding lines, or else with a finding on what has failed.
+
+    Its trace stays as it is.
+    """
     if verdict.trace is None:
         return verdict
     model = result.in_other_instances.get(verdict.property, result.model)
     alone = replace(result, model=model, verdicts=(verdict,))
-    return _Presentation(alone, {}, None, None).sliced(verdict)
+    effort = Effort(model, verdict.property)
+    verdict = _Presentation(alone, {}, None, None).sliced(verdict, effort)
+    return replace(verdict, deciding_lines=(*verdict.deciding_lines, *map(Finding, effort.failures)))
 
 
 class _Presentation:
@@ -124,6 +128,7 @@ class _Presentation:
         self._targets: dict[str, Property | Formula] = {prop.name: prop for prop in self._selection.states}
         self._targets |= {name: formula for name, (_, formula) in self._temporal.items()}
         self._limit = _time_limit(result, deadline)
+        self._failures: list[str] = []
 
     def prepare(self) -> Run:
         result = self._result
@@ -136,7 +141,9 @@ class _Presentation:
         if not self._limit.is_interrupted:  # false parts take little time, and explanations may have used up all
             self._limit = _time_limit(result, self._deadline)
         verdicts = [self._in_time(partial(_add_false_parts, self._selection.states), verdict) for verdict in verdicts]
-        return replace(result, verdicts=tuple(verdicts), interrupted=result.interrupted or self._limit.is_interrupted)
+        interrupted = result.interrupted or self._limit.is_interrupted
+        notes = (*result.notes, *self._failures)
+        return replace(result, verdicts=tuple(verdicts), notes=notes, interrupted=interrupted)
 
     def _in_time(self, change: Callable[[Verdict], Verdict], verdict: Verdict) -> Verdict:
         with _attempt(self._result.model, None if self._deadline is None else self._limit):
@@ -158,9 +165,10 @@ class _Presentation:
 
     def _described(self, verdict: Verdict) -> Verdict:
         if verdict.property in self._to_explain:
-            until = thread_time() + _WHY_SECONDS
-            verdict = self._in_time(self.sliced, verdict)
-            explained = self._in_time(partial(self._explained, until=until), verdict)
+            effort = Effort(self._result.model, verdict.property)
+            verdict = self._in_time(partial(self.sliced, effort=effort), verdict)
+            explained = self._in_time(partial(self._explained, effort=effort), verdict)
+            self._failures += effort.failures
             verdict = self._with_diagnosis(explained)
             if not explained.why:
                 verdict = _with_findings_in_words(verdict)
@@ -184,7 +192,7 @@ class _Presentation:
             return replace(verdict, reason=describe_violation(trace, *self._temporal[verdict.property], steps))
         return verdict
 
-    def _explained(self, verdict: Verdict, until: float) -> Verdict:
+    def _explained(self, verdict: Verdict, effort: Effort) -> Verdict:
         target = self._targets.get(verdict.property) if verdict.outcome is Outcome.VIOLATED else None
         if verdict.trace is not None and verdict.trace.fault is not None and not verdict.overflow:
             target = Property(verdict.property, Scope.ALWAYS, lambda _: True)  # a trial fails on a model error
@@ -205,13 +213,12 @@ class _Presentation:
         # No trial applies to a loop that needs a proof of its own, or that fails with any random outcomes.
         is_proved = verdict.beyond and verdict.trace.loop_start is not None
         has_trials = not is_proved and not (verdict.is_almost_sure and draws_in_loop(verdict.trace))
-        seconds = until - _WORDING_SECONDS - thread_time() if has_trials else 0
-        trials = Counterfactual(verdict.trace, target, model, seconds)
         timers = ""
-        with _best_effort(self._result.model, until):
+        trials = Counterfactual(verdict.trace, target, model, effort.portion(_TRIAL_SHARE if has_trials else 0))
+        with effort.on("the timing", expected=(ModelFault, ReplayError)):
             timers = _describe_timers(verdict, trials, diagnosis)
 
-        with _best_effort(self._result.model, until):
+        with effort.on("the sentences", expected=(ModelFault, ReplayError)):
             if trials.is_invariant and isinstance(target, Property) and verdict.trace.fault is None:
                 own = Narrator.of(verdict.trace.model).explain_invariant(verdict.trace, target)
                 if own is not None:
@@ -222,12 +229,12 @@ class _Presentation:
             return replace(verdict, why=join_explanations(*sentences), trace=trace)
         return replace(verdict, why=timers)
 
-    def sliced(self, verdict: Verdict) -> Verdict:
+    def sliced(self, verdict: Verdict, effort: Effort) -> Verdict:
         if verdict.property not in self._to_explain or verdict.outcome not in (Outcome.VIOLATED, Outcome.MODEL_ERROR):
             return verdict
         from conclave.checking.shrinking.deciding_lines import with_deciding_lines
 
-        with _best_effort(self._result.model, thread_time() + _SLICE_SECONDS):
+        with effort.on("the deciding lines"):
             return with_deciding_lines(verdict, self._targets.get(verdict.property))
         return verdict
 
@@ -323,18 +330,6 @@ def _attempt(model: Model, limit: Deadline | None) -> Iterator[None]:
         if limit is not None:
             stack.enter_context(suppress(GaveUp))
             stack.enter_context(interruptible(limit))
-        yield
-
-
-@contextmanager
-def _best_effort(model: Model, until: float) -> Iterator[None]:
-    """Abandon a part of an explanation at a processor time, or if it fails.
-
-    It runs the author's code in states that no run reaches, where that may raise anything.
-    """
-    earliest = Deadline(max(until - thread_time(), 0))  # real time is much cheaper to read
-    limit = Deadline(is_needless=lambda: earliest.is_over and thread_time() > until)
-    with suppress(Exception), Replayer.of(model).speculation(), deadline_scope(limit):
         yield
 
 

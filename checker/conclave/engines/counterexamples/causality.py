@@ -8,8 +8,8 @@ from bisect import bisect_left
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
-from time import thread_time
 
+from conclave.base.work import TRIAL_STEP, portion, spend
 from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.model import Model, State
 from conclave.semantics.interpreter.interpreter import Interpreter, Message
@@ -17,10 +17,10 @@ from conclave.semantics.traces.arrows import Arrow, arrows_of
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import budget_names
 
-_MAX_SECONDS = 0.6
-"""Each step is executed once for every earlier write. A trace that takes more processor time gets no dependencies."""
+_SHARE = 0.4
+"""Each step is executed once for every earlier write. A trace that takes more of the work gets no dependencies."""
 _MAX_STEPS = 400
-"""A longer trace would only use up that time."""
+"""A longer trace would only use up that share."""
 
 StatePath = tuple[int, ...]
 """A location in a state: a variable's index, followed by indices into its nested maps."""
@@ -68,10 +68,10 @@ class CausalGraph:
         """All dependencies, in order of the dependent step."""
         if len(self.trace) > _MAX_STEPS:
             return ()
-        until = thread_time() + _MAX_SECONDS
+        is_spent = portion(_SHARE)
         found: list[Dependency] = []
         for step in self.trace:
-            if thread_time() > until:
+            if is_spent():
                 return ()
             found += self.dependencies_of(step)
         return tuple(found)
@@ -105,6 +105,7 @@ class CausalGraph:
         if is_link and step.received is not None and any(step.rule.network == self._names[cell[0]] for cell in earlier):
             return False  # The arrow already records this dependency.
 
+        spend(TRIAL_STEP)
         outcome = self._interpreter.perform(with_values(step.before, earlier), step.step)
         if outcome is None:
             return True

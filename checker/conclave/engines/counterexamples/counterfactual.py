@@ -11,10 +11,10 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import islice, pairwise
 from random import Random
-from time import thread_time
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError
+from conclave.base.work import TRIAL_STEP, spend
 from conclave.engines.counterexamples.causality import StatePath, link_of
 from conclave.engines.counterexamples.continuation import Goal, Schedule, attains, eager_schedule, loop_schedule
 from conclave.engines.counterexamples.rerun import Rerun, RunPoint
@@ -34,8 +34,6 @@ from conclave.semantics.traces.trace import Trace
 
 _LUCKY_RUNS = 4
 _LUCKY_STEPS = 60
-MAX_SECONDS = 1.8
-"""The processor time after which no further cause is tested. Unlike real time, it does not depend on the load."""
 
 
 @dataclass(frozen=True)
@@ -78,18 +76,19 @@ class Counterfactual:
     """Evaluates a property on variations of its counterexample."""
 
     def __init__(
-        self, trace: Trace, prop: Property | Formula, model: Model | None = None, seconds: float = MAX_SECONDS
+        self, trace: Trace, prop: Property | Formula, model: Model | None = None, is_spent: Callable[[], bool] = bool
     ) -> None:
         """Set up the analysis of one counterexample.
 
         prop: the violated property, or a formula with resolved predicates.
         model: the model with normalized counters, if the trace shows their actual values.
+        is_spent: once it is true, all further trials are inconclusive.
         """
         self.trace = trace
         self.prop = prop
         self.model = model or trace.model
         self._interpreter = Interpreter(trace.model)
-        self.until = thread_time() + seconds
+        self._is_spent = is_spent
         self._replays: dict[str, list[RunPoint] | None] = {}
         self._outcomes: dict[str, bool | None] = {}
 
@@ -200,10 +199,11 @@ class Counterfactual:
         return None
 
     def _stored_form(self, state: State) -> State:
-        """Every step of a replay comes by here, so this is where its time ends."""
+        """Every step of a replay comes by here, so this is where its work ends."""
         check_deadlines()
-        if thread_time() > self.until:
-            raise ReplayError("the time for trials is over")
+        spend(TRIAL_STEP)
+        if self._is_spent():
+            raise ReplayError("the work for trials is spent")
         return self._normalize(state, reset_dead_counters)
 
     def _satisfies(self, run: list[RunPoint]) -> bool:

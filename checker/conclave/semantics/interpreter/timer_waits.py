@@ -28,6 +28,11 @@ _LENGTHS: WeakKeyDictionary[Model, dict[State, int | None]] = WeakKeyDictionary(
 """Shared by the interpreters of a model, since shrinking and explanations replay the same run many times."""
 
 
+def forget_lengths() -> None:
+    for lengths in _LENGTHS.values():
+        lengths.clear()
+
+
 class PlainSteps(Protocol):
     """An interpreter that remembers nothing, and so can run on readings."""
 

@@ -2,7 +2,6 @@
 
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
-from time import thread_time
 
 from conclave.base.deadline import check_deadlines
 from conclave.engines.counterexamples.slicing.aims import Aim
@@ -60,11 +59,11 @@ def follow_chains(
     obstacles_to: Callable[[Aim], Iterable[Obstacle]],
     depth: int,
     parent: Entry | None,
-    until: float,
+    is_spent: Callable[[], bool],
 ) -> list[Entry]:
     """Follow the lowest rank first, so that a fact stands where it is nearest. Each entry is followed by its children.
 
-    until: the processor time after which no further link is followed.
+    is_spent: once it is true, no further link is followed.
     """
     queue = [(start, parent, 1) for start in starts]
     seen: set[object] = set()
@@ -72,7 +71,7 @@ def follow_chains(
     while queue:
         queue.sort(key=lambda link: link[1].rank if link[1] else 0)
         item, above, links = queue.pop(0)
-        if item in seen or (links > 1 and thread_time() > until):
+        if item in seen or (links > 1 and is_spent()):
             continue
         seen.add(item)
         obstacles = obstacles_to(item) if isinstance(item, Aim) else [item]
@@ -82,7 +81,7 @@ def follow_chains(
                 seen.update(facts)
                 entry = obstacle.entry(above)
                 found[entry] = obstacle
-                if links < depth and thread_time() <= until:
+                if links < depth and not is_spent():
                     queue += ((further, entry, links + 1) for further in obstacle.further)
 
     _promote_notable(found, parent.rank if parent else 0)

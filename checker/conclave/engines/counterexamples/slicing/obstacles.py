@@ -13,8 +13,8 @@ from copy import copy
 from dataclasses import replace
 from functools import partial
 from itertools import chain, islice
-from time import thread_time
 
+from conclave.base.work import portion
 from conclave.engines.counterexamples.false_parts.scope import stored_names
 from conclave.engines.counterexamples.slicing.addressing import ANY, Addressing
 from conclave.engines.counterexamples.slicing.aims import Aim, changes_of
@@ -58,7 +58,7 @@ from conclave.semantics.results.deciding_lines import DecidingLine
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome
 from conclave.semantics.traces.trace import TraceStep
 
-_MAX_SECONDS = 0.8
+_SHARE = 0.4
 """A slice that overruns its budget is lost, so the search ends well before that."""
 _MAX_CANDIDATES = 1000
 _MAX_INSTANCES = 32
@@ -72,7 +72,7 @@ _SILENT_KINDS = (BranchKind.BOUND, BranchKind.LOOP, BranchKind.ASSERTION)
 class Obstacles:
     def __init__(self, wording: Wording, first: int) -> None:
         """The period consists of the states from number ``first`` on."""
-        self._until = thread_time() + _MAX_SECONDS
+        self._is_spent = portion(_SHARE)
         self._history = wording.history
         self._trace = wording.trace
         self._model = wording.model
@@ -110,13 +110,13 @@ class Obstacles:
         return self._trace.states[self._period[-1]]
 
     def follow(self, starts: Iterable[Aim | Obstacle], depth: int, parent: Entry | None = None) -> list[Entry]:
-        return follow_chains(starts, self._to_aim, depth, parent, self._until)
+        return follow_chains(starts, self._to_aim, depth, parent, self._is_spent)
 
     def of_ignored_messages(self) -> Iterator[Obstacle]:
         """Yield the branches by which handlers do nothing. The line that is missing may belong there."""
         receipts = {step.step: step for step in self._trace if step.received and _is_own_rule(step.rule)}
         for step in sorted(receipts.values(), key=lambda step: -step.number)[:_MAX_INSTANCES]:
-            if thread_time() > self._until:
+            if self._is_spent():
                 return
             recording = self._history.recording(step.number)
             if _is_idle(recording) and not self._stays_down(step.actor):

@@ -5,9 +5,8 @@ entry is a fact of the run.
 """
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
-from time import thread_time
 
 from conclave.base.deadline import check_deadlines
 from conclave.engines.counterexamples.slicing.cells import cell_name, cell_value, show_cell
@@ -85,9 +84,9 @@ class _Link:
 class Origins:
     """Collects the entries of a backward slice. Each effect of the run is explained once."""
 
-    def __init__(self, wording: Wording, until: float) -> None:
-        """After the processor time ``until``, only as many entries are added as brief output can show."""
-        self._until = until
+    def __init__(self, wording: Wording, is_spent: Callable[[], bool]) -> None:
+        """Once ``is_spent`` is true, only as many entries are added as brief output can show."""
+        self._is_spent = is_spent
         self.wording = wording
         self.history = wording.history
         self.trace = wording.trace
@@ -108,7 +107,7 @@ class Origins:
             check_deadlines()
             link = min(self._pending, key=lambda link: link.entry.rank)
             self._pending.remove(link)
-            is_late = len(self.entries) >= TARGET_ROWS and thread_time() > self._until
+            is_late = len(self.entries) >= TARGET_ROWS and self._is_spent()
             if link.depth and (is_late or link.effect in self._explained):
                 continue
             if link.entry not in self.entries:

@@ -1,8 +1,8 @@
 """Brings forward the lines that a model adds to a shipped one, since its mistake is most likely among them."""
 
 from collections.abc import Iterator, Sequence
-from time import thread_time
 
+from conclave.base.work import portion
 from conclave.engines.counterexamples.slicing.events import ValueKind, inputs_of
 from conclave.engines.counterexamples.slicing.selection import Entry
 from conclave.engines.counterexamples.slicing.wording import Wording, file_of
@@ -10,7 +10,7 @@ from conclave.language.diagnostics.source_positions import SHIPPED_DIRS
 from conclave.semantics.results.deciding_lines import DecidingLine
 
 _MAX_PINNED = 2
-_MAX_SECONDS = 0.15
+_SHARE = 0.1
 
 
 def with_overrides(entries: Sequence[Entry], wording: Wording) -> list[Entry]:
@@ -39,13 +39,13 @@ def _pin_nearest(entries: Sequence[Entry], file: str) -> list[DecidingLine]:
 
 def _latest_execution(file: str, pinned: list[DecidingLine], wording: Wording) -> list[Entry]:
     """Return the latest execution of a pinned condition with the other result; if none is pinned, of any line."""
-    until = thread_time() + _MAX_SECONDS
+    is_spent = portion(_SHARE)
     for number in range(len(wording.trace), 0, -1):
         for line in _lines_in(file, number, wording):
             if all(line.position == other.position and line.result != other.result for other in pinned):
                 text = f"step {number} runs the model's own code, {wording.trigger(number)}"
                 return [Entry(text, [line], is_link=True, pinned=[line], step=number)]
-        if thread_time() > until:
+        if is_spent():
             break
     return []
 

@@ -7,6 +7,7 @@ from typing import Any
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import Disabled, InternalError, ModelMistake
+from conclave.base.work import RECORDED_STEP, spend
 from conclave.engines.counterexamples.slicing.events import Recording, Value, ValueKind
 from conclave.engines.counterexamples.slicing.observer import Observer
 from conclave.engines.counterexamples.slicing.rewriting import is_authored, observed_code
@@ -41,6 +42,7 @@ class Recorder(Interpreter):
     def call(self, function: Callable[..., Any], state: State, *arguments: Any) -> Recording:
         """Record ``function(model, *arguments)``. Of Conclave's own code, only its calls of the author's show."""
         check_deadlines()
+        spend(RECORDED_STEP)
         if isinstance(function, FunctionType) and function not in self._known and is_authored(function):
             self._rewrite(function)
         self.model.load(state)
@@ -61,6 +63,7 @@ class Recorder(Interpreter):
 
     def _record(self, state: State, step: Step) -> Recording:
         check_deadlines()
+        spend(RECORDED_STEP)
         arguments = {}
         for place, argument in enumerate(step.arguments):
             is_message = place == _MESSAGE and self._rules[step.rule].network is not None

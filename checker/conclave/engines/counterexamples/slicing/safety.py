@@ -13,11 +13,11 @@ from functools import cached_property, partial
 from itertools import islice
 from math import inf
 from operator import ne
-from time import thread_time
 from typing import Any
 
 from conclave.base.deadline import Deadline, OutOfTime, check_deadlines, deadline_scope
 from conclave.base.errors import ModelFault, Position
+from conclave.base.work import portion
 from conclave.engines.counterexamples.confirm import Observer, atom_function
 from conclave.engines.counterexamples.slicing.aims import Aim, change_of
 from conclave.engines.counterexamples.slicing.cells import cell_type, cell_value, with_cell
@@ -51,8 +51,8 @@ _MAX_VALUES = 8
 _MAX_CELLS = 8
 _LINKS = 2
 _MAX_OBSTACLE_RANK = 3.2
-_MAX_SECONDS = 1.0
-"""After this processor time, only the nearest origins are followed, so that the slice ends within its budget."""
+_SHARE = 0.5
+"""After this share of the work, only the nearest origins are followed, so that the slice ends within its budget."""
 
 # What each kind of entry adds to the rank.
 _FURTHER_CELL = 0.5
@@ -90,14 +90,14 @@ class _Slice:
     """Builds the slice of one run from its last state."""
 
     def __init__(self, trace: Trace) -> None:
-        self.until = thread_time() + _MAX_SECONDS
+        self.is_spent = portion(_SHARE)
         self.trace = trace
         self.model = trace.model
         self.end = len(trace.states) - 1
         self.last = trace.states[-1]
         self.history = History(trace)
         self.wording = Wording(self.history)
-        self.origins = Origins(self.wording, self.until)
+        self.origins = Origins(self.wording, self.is_spent)
         self.entries: list[Entry] = []
 
     @cached_property
@@ -306,7 +306,7 @@ class _Slice:
         """
         known = {entry.text for entry in self.origins.entries}
         entries: list[Entry] = []
-        for entry in self._follow_in_time(aim, parent, before):
+        for entry in self._follow_within_share(aim, parent, before):
             is_timely = entry.parent is parent and all(line.step in steps for line in entry.lines[:1] if line.step)
             if entry.text not in known and (is_timely or entry.parent in entries):
                 if is_timely and entry.lines and entry.lines[0].step and entry.lines[-1].result is not None:
@@ -323,9 +323,9 @@ class _Slice:
                 entry.rank = inf
         self.entries += entries
 
-    def _follow_in_time(self, aim: Aim, parent: Entry, before: int) -> list[Entry]:
-        """Return the obstacles to an aim; none if time runs out, which must not cost the rest of the slice."""
-        with suppress(OutOfTime), deadline_scope(Deadline(is_needless=lambda: thread_time() > self.until)):
+    def _follow_within_share(self, aim: Aim, parent: Entry, before: int) -> list[Entry]:
+        """Return the obstacles to an aim; none if the share is spent, which must not cost the rest of the slice."""
+        with suppress(OutOfTime), deadline_scope(Deadline(is_needless=self.is_spent)):
             check_deadlines()
             obstacles = self.obstacles.before(before) if before else self.obstacles
             return obstacles.follow([aim], _LINKS, parent)
