@@ -24,7 +24,7 @@ MODEL = "missed_beats.py"
 FIRST = "for stalls up to 200"
 NO_OTHER_FAULT = (
     "crashes wrong_suspicions duplicates losses pauses partitions cut_links broken_links drift early_timeouts"
-    " start_within drift_rate"
+    " start_within drift_rate suspends"
 )
 
 SHORT_COUNT = """
