@@ -63,6 +63,7 @@ class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
         "as long: add retry_timeout to demotion= once more": "",
         "the watchdog is fed within a third of retry_timeout after a renewal; with fewer than three members of etcd, "
         "or after a late answer, it can take all of retry_timeout or more, and safety_margin must cover that": "",
+        "a host that its watchdog resets is back at once, so a real failover can take longer": "",
         "a takeover takes at least promotion=, and no agent hangs between taking the lock and promoting": "",
         "failsafe_mode is off, the cluster is not paused, and the timeouts are whole seconds": "",
     }

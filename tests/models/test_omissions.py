@@ -17,6 +17,7 @@ from conclave import check
         ("patroni-timed", {"party_cuts": 1}, "two primaries, even with the defaults"),
         ("patroni-timed", {"kills": 1, "watchdog": "required"}, "fewer than three"),
         ("read-lease", {"partitions": 1, "slow_links": 0}, "tolerate no drift"),
+        ("patroni-timed", {"kills": 1, "watchdog": "required"}, "back at once"),
         ("lease", {}, "never loses the row"),
     ],
 )
