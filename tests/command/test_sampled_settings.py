@@ -231,6 +231,12 @@ def test_a_proof_without_faults_names_those_to_try(words: tuple[str, str]) -> No
     assert re.search(rf"to check that:\s+conclave settings .* {words[1]} {faults}", output)
 
 
+def test_the_proposed_start_follows_the_own_setting() -> None:
+    output = settings(Handover, "lease=100..40000", "silence=100..30000")[1]
+    assert "holds exactly if" in output
+    assert re.findall(r"to check that:\s+conclave .* start_within=(\S+)", output) == ["10000"]
+
+
 def test_a_model_error_is_no_violation() -> None:
     status, output = settings(FailingWatchdog, "patience=2999..3000")
     assert status == EXIT_FAILED

@@ -25,7 +25,7 @@ from conclave.base.form_text import number_text
 from conclave.base.numerals import plural
 from conclave.base.open_time import CannotOpen, value_at
 from conclave.base.stack import call_on_large_stack
-from conclave.checking.faults.untried import faults_to_add, untried_in
+from conclave.checking.faults.untried import UntriedFaults, faults_to_add, untried_faults, untried_in
 from conclave.checking.settings.question import Question, Unopened, invariants_of, open_question, share_of
 from conclave.checking.settings.ranges import Box
 from conclave.checking.settings.replaying import Replay, ReplayingOracle
@@ -318,8 +318,13 @@ class _Answer:
             assumptions=tuple(dict.fromkeys(assumed_in_box(parametric, proved))),
             notes=(*self._result.notes, *vacuous),
             warnings=proved.warnings,
-            untried=untried_in(proved),
+            untried=self._untried(proved),
         )
+
+    def _untried(self, proved: Run) -> UntriedFaults | None:
+        """The window of the start follows the user's own times, rather than those of a spot check."""
+        untried, own = untried_in(proved), untried_faults(self._question.request.model)
+        return replace(untried, start=own.start) if untried and untried.start and own and own.start else untried
 
     def _add_failover(self, settings: Condition, checks: SpotChecks) -> None:
         result = self._result
