@@ -24,6 +24,7 @@ from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.trace import Trace
 
 if TYPE_CHECKING:
+    from conclave.semantics.results.answers import Answer
     from conclave.semantics.results.condition import Condition
     from conclave.semantics.results.deciding_lines import DecidingLine, Finding, Reading
     from conclave.semantics.results.failed_proof import FailedProof
@@ -191,6 +192,18 @@ def _condition_as_dict(condition: Condition) -> dict[str, Any]:
         "values": dict(condition.values),
         "parts": list(map(_condition_as_dict, condition.parts)),
         "omitted": condition.omitted,
+    }
+
+
+def answer_as_dict(answer: Answer, property_name: str | None) -> dict[str, Any]:
+    sections = [{"title": one.title, "facts": list(map(_finding_as_dict, one.facts))} for one in answer.sections]
+    return {
+        "question": answer.question,
+        "property": property_name,
+        "step": answer.step,
+        "text": answer.text,
+        "sections": sections,
+        "further": list(answer.further),
     }
 
 

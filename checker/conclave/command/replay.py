@@ -5,6 +5,7 @@ import json
 import shlex
 from pathlib import Path
 
+from conclave.command.ask_why import add_why, answer_questions, parse_questions, print_replies, replies_as_dict
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands
 
 
@@ -21,6 +22,7 @@ def add_to(commands: Subcommands) -> None:
         "changes", nargs="*", default=[], metavar="MODEL|name=value", help="another model, and other parameters"
     )
     command.add_argument("--all", action="store_true", help="print the counterexample step by step")
+    add_why(command)
     command.add_argument("--json", action="store_true", help="print the result as JSON")
     command.set_defaults(action=run)
 
@@ -47,6 +49,7 @@ def run(args: argparse.Namespace) -> int:
     renamed = cls.declared_parameters.renamed
     texts = renamed(saved.parameters_for(cls)) | renamed(dict(change.split("=", 1) for change in changes))
     model = instantiate(cls, parameters_from_table(cls, texts))
+    questions = parse_questions(args.why, model)
 
     replayed = replay_saved(model, saved)
     found = () if replayed.verdict is None else (replayed.verdict,)
@@ -54,6 +57,7 @@ def run(args: argparse.Namespace) -> int:
     verdict = next(iter(simplify_traces(result, explain=()).verdicts), None)
     if verdict is not None:
         verdict = sliced(result, verdict)
+    replies = answer_questions(questions, verdict)
     misfit = why_misfit(saved, replayed)
     reason = misfit or replayed.reason
     if misfit:
@@ -66,7 +70,7 @@ def run(args: argparse.Namespace) -> int:
     if args.json:
         data = {"model": name, "parameters": as_given(result.parameters), "property": saved.property, "result": answer}
         details = {"reason": reason, "verdict": None if verdict is None else verdict_as_dict(verdict)}
-        print(json.dumps(data | details, indent=2))
+        print(json.dumps(data | details | replies_as_dict(replies), indent=2))
     elif verdict is not None:
         print(f"{result.title}\n\n{violations_text([verdict], args.all)}\n")
         print(f"{mark(verdict.outcome)} {saved.property}: {answer}")
@@ -75,6 +79,8 @@ def run(args: argparse.Namespace) -> int:
         saving = ["--save", args.file] if misfit else []
         search = shlex.join(["conclave", "run", name, *parameters, "--property", saved.property, *saving])
         print(f"{result.title}\n\n{saved.property}: {answer}\n{wrap_text(reason, '  ')}\n\nto check all runs: {search}")
+    if not args.json:
+        print_replies(replies, args.all)
 
     if misfit:
         return EXIT_USAGE

@@ -11,7 +11,7 @@ import json
 import shlex
 import sys
 import time
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -26,6 +26,7 @@ from conclave.checking.asking.log import recording
 from conclave.checking.asking.simplest import is_timed_run
 from conclave.checking.engine import engines, with_total_time
 from conclave.checking.run_engine import run_engine
+from conclave.command.ask_why import Replies, add_why, answer_questions, parse_questions, print_replies, replies_as_dict
 from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
 from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration, add_verbose, options_to_repeat
 from conclave.command.since_last import PreviousCheck, add_watch, summarize
@@ -42,7 +43,7 @@ from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.requests.widening import FACTORS
 from conclave.semantics.results.election_properties import STABILITY
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER
-from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, Run
+from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, Run, Verdict
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_or
 
@@ -96,6 +97,7 @@ def add_to(commands: Subcommands) -> None:
         help="draw a counterexample as a sequence diagram, also where steps are listed",
     )
     add_variable_options(command)
+    add_why(command)
     command.add_argument(
         "--debug", action="store_true", help="for an Actor: replay the first counterexample under Python's debugger"
     )
@@ -180,6 +182,7 @@ def _check(args: argparse.Namespace) -> int:
 
         return run_grid(args, model, grid, options)
     choice = parse_choice(args, bound)
+    questions = parse_questions(args.why, bound)
     debugger = None
     if args.debug:
         from conclave.semantics.traces.replayer import Replayer
@@ -224,7 +227,9 @@ def _check(args: argparse.Namespace) -> int:
     PreviousCheck(args.last).report_changes({result.title: summarize(result)})
     try:
         with supervisor.supervising():
-            result = _print_with_advice(args, request, result, display.standing(result))
+            printed = display.standing(result)
+            replies = answer_questions(questions, _asked(result, printed)) if questions else Replies()
+            result = _print_with_advice(args, request, result, printed, replies)
     finally:  # write the files even if the reader of the output has left
         write_run(args, result)
         if args.save:
@@ -287,6 +292,14 @@ def _simplified(args: argparse.Namespace, result: Run, display: "ProgressDisplay
     return replace(rest, verdicts=tuple(simplified.get(one.property, one) for one in result.verdicts))
 
 
+def _asked(result: Run, printed: Mapping[str, Verdict]) -> Verdict | None:
+    """Return the verdict whose run the output shows first."""
+    from conclave.command.show import counterexamples
+
+    _, shown = counterexamples(result, everything=False, printed=printed)
+    return next(iter([*printed.values(), *shown, *result.with_traces]), None)
+
+
 def _save(result: Run, file: str) -> None:
     from conclave.checking.saved.saved_run import has_counterexample, save
     from conclave.command.show import counterexamples
@@ -342,10 +355,12 @@ def _suggest_every_n(request: Request, result: Run) -> Run:
 
 
 @activity("output and advice")
-def _print_with_advice(args: argparse.Namespace, request: Request, result: Run, printed: Collection[str]) -> Run:
+def _print_with_advice(
+    args: argparse.Namespace, request: Request, result: Run, printed: Collection[str], replies: Replies
+) -> Run:
     """Return the result with its advice as notes. A reader gets the verdicts before the advice is tried."""
     if not args.json:
-        _print(args, result, printed)
+        _print(args, result, printed, replies)
         sys.stdout.flush()
 
     known_notes = len(result.notes)
@@ -354,11 +369,13 @@ def _print_with_advice(args: argparse.Namespace, request: Request, result: Run, 
     advice = result.notes[known_notes:]
 
     if args.json:
-        _print(args, result, printed)
+        _print(args, result, printed, replies)
     elif advice:
         from conclave.command.terminal import labeled
 
         print(labeled("advice", *advice))
+    if not args.json:
+        print_replies(replies, args.verbose or args.all)
     return result
 
 
@@ -369,11 +386,11 @@ def _with_advice(request: Request, result: Run) -> Run:
 
 
 @deferring_first_ctrl_c()
-def _print(args: argparse.Namespace, result: Run, printed: Collection[str]) -> None:
+def _print(args: argparse.Namespace, result: Run, printed: Collection[str], replies: Replies) -> None:
     if args.json:
         from conclave.command.as_json import run_as_dict
 
-        json.dump(run_as_dict(result), sys.stdout, indent=2)
+        json.dump(run_as_dict(result) | replies_as_dict(replies), sys.stdout, indent=2)
         print()
     else:
         from conclave.command.show import show_run

@@ -38,7 +38,7 @@ from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.verdict import VACUOUS_SIGN, Outcome, Verdict
 
-_ABOUT_ONE_RUN = ("plan", "all", "diagram", "debug", "save", "show", "hide")
+_ABOUT_ONE_RUN = ("plan", "all", "diagram", "debug", "save", "show", "hide", "why")
 _MAX_NAMED = 3
 """Of more cells than this with one remark, the others are counted."""
 

@@ -86,7 +86,8 @@ class Obstacles:
         self._prevented: TraceStep | None = None
         self._before = ""
         self._before_step = 0
-        self._during = "at the end"
+        self._is_cut_short = False
+        self._at_end = self._during = "at the end"
         self._during_step = 0
         if len(self._period) > 1 and first == self._trace.loop_start:
             self._during = "in the loop"
@@ -101,16 +102,28 @@ class Obstacles:
         earlier._prevented = self._trace[number - 1]
         earlier._before = f" before step {number}"
         earlier._before_step = number
-        earlier._during = "then"
+        earlier._is_cut_short = True
+        earlier._at_end = earlier._during = "then"
         earlier._during_step = 0
         return earlier
+
+    def between(self, first: int, last: int) -> "Obstacles":
+        """Return the obstacles in the states from number ``first`` to ``last``, whatever happens later."""
+        part = copy(self)
+        part._period = range(first, last + 1)
+        part._is_cut_short = last < len(self._trace)
+        part._at_end = part._during = describe_state(last)
+        part._during_step = 0
+        if first < last:
+            part._during = f"after steps {first} to {last}" if first else f"from the start to step {last}"
+        return part
 
     @property
     def _last_state(self) -> State:
         return self._trace.states[self._period[-1]]
 
     def follow(self, starts: Iterable[Aim | Obstacle], depth: int, parent: Entry | None = None) -> list[Entry]:
-        return follow_chains(starts, self._to_aim, depth, parent, self._is_spent)
+        return follow_chains(starts, self.to_aim, depth, parent, self._is_spent)
 
     def of_ignored_messages(self) -> Iterator[Obstacle]:
         """Yield the branches by which handlers do nothing. The line that is missing may belong there."""
@@ -199,7 +212,7 @@ class Obstacles:
     def _condition(self, branch: Branch, at: int, number: int | None, is_shown: bool = True) -> DecidingLine:
         return replace(self._wording.condition(branch, at, number), is_detail=not is_shown)
 
-    def _to_aim(self, aim: Aim) -> Iterator[Obstacle]:
+    def to_aim(self, aim: Aim) -> Iterator[Obstacle]:
         candidates = [(of_line, line) for line in self._lines if (of_line := aim.at_line(self._model, line))]
         for of_line, line in candidates:
             yield from self._of_line(of_line, line)
@@ -388,8 +401,7 @@ class Obstacles:
             is_paused = self._events.is_paused(self._last_state, actor)
             how = "suspended" if self._events.is_suspended(self._last_state, actor) else "paused"
             reason = f"{self._events.name(actor)} is {how}" if is_paused else "cannot be taken"
-            when = self._during if self._prevented else "at the end"
-            text = f"{could} {reason} {when}"
+            text = f"{could} {reason} {self._at_end}"
             yield Obstacle(text, [_unexecuted(line)], actor, PAST, subject=str(step), step=self._before_step)
 
         latest = {_decision(guard): at for at, guard in guards.items()}
@@ -419,7 +431,7 @@ class Obstacles:
             yield Obstacle(text, lines, actor, EVENT, further, is_notable=True, step=self._before_step or number)
         if not restarts:
             since = f"step {oldest.number}" if oldest.number else "the start"
-            lines = self._duration(timer, oldest.number)
+            lines = self.duration(timer, oldest.number)
             if oldest.effect is not None:
                 note = "starts the timer" if isinstance(oldest.effect, Write) else ""
                 lines.append(replace(self._wording.effect(oldest.effect, oldest.number), note=note))
@@ -427,7 +439,7 @@ class Obstacles:
             named = self._before_step or oldest.number
             yield Obstacle(text, lines, actor, starts_with_main=True, is_notable=True, step=named)
 
-    def _duration(self, timer: RuleTimer, at: int) -> list[DecidingLine]:
+    def duration(self, timer: RuleTimer, at: int) -> list[DecidingLine]:
         """Return the declaration of a timeout, with the values from which a function computes its duration."""
         position = timer.timeout.rule.position
         if position is None:
@@ -480,9 +492,9 @@ class Obstacles:
         """Yield the messages as they stand at the end of the period, but for one that the prevented step takes."""
         end = self._period[-1]
         for arrow in self._history.arrows:
-            if self._prevented is None or 0 < (arrow.end or 0) <= end:
+            if not self._is_cut_short or 0 < (arrow.end or 0) <= end:
                 yield arrow
-            elif arrow.sent <= end and arrow.end != self._prevented.number:
+            elif arrow.sent <= end and not (self._prevented and arrow.end == self._prevented.number):
                 yield replace(arrow, end=None, outcome=MessageOutcome.UNDERWAY)
 
     def _can_lead_to(self, line: PossibleEffect, arrow: Arrow, source: Plain, target: Plain) -> bool:
@@ -521,7 +533,8 @@ class Obstacles:
         return any(line.effects_in(self._history.recorder.call(rule.function, state, *arguments)) for state in states)
 
     def _of_message_in_transit(self, line: PossibleEffect, arrow: Arrow) -> Iterator[Obstacle]:
-        if self._trace.loop_start is not None and arrow.sent > self._trace.loop_start:
+        is_of_loop = self._trace.loop_start is not None and arrow.sent > self._trace.loop_start
+        if is_of_loop and (self._prevented or not self._is_cut_short):
             return  # it may arrive in the next round
         message = arrow.message
         state = self._last_state

@@ -1,0 +1,100 @@
+"""The option ``--why`` of ``conclave run`` and ``conclave replay``: questions about the run that is shown."""
+
+from __future__ import annotations
+
+import argparse
+import io
+import shlex
+from collections.abc import Sequence
+from contextlib import redirect_stdout
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from conclave.base.errors import UsageError
+
+if TYPE_CHECKING:
+    from conclave.engines.counterexamples.questions.question import Question
+    from conclave.language.model import Model
+    from conclave.semantics.results.answers import Answer
+    from conclave.semantics.results.verdict import Verdict
+
+_FACT_INDENT = "    "
+
+
+@dataclass(frozen=True)
+class Replies:
+    """The answers about the run of the verdict on ``property``, which is None if there is no run."""
+
+    property: str | None = None
+    answers: tuple[Answer, ...] = ()
+
+
+def add_why(command: argparse.ArgumentParser) -> None:
+    command.add_argument(
+        "--why",
+        action="append",
+        default=[],
+        metavar="EXPR",
+        help="ask the counterexample about a value or a rule, such as 'term[0]@7' (may be repeated)",
+    )
+
+
+def parse_questions(texts: Sequence[str], model: Model) -> list[Question]:
+    """Raise ``UsageError`` for a question that is wrong whatever the search finds."""
+    if not texts:
+        return []
+    from conclave.engines.counterexamples.questions.question import parse_question
+    from conclave.semantics.interpreter.subject import Traits
+    from conclave.semantics.traces.trace_text import printable
+
+    if Traits.of(model).holds_objects:
+        raise UsageError("--why does not work with actors and programs: --all shows what each of their steps changes")
+    questions = []
+    for text in texts:
+        try:
+            questions.append(parse_question(text, model))
+        except UsageError as error:
+            raise UsageError(f"--why {printable(shlex.quote(text))}: {error}") from None
+    return questions
+
+
+def answer_questions(questions: Sequence[Question], verdict: Verdict | None) -> Replies:
+    if not questions:
+        return Replies()
+    from conclave.engines.counterexamples.questions.answering import Answers
+    from conclave.semantics.results.answers import Answer
+
+    if verdict is None or verdict.trace is None:
+        return Replies(None, tuple(Answer(one.text, "there is no counterexample to ask") for one in questions))
+    with redirect_stdout(io.StringIO()):  # The author's code may print.
+        return Replies(verdict.property, tuple(map(Answers(verdict.trace).answer, questions)))
+
+
+def print_replies(replies: Replies, verbose: bool) -> None:
+    for answer in replies.answers:
+        print("\n" + "\n".join(_rows(answer, replies.property, verbose)))
+
+
+def _rows(answer: Answer, name: str | None, verbose: bool) -> list[str]:
+    from conclave.command.terminal import terminal_width
+    from conclave.semantics.results.finding_rows import finding_rows, without_details, wrapped
+
+    width = terminal_width()
+    run = "" if name is None else f", in the run for {name}"
+    rows = wrapped(f"--why {shlex.quote(answer.question)}{run}: {answer.text}", "", 4, width)
+    for section in answer.sections:
+        rows += wrapped(f"{section.title[0].upper()}{section.title[1:]}:", "  ", 4, width)
+        facts = section.facts if verbose else without_details(section.facts)
+        rows += (_FACT_INDENT + row for row in finding_rows(facts, width - len(_FACT_INDENT)))
+    if answer.further:
+        options = " ".join(f"--why={shlex.quote(question)}" for question in answer.further)
+        rows += (row.replace("--why=", "--why ") for row in wrapped(f"To go on: {options}", "  ", 4, width))
+    return rows
+
+
+def replies_as_dict(replies: Replies) -> dict[str, Any]:
+    """Return the key ``answers`` of ``--json``, if anything was asked."""
+    from conclave.command.as_json import answer_as_dict
+
+    answers = [answer_as_dict(answer, replies.property) for answer in replies.answers]
+    return {"answers": answers} if answers else {}

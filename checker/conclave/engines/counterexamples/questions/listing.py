@@ -1,0 +1,156 @@
+"""Lists the author's lines that a step has executed, each with the assignments and helpers behind its values."""
+
+import ast
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+
+from conclave.engines.counterexamples.slicing.addressing import Addressing
+from conclave.engines.counterexamples.slicing.cells import cell_name, cell_type
+from conclave.engines.counterexamples.slicing.events import (
+    Branch,
+    BranchKind,
+    Effect,
+    Send,
+    Site,
+    Value,
+    ValueKind,
+    Write,
+    inputs_of,
+)
+from conclave.engines.counterexamples.slicing.wording import Wording, is_trivial, reads_only_arguments, reads_state
+from conclave.semantics.results.deciding_lines import DecidingLine
+
+
+class Listing:
+    """``at`` is an index into the states of the run, and ``number`` is that of a step."""
+
+    def __init__(self, wording: Wording) -> None:
+        self.wording = wording
+        self._model = wording.model
+        self._addressing = Addressing(wording.model)
+
+    def of_effect(self, effect: Effect, number: int) -> tuple[DecidingLine, ...]:
+        """Return the way to an effect, with the earlier writes of its step that it has read."""
+        effects = [effect]
+        for one in effects:  # grows during the loop
+            tested = (value for branch in one.controls for value in branch.deciding_values)
+            read = dict.fromkeys(value.write for value in inputs_of([*one.sources, *tested]))
+            effects += (write for write in read if write is not None and write not in effects)
+
+        lines: list[DecidingLine] = []
+        for one in reversed(effects):
+            for branch in one.controls:
+                lines += self._condition(branch, number - 1, number)
+            lines += self._effect(one, number)
+        return _without_repeats(lines)
+
+    def of_step(self, number: int) -> tuple[DecidingLine, ...]:
+        """Return the conditions and effects of a step in the order of the source, and say what each has skipped."""
+        recording = self.wording.history.recording(number)
+        events: list[Branch | Effect] = [*recording.branches, *recording.effects]
+        lines: list[DecidingLine] = []
+        for event in sorted(events, key=lambda event: [site.line for site in (*event.callers, event.site)]):
+            if isinstance(event, Branch):
+                lines += self._condition(event, number - 1, number, _skipped(event))
+            else:
+                alike = (other for other in recording.effects if other.site == event.site)
+                outcomes = dict.fromkeys(filter(None, map(self._outcome, alike)))
+                lines += self._effect(event, number, ", ".join(outcomes))
+        return _without_repeats(lines)
+
+    def of_guard(self, guard: Branch, at: int) -> tuple[DecidingLine, ...]:
+        """Return the way to a guard in a step that the run does not take."""
+        branches = (*guard.controls, guard)
+        return _without_repeats(line for branch in branches for line in self._condition(branch, at, None))
+
+    def of_values(self, values: Sequence[Value], at: int) -> tuple[DecidingLine, ...]:
+        """Return the lines that compute some values in a state."""
+        return _without_repeats([*self._assignments(values, at, None), *self._helpers(values, at, None)])
+
+    def _condition(self, branch: Branch, at: int, number: int | None, note: str = "") -> Iterator[DecidingLine]:
+        yield from _calls(branch.callers, number)
+        yield from self._assignments(branch.deciding_values, at, number)
+        yield replace(self._test(branch, at, number), note=note)
+        yield from self._helpers(branch.deciding_values, at, number)
+
+    def _test(self, branch: Branch, at: int, number: int | None) -> DecidingLine:
+        return replace(self.wording.condition(branch, at, number), is_detail=self._is_detail(branch))
+
+    def _is_detail(self, branch: Branch) -> bool:
+        """A bound that is kept is a detail, as are the ``j != i`` of a loop and a test for another kind of message."""
+        if branch.kind is BranchKind.BOUND:
+            return branch.result
+        if branch.kind is BranchKind.IF and branch.loops and reads_only_arguments(branch):
+            return is_trivial(branch)
+        return not branch.result and not reads_state(branch) and self._addressing.is_dispatch(branch.site.node)
+
+    def _effect(self, effect: Effect, number: int, note: str = "") -> Iterator[DecidingLine]:
+        yield from _calls(effect.callers, number)
+        yield from self._assignments(effect.sources, number - 1, number)
+        yield replace(self.wording.effect(effect, number), note=note)
+        yield from self._helpers(effect.sources, number - 1, number)
+
+    def _assignments(self, values: Iterable[Value], at: int, number: int | None) -> Iterator[DecidingLine]:
+        """Yield the lines of one function that have assigned the local variables behind some values."""
+        own = list(dict.fromkeys(values))
+        for value in own:  # grows during the loop
+            if not _is_from_helper(value):
+                own += (source for source in value.sources if source not in own)
+        for value in reversed(own):
+            site = value.site
+            if value.kind is ValueKind.LOCAL and site and isinstance(site.node, ast.Assign | ast.AugAssign):
+                readings = self.wording.readings(value.sources, at, site)
+                yield DecidingLine(site.position, site.text, None, readings, number)
+
+    def _helpers(self, values: Sequence[Value], at: int, number: int | None) -> Iterator[DecidingLine]:
+        """Yield the conditions that have chosen some values, and the lines of the helpers that have returned them."""
+        for value in inputs_of(values):
+            tests = [branch for branch in value.branches if branch.kind is not BranchKind.OPERAND]
+            for test in tests:
+                yield from self._assignments(test.deciding_values, at, number)
+                yield self._test(test, at, number)
+            if _is_from_helper(value):
+                yield from self._assignments(value.sources, at, number)
+                yield self.wording.returned(value, at, number)
+
+    def _outcome(self, effect: Effect) -> str:
+        if isinstance(effect, Send):
+            events = self.wording.events
+            return f"sends {events.describe_content(effect.message)} to {events.name(effect.message.target)}"
+        if not isinstance(effect, Write):
+            return ""
+        value = "none" if effect.after is None else cell_type(self._model, effect.cell).show(effect.after)
+        verb = "stays" if effect.before == effect.after else "becomes"
+        return f"{cell_name(self._model, effect.cell)} {verb} {value}"
+
+
+def _is_from_helper(value: Value) -> bool:
+    return value.kind is ValueKind.CALL and value.site is not None and isinstance(value.site.node, ast.Return)
+
+
+def _calls(callers: Iterable[Site], number: int | None) -> Iterator[DecidingLine]:
+    return (DecidingLine(call.position, call.text, step=number) for call in callers)
+
+
+def _skipped(branch: Branch) -> str:
+    """Return text such as "skips lines 4-6". The branches of a loop may skip a line only in some iterations."""
+    statements = [code for code in branch.skipped if isinstance(code, ast.stmt)]
+    if not statements or branch.loops:
+        return ""
+    first = min(statement.lineno for statement in statements)
+    last = max(statement.end_lineno or statement.lineno for statement in statements)
+    return f"skips line {first}" if first == last else f"skips lines {first}-{last}"
+
+
+def _without_repeats(lines: Iterable[DecidingLine]) -> tuple[DecidingLine, ...]:
+    """Keep the first execution of each line with each result, but no call that another line contains."""
+    kept: dict[object, DecidingLine] = {}
+    for line in lines:
+        kept.setdefault((line.position.file, line.position.line, line.source, line.result), line)
+    return tuple(line for line in kept.values() if not any(_is_part(line, other) for other in kept.values()))
+
+
+def _is_part(line: DecidingLine, other: DecidingLine) -> bool:
+    is_beside = (line.position.file, line.position.line) == (other.position.file, other.position.line)
+    is_outdone = other.result is not None or not line.note
+    return is_beside and is_outdone and line is not other and line.result is None and line.source in other.source

@@ -1,0 +1,168 @@
+"""Answers a question about a rule: what it did when it ran, and what keeps it from running in a state."""
+
+from collections.abc import Iterator, Sequence
+from itertools import islice
+
+from conclave.base.errors import Beyond, Disabled
+from conclave.base.numerals import plural
+from conclave.engines.counterexamples.questions.listing import Listing
+from conclave.engines.counterexamples.questions.question import RulePattern
+from conclave.engines.counterexamples.questions.values import ValueAnswers
+from conclave.engines.counterexamples.slicing.history import StartCause
+from conclave.engines.counterexamples.slicing.obstacles import describe_state
+from conclave.language.data.types import Plain
+from conclave.language.model import Rule
+from conclave.language.steps import Step
+from conclave.language.timeouts.clock import RuleTimer
+from conclave.semantics.results.answers import Fact, Section
+from conclave.semantics.traces.arrows import MessageOutcome
+from conclave.semantics.traces.trace_text import format_step, join_with_and
+
+_MAX_INSTANCES = 12
+_MAX_PATHS = 4
+"""The ways through a rule that are listed line by line."""
+_MAX_NUMBERS = 8
+
+
+class RuleAnswers:
+    def __init__(self, listing: Listing, values: ValueAnswers) -> None:
+        self._listing = listing
+        self._values = values
+        self._wording = listing.wording
+        self._events = listing.wording.events
+        self._history = listing.wording.history
+        self._trace = listing.wording.trace
+        self._model = listing.wording.model
+
+    def of_step(self, number: int) -> tuple[Section, ...]:
+        return (Section("what it did", (self._execution([number]), *self._values.trigger(number))),)
+
+    def sections(self, pattern: RulePattern, at: int) -> tuple[Section, ...]:
+        """Describe a rule in state ``at``, and its steps up to there. ``at`` may be a last step that fails."""
+        rule = next(rule for rule in self._model.rules if rule.name == pattern.name)
+        taken = [step.number for step in self._trace[:at] if pattern.matches(step.rule, step.step)]
+        at = min(at, len(self._trace.states) - 1)
+        present = self._instances(pattern, rule, at) if rule.network is None else self._messages(pattern, rule, at)
+        executions = tuple(self._executions(taken)) or (Fact("it has not run"),)
+        return Section(describe_state(at), tuple(present)), Section("when it ran", executions)
+
+    # The steps that the run has taken.
+
+    def _executions(self, numbers: Sequence[int]) -> Iterator[Fact]:
+        """Yield the last step for each way through the rule, the latest first."""
+        paths: dict[object, list[int]] = {}
+        for number in reversed(numbers):
+            path = frozenset((branch.site, branch.result) for branch in self._history.recording(number).branches)
+            paths.setdefault(path, []).append(number)
+        groups = list(paths.values())
+        yield from map(self._execution, groups[:_MAX_PATHS])
+        if rest := [number for group in groups[_MAX_PATHS:] for number in group]:
+            yield Fact(f"it took other branches in {_steps(rest)}")
+
+    def _execution(self, numbers: Sequence[int]) -> Fact:
+        number, *earlier = numbers
+        step = self._trace[number - 1]
+        text = f"step {number} is {format_step(self._model, step)}"
+        if not (trigger := self._wording.trigger(number)).startswith("through "):
+            text = f"{step.step if step.received is None else _handler(step.step)} runs in step {number}, {trigger}"
+        if step.fault is not None:
+            text += f", and fails: {step.fault}"
+        if earlier:
+            text += f"; the same branches in {_steps(earlier)}"
+        return Fact(text, self._listing.of_step(number), step=number)
+
+    # The steps that it could take.
+
+    def _instances(self, pattern: RulePattern, rule: Rule, at: int) -> Iterator[Fact]:
+        steps = (
+            step for step in self._history.recorder.steps(self._trace.states[at], [rule]) if pattern.matches(rule, step)
+        )
+        for step in islice(steps, _MAX_INSTANCES):
+            yield self._status(rule, step, str(step), at)
+            if (timer := self._history.timer_of(step)) is not None:
+                yield from self._restarts(timer, at)
+        if rest := sum(1 for _ in steps):
+            yield Fact(f"{plural(rest, 'further instance')}: name the arguments to see one")
+
+    def _messages(self, pattern: RulePattern, rule: Rule, at: int) -> Iterator[Fact]:
+        steps = self._history.recorder.steps(self._trace.states[at], [rule])
+        waiting = [step for step in steps if pattern.matches(rule, step)]
+        yield from (self._status(rule, step, str(step), at) for step in waiting[:_MAX_INSTANCES])
+        if not waiting:
+            yield Fact("it is disabled: no such message can arrive next")
+
+        missed = (MessageOutcome.LOST, MessageOutcome.DROPPED, MessageOutcome.VANISHED)
+        lost = [arrow for arrow in self._history.arrows if arrow.outcome in missed and (arrow.end or 0) <= at]
+        lost = [arrow for arrow in lost if pattern.matches_message(self._model, rule, arrow.message)]
+        yield from (Fact(self._events.describe_loss(arrow), step=arrow.end or 0) for arrow in lost[-_MAX_PATHS:])
+
+    def _status(self, rule: Rule, step: Step, name: str, at: int) -> Fact:
+        state = self._trace.states[at]
+        recording = self._history.recorder.step(state, step)
+        if (guard := recording.false_guard) is not None:
+            return Fact(f"{name} is disabled {self._since(step, at)}", self._listing.of_guard(guard, at), step=at)
+        if isinstance(recording.obstacle, Beyond):
+            return Fact(f"{name} would pass a bound of the model", step=at)
+        if isinstance(recording.obstacle, Disabled):
+            actor = None if rule.actor is None else step.arguments[rule.actor].value
+            return Fact(f"{name} is disabled{self._hindrance(rule, actor, at)}", step=at)
+
+        lines = tuple(line for guard in recording.guards for line in self._listing.of_guard(guard, at))
+        timer = self._history.timer_of(step)
+        if timer is not None and (start := self._history.timer_start(timer, at)) is not None:
+            needed = str(start.longest) if start.shortest == start.longest else f"{start.shortest} to {start.longest}"
+            since = f"step {start.number}" if start.number else "the start"
+            text = f"{name} passes its guards, and its timer has run for {start.waited} of {needed} since {since}"
+            return Fact(text, (*self._values.obstacles.duration(timer, start.number), *lines), step=at)
+        if not self._history.recorder.is_enabled(state, step):
+            return Fact(f"{name} passes its guards, but the model's timing holds it back", lines, step=at)
+        is_optional = self._trace.loop_start is not None and not rule.is_fair
+        return Fact(f"{name} is enabled{', and has no fairness' if is_optional else ''}", lines, step=at)
+
+    def _since(self, step: Step, at: int) -> str:
+        """Say since when a step has been disabled, by whichever guard."""
+        while at and isinstance(self._history.recorder.step(self._trace.states[at - 1], step).obstacle, Disabled):
+            at -= 1
+        return f"since step {at}" if at else "from the start"
+
+    def _hindrance(self, rule: Rule, actor: Plain, at: int) -> str:
+        state = self._trace.states[at]
+        if rule.counter is not None and state[list(self._model.variables).index(rule.counter)] == 0:
+            return f": {rule.counter} = 0"
+        if actor is None or not rule.is_node_step:
+            return ""
+        conditions = {
+            "down": self._events.is_down(state, actor),
+            "suspended": self._events.is_suspended(state, actor),
+            "paused": self._events.is_paused(state, actor),
+            "hung": rule.may_hang and self._events.query(state, "is_hung", actor) is True,
+        }
+        return next((f": {self._events.name(actor)} is {word}" for word, is_so in conditions.items() if is_so), "")
+
+    def _restarts(self, timer: RuleTimer, at: int) -> Iterator[Fact]:
+        """Yield each line that has started a timer anew, latest first. Its own expiry does not count."""
+        starts = {start.number: start for k in range(at, 0, -1) if (start := self._history.timer_start(timer, k))}
+        by_site: dict[object, list[int]] = {}
+        for number, start in starts.items():
+            if start.effect is not None:
+                by_site.setdefault((start.effect.site, start.effect.callers), []).append(number)
+
+        name = Step(timer.timeout.rule.method, timer.arguments)
+        for number, *earlier in by_site.values():
+            start = starts[number]
+            assert start.effect is not None
+            verb = "restarts" if start.cause is StartCause.RESTART else "starts"
+            text = f"the timer of {name} {verb} in step {number}, {self._wording.trigger(number)}"
+            if earlier:
+                text += f"; the same line in {_steps(earlier)}"
+            yield Fact(text, self._listing.of_effect(start.effect, number), step=number)
+
+
+def _handler(step: Step) -> Step:
+    return Step(step.rule, step.arguments[:1])
+
+
+def _steps(numbers: Sequence[int]) -> str:
+    latest = sorted(numbers)[-_MAX_NUMBERS:]
+    text = f"step{'s' * (len(latest) > 1)} {join_with_and(map(str, latest))}"
+    return text + (f", and {len(numbers) - len(latest)} earlier" if len(numbers) > len(latest) else "")
