@@ -17,6 +17,7 @@ from conclave.language.compatibility.former_names import as_given
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.timers import has_instants
 from conclave.language.units import time_unit_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.cutoffs import Cutoff
 from conclave.semantics.results.election_properties import unclaimed_among
 from conclave.semantics.results.verdict import Bound, Cost, Run, Statistics, Verdict
@@ -145,6 +146,8 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
             data |= _clocks_as_dict(verdict.trace)
         if any(step.output for step in verdict.trace):
             data["output"] = [list(step.output) for step in verdict.trace]
+        if shown := _shown_as_dict(verdict.trace):
+            data["shown"] = shown
 
     if verdict.reason:
         data["reason"] = verdict.reason
@@ -171,6 +174,20 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
     if verdict.certificate:
         data["certificate"] = str(verdict.certificate)
     return data
+
+
+def _shown_as_dict(trace: Trace) -> dict[str, Any]:
+    """Convert the values of what ``--show`` names in a model of rules."""
+    if not trace.choice.shown or Traits.of(trace.model).holds_objects:
+        return {}
+    from conclave.semantics.interpreter.user_expressions import UserExpression
+    from conclave.semantics.traces.shown_values import shown_values
+
+    variables = [UserExpression.of_variable(name) for name in trace.model.variables if name in trace.choice.shown]
+    return {
+        text: [{"error": value.text} if value.is_error else value.text for value in values]
+        for text, values in shown_values(trace, [*variables, *trace.choice.expressions]).items()
+    }
 
 
 def _clocks_as_dict(trace: Trace) -> dict[str, Any]:
@@ -245,6 +262,8 @@ def bound_as_dict(bound: Bound) -> dict[str, Any]:
         data["fair"] = bound.fair
     if bound.trace is not None:
         data |= {"trace": bound.trace.names, "initial": initial_as_dict(bound.trace)}
+        if shown := _shown_as_dict(bound.trace):
+            data["shown"] = shown
         if bound.trace.loop_start is not None:
             data["loop_start"] = bound.trace.loop_start
     return data

@@ -3,10 +3,14 @@
 import argparse
 import json
 import shlex
+import sys
+from dataclasses import replace
 from pathlib import Path
 
 from conclave.command.ask_why import add_why, answer_questions, parse_questions, print_replies, replies_as_dict
+from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands
+from conclave.command.write_reports import announce_report, check_targets, write_run
 
 
 def add_to(commands: Subcommands) -> None:
@@ -24,6 +28,9 @@ def add_to(commands: Subcommands) -> None:
     command.add_argument("--all", action="store_true", help="print the counterexample step by step")
     add_why(command)
     command.add_argument("--json", action="store_true", help="print the result as JSON")
+    command.add_argument("--diagram", action="store_true", help="print a sequence diagram")
+    add_variable_options(command)
+    command.add_argument("--report", metavar="FILE.html", help="write a page that plays the counterexample")
     command.set_defaults(action=run)
 
 
@@ -41,6 +48,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.language.parameter_text import instantiate, parameters_from_table, parse_parameters, shown_parameters
     from conclave.semantics.results.verdict import Outcome, Run
 
+    check_targets(args)
     saved = read_saved_run(Path(args.file))
     changes = list(args.changes)
     name = changes.pop(0) if changes and "=" not in changes[0] else saved.model
@@ -50,6 +58,7 @@ def run(args: argparse.Namespace) -> int:
     texts = renamed(saved.parameters_for(cls)) | renamed(dict(change.split("=", 1) for change in changes))
     model = instantiate(cls, parameters_from_table(cls, texts))
     questions = parse_questions(args.why, model)
+    choice = parse_choice(args, model)
 
     replayed = replay_saved(model, saved)
     found = () if replayed.verdict is None else (replayed.verdict,)
@@ -57,6 +66,8 @@ def run(args: argparse.Namespace) -> int:
     verdict = next(iter(simplify_traces(result, explain=()).verdicts), None)
     if verdict is not None:
         verdict = sliced(result, verdict)
+        result = with_choice(replace(result, verdicts=(verdict,)), choice)
+        verdict = result.verdicts[0]
     replies = answer_questions(questions, verdict)
     misfit = why_misfit(saved, replayed)
     reason = misfit or replayed.reason
@@ -72,7 +83,7 @@ def run(args: argparse.Namespace) -> int:
         details = {"reason": reason, "verdict": None if verdict is None else verdict_as_dict(verdict)}
         print(json.dumps(data | details | replies_as_dict(replies), indent=2))
     elif verdict is not None:
-        print(f"{result.title}\n\n{violations_text([verdict], args.all)}\n")
+        print(f"{result.title}\n\n{violations_text([verdict], args.all, args.diagram)}\n")
         print(f"{mark(verdict.outcome)} {saved.property}: {answer}")
     else:
         parameters = [f"{key}={text}" for key, text in result.parameters.items()]
@@ -81,6 +92,13 @@ def run(args: argparse.Namespace) -> int:
         print(f"{result.title}\n\n{saved.property}: {answer}\n{wrap_text(reason, '  ')}\n\nto check all runs: {search}")
     if not args.json:
         print_replies(replies, args.all)
+
+    if verdict is not None:
+        write_run(args, result)
+        announce_report(args)
+        check_attributes(choice, result)
+    elif args.report:
+        print(f"conclave: no counterexample to write into {args.report}", file=sys.stderr)
 
     if misfit:
         return EXIT_USAGE

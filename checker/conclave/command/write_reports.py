@@ -57,7 +57,7 @@ def is_writable(path: Path) -> bool:
 
 def write_run(args: argparse.Namespace, result: Run) -> None:
     for output in output_formats():
-        if output.of_run is not None and getattr(args, output.name):
+        if output.of_run is not None and getattr(args, output.name, None):
             _write(output, args, output.of_run(result))
 
 

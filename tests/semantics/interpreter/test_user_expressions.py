@@ -14,6 +14,7 @@ from conclave.models.row_lease import RowLease
 from conclave.semantics.interpreter.user_expressions import parse_expression
 
 BONUS = 10
+RANKS = [1, 0]
 
 
 class Role(Enum):
@@ -139,6 +140,7 @@ def test_values(text: str, expected: str) -> None:
         ("note(0)", "it changes the state"),
         ("boss and seen[0].add(1)", "seen[0].add changes the state"),
         ("boss and net.send(0, 1, True)", "net.send sends a message"),
+        ("RANKS.pop()", "RANKS.pop changes a global"),
         ("(round := 1)", "leave out :="),
         ("net", "a network has no value"),
         ("self", "no value"),

@@ -23,7 +23,7 @@ from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome, arrows_of
 from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace, TraceStep
-from conclave.semantics.traces.trace_text import node_name, short_node_name
+from conclave.semantics.traces.trace_text import node_name, short_node_name, value_columns
 
 MAX_LANES_WITH_IDLE = 16
 """With more parties than this, idle parties get no lane."""
@@ -62,6 +62,10 @@ class MessageFlow:
     @cached_property
     def axis(self) -> TimeAxis:
         return TimeAxis(self.trace)
+
+    @cached_property
+    def values(self) -> dict[str, list[str]]:
+        return value_columns(self.trace)
 
     @property
     def lane_names(self) -> list[str]:

@@ -250,7 +250,7 @@ class Player {
         wide.append(table = this.table(row.heads, []));
       }
       if (!row.heads.length) cells[0].colSpan = Math.max(heads.length, 1);
-      if (row.apart || !row.heads.length) table.append(this.line(row.name, cells, row.budget ? "budget" : ""));
+      if (row.apart || !row.heads.length) table.append(this.line(row.name, cells, row.budget ? "budget" : row.expression ? "expression" : ""));
     }
     return wide;
   }

@@ -1,7 +1,7 @@
 """Lays out the states of a trace as tables, with a row per variable and a column per node.
 
 A nested map gets its own table. If it holds records, that table has a column per field. Actors get a row for each
-attribute that changes.
+attribute that changes, and each chosen expression gets a row.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from conclave.language.tables import NumberedType
 from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.parties import node_type
 from conclave.semantics.traces.shown_variables import shown_variables
-from conclave.semantics.traces.trace_text import budget_names, format_variable, printable, short_node_name
+from conclave.semantics.traces.trace_text import budget_names, format_variable, one_line, printable, short_node_name
 from conclave.semantics.traces.variable_choice import ALL_VARIABLES, VariableChoice
 
 _MAX_COLUMNS = 12
@@ -53,6 +53,7 @@ class TableRow:
     is_budget: whether the variable only counts faults.
     is_algorithm: whether the variable belongs to the algorithm rather than the environment.
     attribute: the attribute of actors that the row shows, if any.
+    is_expression: whether the row shows an expression of the user's. Its text is the ``path`` of the only cell.
     """
 
     name: str
@@ -62,6 +63,7 @@ class TableRow:
     is_budget: bool = False
     is_algorithm: bool = False
     attribute: str = ""
+    is_expression: bool = False
 
     def texts(self, state: State) -> list[str]:
         return [cell.text(state) for cell in self.cells]
@@ -93,6 +95,8 @@ class StateTable:
                         continue
                     rows.append(replace(row, is_budget=name in budgets, is_algorithm=is_algorithm))
 
+        if choice.expressions:
+            rows += _expression_rows(model, choice)
         self.rows = sorted(rows, key=lambda row: (row.is_nested, row.is_budget, not row.headings))
 
     def cells(self, state: State) -> list[str]:
@@ -127,7 +131,24 @@ class StateTable:
 
     def row_data(self, row: TableRow) -> dict[str, Any]:
         flags = {"apart": row.is_nested, "budget": row.is_budget, "own": row.is_algorithm}
+        if row.is_expression:
+            flags["expression"] = True
         return {"name": row.name, "heads": row.headings, "first": row.texts(self.first), **flags}
+
+
+def _expression_rows(model: Model, choice: VariableChoice) -> Iterator[TableRow]:
+    from conclave.semantics.traces.shown_values import value_reader
+
+    for expression in choice.expressions:
+        cell = TableCell(one_line(expression.text), _ComputedType(), value_reader(expression, model))
+        yield TableRow(cell.path, (), (cell,), is_expression=True)
+
+
+class _ComputedType(Type):
+    """The type of a cell that holds a ``ShownValue``."""
+
+    def show(self, value: Plain) -> str:
+        return one_line(str(value)) if value.truth is None else _cell_text(BoolType(), value.truth)
 
 
 def _clock_rows(model: Any, columns: tuple[str, ...]) -> Iterator[TableRow]:

@@ -30,6 +30,7 @@ from conclave.semantics.traces.trace_text import (
     initial_lines,
     partition_sides,
     printable,
+    value_columns,
 )
 
 MAX_DIGITS = 15
@@ -58,6 +59,8 @@ def _lines(trace: Trace, folded: frozenset[int]) -> Iterator[tuple[str, int]]:
     lines = [(name, value) for name, value in initial_lines(trace) if name not in hidden]
     if 0 in partitions:
         lines.append(("cut off", partitions[0]))
+    columns = value_columns(trace)
+    lines += [(text, column[0]) for text, column in columns.items()]
 
     heading = "initially" if lines else "initially: every variable has its first value"
     if lines or not trace.choice:
@@ -77,6 +80,7 @@ def _lines(trace: Trace, folded: frozenset[int]) -> Iterator[tuple[str, int]]:
             continue
         if step.number not in folded:
             yield from _step_lines(trace, step, margin, axis)
+            yield from _value_lines(columns, step, margin + 6)
         elif stretch := describe_fold(trace, step.number, folded, axis):
             yield f"{'⋮':>{margin}}  {stretch}", 0
         else:
@@ -127,6 +131,13 @@ def _step_lines(trace: Trace, step: TraceStep, margin: int, axis: TimeAxis) -> I
         if not trace.choice.shows(change.attribute or change.variable, by_default=not is_routine):
             continue
         yield printable(f"{'':{indent}}    {change.place}: {change.before} → {change.after}"), indent + 6
+
+
+def _value_lines(columns: dict[str, list[str]], step: TraceStep, indent: int) -> Iterator[tuple[str, int]]:
+    for expression, values in columns.items() if step.state is not None else ():
+        before, after = values[step.number - 1 : step.number + 1]
+        value = after if before == after else f"{before} → {after}"
+        yield f"{'':{indent}}{expression}: {value}", indent + 2
 
 
 def _wrap(text: str, hang: int, width: int | None) -> list[str]:

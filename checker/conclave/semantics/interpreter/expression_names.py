@@ -143,12 +143,23 @@ class Qualifier(ast.NodeTransformer):
             if method is not None and not _accepts(method, node.args, node.keywords):
                 raise UsageError(describe_parameters(name, method))
 
-        if effect := _own_effect(self._model, node, SELF):
+        if effect := _own_effect(self._model, node, SELF) or self._effect_on_global(node):
             called = ast.unparse(node.func).removeprefix(f"{SELF}.")
             raise UsageError(f"{called} {effect}: an expression may only read the state")
         node.args = [self.visit(argument) for argument in node.args]
         node.keywords = [self.visit(keyword) for keyword in node.keywords]
         return node
+
+    def _effect_on_global(self, call: ast.Call) -> str:
+        """A change of a global list, dict or set would change what the search finds."""
+        if not isinstance(call.func, ast.Attribute) or call.func.attr not in MUTATING_METHODS:
+            return ""
+        root = call.func.value
+        while isinstance(root, ast.Attribute | ast.Subscript):
+            root = root.value
+        is_global = isinstance(root, ast.Name) and root.id not in self._bound
+        is_mutable = is_global and isinstance(self._outer.get(ast.unparse(root)), list | dict | set)
+        return "changes a global of the model" if is_mutable else ""
 
     def visit_Lambda(self, node: ast.Lambda) -> ast.AST:
         return self._visit_binding(node, {part.arg for part in ast.walk(node.args) if isinstance(part, ast.arg)})

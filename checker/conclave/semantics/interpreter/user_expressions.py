@@ -43,6 +43,10 @@ class UserExpression:
     text: str
     source: str
 
+    @classmethod
+    def of_variable(cls, name: str) -> "UserExpression":
+        return cls(name, f"{SELF}.{name}" if name.isidentifier() else f"getattr({SELF}, {name!r})")
+
     @property
     def tree(self) -> ast.expr:
         """A fresh syntax tree of ``source``."""

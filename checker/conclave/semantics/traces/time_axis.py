@@ -26,7 +26,9 @@ class TimeAxis:
 
     @cached_property
     def merged(self) -> frozenset[int]:
-        in_a_row = (number for number in self.ticks if number + 1 in self.ticks)
+        in_a_row = {number for number in self.ticks if number + 1 in self.ticks}
+        if in_a_row and self._trace.choice.expressions:
+            in_a_row -= _steps_that_change_expressions(self._trace)
         return frozenset(number for number in in_a_row if not _is_notable(self._trace, self._trace[number - 1]))
 
     def label(self, step: TraceStep, text: str) -> str:
@@ -47,6 +49,13 @@ def _is_notable(trace: Trace, tick: TraceStep) -> bool:
     """A tick keeps its row if a loop follows, or if a ``Timer`` expires, changes who leads, or is to be shown."""
     changes = (trace.choice.shows(change.variable, by_default=change.after == "0") for change in tick.changes)
     return tick.number == trace.loop_start or any(changes) or _changes_leaders(trace, tick)
+
+
+def _steps_that_change_expressions(trace: Trace) -> set[int]:
+    from conclave.semantics.traces.shown_values import shown_values
+
+    columns = shown_values(trace, trace.choice.expressions).values()
+    return {number for column in columns for number in range(1, len(column)) if column[number] != column[number - 1]}
 
 
 def _changes_leaders(trace: Trace, tick: TraceStep) -> bool:

@@ -80,7 +80,7 @@ class Trace:
         and repeat forever. If there are none, the run stays in its last state.
     remark: a note on how the run was produced, for example that its steps were reordered.
     aside: the numbers of the steps that are irrelevant to what the run demonstrates.
-    choice: the variables that reports show.
+    choice: the variables and expressions that reports show.
     """
 
     model: Model

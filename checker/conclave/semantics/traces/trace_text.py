@@ -60,6 +60,10 @@ _HARMLESS = "|".join(
 """Matches what ordinary text contains although ``str.isprintable`` rejects it."""
 
 
+def one_line(text: str) -> str:
+    return printable(text).replace("\n", "\\n")
+
+
 def doc_summary(doc: str) -> str:
     """Return the first paragraph of a docstring as one line, without backquotes."""
     return printable(" ".join(doc.split("\n\n")[0].split()).replace("``", ""))
@@ -251,6 +255,16 @@ def _chosen_attributes(trace: Trace, name: str, typ: MapType, actors: Plain) -> 
         attributes, _ = typ.element_type.parts(actor)
         if shown := [f"{path}={text}" for path, text in attributes.items() if trace.choice.shows(path)]:
             yield printable(f"{name}[{typ.domain.show(key)}]"), printable(", ".join(shown))
+
+
+def value_columns(trace: Trace) -> dict[str, list[str]]:
+    """Return each expression of the trace's choice with its value in each state, all as printable lines."""
+    if not trace.choice.expressions:
+        return {}
+    from conclave.semantics.traces.shown_values import shown_values
+
+    columns = shown_values(trace, trace.choice.expressions)
+    return {one_line(text): [one_line(str(value)) for value in column] for text, column in columns.items()}
 
 
 def links_in_use(model: Model, state: State) -> list[tuple[str, str, str]]:

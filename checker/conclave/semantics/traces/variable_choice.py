@@ -1,15 +1,26 @@
-"""The variables that the reader of a trace wants to see."""
+"""The variables and expressions that the reader of a trace wants to see."""
 
 import re
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from conclave.semantics.interpreter.user_expressions import UserExpression
+
+USUAL = "*"
+"""Stands for the variables that appear without a choice."""
 
 
 @dataclass(frozen=True)
 class VariableChoice:
-    """If ``shown`` has names, only these variables appear. Those in ``hidden`` never do."""
+    """If ``shown`` has names, only these variables appear. Those in ``hidden`` never do.
+
+    ``shown`` has the texts of the ``expressions``, too, so an expression alone replaces the variables.
+    """
 
     shown: frozenset[str] = frozenset()
     hidden: frozenset[str] = frozenset()
+    expressions: "tuple[UserExpression, ...]" = ()
 
     def __bool__(self) -> bool:
         return bool(self.shown or self.hidden)
@@ -19,7 +30,7 @@ class VariableChoice:
         names = names_in_path(path)
         if names & self.hidden:
             return False
-        return bool(names & self.shown) if self.shown else by_default
+        return bool(names & self.shown) or (by_default and (not self.shown or USUAL in self.shown))
 
 
 ALL_VARIABLES = VariableChoice()

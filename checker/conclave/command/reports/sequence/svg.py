@@ -3,13 +3,15 @@
 ``layout.py`` decides where everything goes; ``draw_sequence`` turns that into elements, from back to front. Colors and
 fonts are left to the classes of ``sequence.css``, and attributes such as ``data-step`` let ``player.js`` highlight a
 step and its messages. A page gets the lane names and the body as two SVGs, so that the names stay in view.
-``sequence_svg`` joins them, with their styles, into one image.
+``sequence_svg`` joins them, with their styles and a column for each chosen expression, into one image.
 """
 
 import textwrap
 from collections.abc import Iterator
 from dataclasses import dataclass
 from itertools import pairwise
+
+from rich.cells import cell_len
 
 from conclave.base.numerals import plural
 from conclave.command.reports.flow import MessageFlow, final_statuses, message_flow
@@ -44,6 +46,7 @@ _CROSS = "M-4,-4 L4,4 M4,-4 L-4,4"
 _CAPTION_LINE_HEIGHT = 18.0
 _CAPTION_CHAR_WIDTH = 8.2
 _NAME_CHAR_WIDTH = 7.6
+_VALUE_CHARS = 60
 _MIN_LENGTH = 1e-6
 """Replaces the length of a segment whose ends coincide, so that it can be divided by."""
 
@@ -56,6 +59,7 @@ class Drawing:
     body: Markup
     width: float
     height: float
+    layout: SequenceLayout
 
 
 def draw_sequence(
@@ -97,7 +101,7 @@ def draw_sequence(
         aria_label=f"Sequence diagram of {plural(len(flow.trace), 'step')}",
         **_svg_attributes(layout.width, height, "lanes"),
     )
-    return Drawing(head, body, layout.width, height)
+    return Drawing(head, body, layout.width, height, layout)
 
 
 def sequence_svg(trace: Trace, caption: str = "", is_light: bool = False) -> str:
@@ -111,7 +115,29 @@ def sequence_svg(trace: Trace, caption: str = "", is_light: bool = False) -> str
     width = drawing.width
     height = _HEADER_HEIGHT + drawing.height
     body = element("g", drawing.body, transform=f"translate(0 {_HEADER_HEIGHT:g})")
-    return svg_image(width, height, "sequence", styles, drawing.head, body)
+    columns = []
+    for expression, values in drawing.layout.flow.values.items():
+        columns.append(
+            element("g", *_value_column(drawing.layout, expression, values), transform=f"translate({width:g})")
+        )
+        width += (min(max(map(cell_len, (expression, *values))), _VALUE_CHARS) + 3) * CHAR_WIDTH
+    return svg_image(width, height, "sequence", styles, drawing.head, body, *columns)
+
+
+def _value_column(layout: SequenceLayout, expression: str, values: list[str]) -> Iterator[Markup]:
+    """Draw an expression, and below it its value in each row. A value that has not changed is pale."""
+    yield _draw_value(expression, _HEADER_HEIGHT / 2, "bold", "ink")
+    for number, value in enumerate(values):
+        if number not in layout.flow.axis.merged:
+            is_same = number > 0 and value == values[number - 1]
+            yield _draw_value(value, _HEADER_HEIGHT + layout.row_y(number), "normal", "muted" if is_same else "ink")
+
+
+def _draw_value(text: str, y: float, weight: str, color: str) -> Markup:
+    lines = textwrap.wrap(text, _VALUE_CHARS, max_lines=2, placeholder=" …")
+    top = y + 4 - (len(lines) - 1) * LINE_HEIGHT / 2
+    spans = (element("tspan", line, x=CHAR_WIDTH, y=top + k * LINE_HEIGHT) for k, line in enumerate(lines))
+    return element("text", *spans, element("title", text), style=f"font-weight: {weight}; fill: var(--{color})")
 
 
 def _svg_attributes(width: float, height: float, name: str) -> dict[str, object]:

@@ -73,8 +73,9 @@ def flow_text(flow: MessageFlow, width: int, folded: frozenset[int]) -> str:
 
 
 def _useful_lane_width(flow: MessageFlow) -> int:
-    """Lanes are wider than usual if a message would not fit on its arrow, and so take a second line."""
-    width = _USUAL_LANE_WIDTH
+    """Lanes are wider than usual if a message or the value of an expression would take a second line."""
+    values = (f"{text} = {value} " for text, column in flow.values.items() for value in column)
+    width = max(_USUAL_LANE_WIDTH, math.ceil(max(map(cell_len, values), default=0) / len(flow.lanes)))
     for arrow in flow.arrows:
         distance = abs(flow.lane(arrow.message.target) - flow.lane(arrow.message.source))
         if distance and arrow.end is not None:
@@ -112,6 +113,7 @@ class _TextDiagram:
         trace = self.flow.trace
         yield from self._header()
         yield self._blank_line(0)
+        yield from self._value_lines(0)
 
         for step in trace:
             if step.number in self.flow.axis.merged:
@@ -259,6 +261,19 @@ class _TextDiagram:
                 yield from self._lost_message(arrow, step, number)
         if has_instants(self.model):
             yield from self._instant_lines(step, lane or 0, number)
+        if step.state is not None:
+            yield from (self._with_gutter(line, step) for line in self._value_lines(number))
+
+    def _value_lines(self, number: int) -> Iterator[list[str]]:
+        """Yield a line for each chosen expression at the start, and for each that a step changes."""
+        for expression, values in self.flow.values.items():
+            if number and values[number] == values[number - 1]:
+                continue
+            text = f"{expression} {'→' if number else '='} {values[number]}"
+            for part in _wrap_cells(text, self.width - self.gutter - 1):
+                line = self._blank_line(number)
+                self._put(line, self.gutter, f"{part} ")
+                yield line
 
     def _instant_lines(self, step: TraceStep, lane: int, number: int) -> Iterator[list[str]]:
         """Yield a line for each instant that a step stores."""
@@ -377,6 +392,11 @@ class _TextDiagram:
                 char = "│"
             line[0] = char
         return line
+
+
+def _wrap_cells(text: str, max_columns: int) -> list[str]:
+    widest_char = max(*map(cell_len, text), 1)
+    return textwrap.wrap(text, max(max_columns // widest_char, 3), subsequent_indent="  ", break_on_hyphens=False)
 
 
 def _truncate(text: str, max_columns: int) -> str:
