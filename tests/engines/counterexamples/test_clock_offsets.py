@@ -34,7 +34,9 @@ def violation():
 
 
 def test_an_offset_that_decides_the_run_is_named(violation) -> None:
-    assert "node 1's clock is 50 ahead" in violation.why
+    assert "Node 1's clock is 50 ahead of node 0's, so it sees expires_at pass" in violation.why
+    assert "takes over 50 before node 0 steps down" in violation.why
+    assert violation.why.count("ahead") == 1
 
 
 def test_an_offset_without_which_the_run_fails_too_is_omitted(violation) -> None:

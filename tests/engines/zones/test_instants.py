@@ -96,7 +96,7 @@ def test_instants_that_are_equal_pass_together():
 def test_one_more_unit_gives_two_leaders():
     found = verdict(Lease(n=2, pauses=1, excess=1))
     assert found.outcome is Outcome.VIOLATED
-    assert "can take 9001 (until)" in str(lost_race(found.trace, "uniqueness"))
+    assert "node 0 steps down only after 9001" in lost_race(found.trace, "uniqueness").sentence
 
 
 def test_timeouts_that_are_equal_expire_in_either_order():

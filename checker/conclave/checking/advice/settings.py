@@ -6,6 +6,7 @@ from contextlib import suppress
 from conclave.base.errors import ConclaveError
 from conclave.base.exact import Time, exact, exact_text
 from conclave.checking.advice.suggestion import Suggestion
+from conclave.checking.advice.timing import counterfactual_of
 from conclave.checking.shrinking.changes import Change
 from conclave.checking.timing.lost_races import Race, lost_race
 from conclave.checking.timing.sums import LATE_MESSAGE, LATENCY, REST, Wait
@@ -20,7 +21,8 @@ from conclave.semantics.traces.trace import Trace
 def change_setting(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
     if not timing_of(trace.model).has_durations or verdict.property == TIME_LIMIT:
         return
-    race = lost_race(trace, verdict.property)
+    # A trial tests the setting, so a replay is needed only to find the race with a message that stops no timer.
+    race = lost_race(trace, verdict.property) or lost_race(trace, verdict.property, counterfactual_of(verdict, trace))
     if race is None:
         return
     found = dict(_settings(trace.model, race))

@@ -49,7 +49,7 @@ def _redecorated(model: Model, changes: Mapping[str, Mapping[str, Any]]) -> Chan
     return Change(marks=tuple(marks))
 
 
-def _counterfactual(verdict: Verdict, trace: Trace) -> Counterfactual | None:
+def counterfactual_of(verdict: Verdict, trace: Trace) -> Counterfactual | None:
     selection = select_properties(trace.model, [verdict.property])
     targets: dict[str, Property | Formula] = {prop.name: prop for prop in selection.states}
     targets |= {prop.name: resolve_atoms(trace.model, formula) for prop, formula in selection.temporal}
@@ -106,7 +106,7 @@ def restart_timers(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugg
         return
     if count_faults(trace).keys() - {"crashes"}:  # the node may have had a reason
         return
-    trials = _counterfactual(verdict, trace)
+    trials = counterfactual_of(verdict, trace)
     if trials and (desertion := next(TimedRun(trace).harmful_desertions(trials), None)):
         rule = desertion[1].timeout.rule
         keys = [parameter.name for parameter in rule.parameters if not parameter.is_random]
@@ -141,7 +141,7 @@ def add_timeout(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggest
 
 def _describe_missing_message(verdict: Verdict, trace: Trace) -> str:
     """Name a lost message between live processes that leads from the last state to the goal, or return ""."""
-    trials = _counterfactual(verdict, trace)
+    trials = counterfactual_of(verdict, trace)
     if trials is None:
         return ""
     faults = FaultEvents(trace)

@@ -207,6 +207,7 @@ class _Presentation:
             model = _with_runs_of(verdict.trace.model, model)
         check_deadlines()
 
+        from conclave.checking.timing.unequal_clocks import OffsetSentence
         from conclave.engines.counterexamples.counterfactual import Counterfactual
         from conclave.engines.counterexamples.why_violated import explain_violation
 
@@ -224,7 +225,7 @@ class _Presentation:
                 if own is not None:
                     return replace(verdict, why=f"{own} {timers}".strip())
 
-            explanation, trace = explain_violation(trials)
+            explanation, trace = explain_violation(trials, not isinstance(timers, OffsetSentence))
             sentences = (explanation, timers) if trace.loop_start is None else (timers, explanation)
             return replace(verdict, why=join_explanations(*sentences), trace=trace)
         return replace(verdict, why=timers)

@@ -1,7 +1,8 @@
 """Explains a bug of timing as a race between two sums of waits.
 
 A race is a cause only if another setting wins it. Some duration must occur more often in the early sum than in the
-late one, and a replay in which the early timer lasts longer must avoid the violation.
+late one, and a replay with the two events in the other order must avoid the violation. For that, the early timer is
+held, or the ``Instant`` of the late event is moved.
 """
 
 from collections.abc import Iterator
@@ -9,6 +10,8 @@ from dataclasses import replace
 from functools import partial
 from typing import NamedTuple
 
+from conclave.base.exact import exact
+from conclave.checking.timing.passed_instants import passed_instant, with_moved_instant
 from conclave.checking.timing.sums import (
     DELAY,
     LATE_MESSAGE,
@@ -22,8 +25,13 @@ from conclave.checking.timing.sums import (
     set_back,
     total,
 )
+from conclave.checking.timing.unequal_clocks import Overlap, describe_clocks
 from conclave.checking.timing.unordered import is_heartbeat
+from conclave.engines.counterexamples.blame import FaultEvents
+from conclave.engines.counterexamples.causality import CausalGraph, StatePath, differences, value_at
 from conclave.engines.counterexamples.counterfactual import Counterfactual
+from conclave.language.data.types import Plain
+from conclave.language.faults.skew import OFFSET_VARIABLES
 from conclave.language.model import State
 from conclave.language.properties import Property, Scope
 from conclave.language.rules import Pace
@@ -43,26 +51,24 @@ _MAX_POSTPONING_STEPS = 12
 
 
 class Race(NamedTuple):
-    """Two chains from one step. The ``early`` one does harm, which the ``late`` one would have prevented."""
+    """Two chains from step ``origin``. The ``early`` one does harm, which the ``late`` one would have prevented."""
 
-    origin: str
-    harm: str
+    origin: int
     early: list[Wait]
-    remedy: str
     late: list[Wait]
+    sentence: str = ""
 
-    def __str__(self) -> str:
+    def told(self, harm: str, remedy: str) -> "Race":
+        """Add the sentence. The two clauses have the durations in them."""
+        start = f"step {self.origin}" if self.origin else "the start"
         order = "; either may come first" if total(self.early) == total(self.late) else ""
-        return (
-            f"Counted from {self.origin}, {self.harm} after {format_sum(self.early)}, "
-            f"but {self.remedy} can take {format_sum(self.late)}{order}."
-        )
+        return self._replace(sentence=f"Counted from {start}, {harm}, but {remedy}{order}.")
 
 
 def lost_race(trace: Trace, name: str, trials: Counterfactual | None = None) -> Race | None:
     """Return the race that best explains a counterexample to the named property.
 
-    With ``trials``, a race against a timer counts only if the violation does not occur once the other side has won.
+    With ``trials``, a race counts only if the violation does not occur once the other side has won.
     """
     return next(filter(None, _races(trace, name, trials)), None) if trace.steps else None
 
@@ -80,36 +86,93 @@ def _races(trace: Trace, name: str, trials: Counterfactual | None) -> Iterator[R
         # The run of another property may go on after the decisive step.
         latest = trace.steps[::-1] if trace.loop_start is None else trace.steps[trace.loop_start :]
         steps = [step for step in latest if timing_of(trace.model).has_timer(step.rule)]
-    expiries = [step for step in steps if not step.rule.is_clocked_tie and not is_heartbeat(trace.model, step)]
+    expiries = [step for step in steps if _may_race(trace, step)]
     # An expiry that comes before the fault which makes the last one harmful has lost no race that matters.
     last = max((step.number for step in expiries), default=0)
     fault = max((step.number for step in trace[:last] if step.is_fault_of_environment), default=0)
     expiries = [step for step in expiries if step.number > fault or trace.loop_start is not None]
     yield from (_with_restart(trace, step, trials) for step in expiries[:_MAX_EXPIRIES])
-    # Postponing an earlier expiry may only put the later steps of this run out of order.
-    if invariants and trials and trace[-1] in expiries:
-        yield _with_message(trials, trace[-1])
+    if invariants and trials:
+        yield from (_with_message(trials, step) for step in _critical_expiries(trials)[:_MAX_EXPIRIES])
     yield ending
+
+
+def _critical_expiries(trials: Counterfactual) -> list[TraceStep]:
+    """Return the expiries whose own writes make the last state bad, the latest first."""
+    trace = trials.trace
+    numbers = {len(trace), *CausalGraph(trace).critical_writes(trials.is_bad)}
+    steps = (trace[number - 1] for number in sorted(numbers, reverse=True))
+    return [step for step in steps if timing_of(trace.model).has_timer(step.rule) and _may_race(trace, step)]
+
+
+def _may_race(trace: Trace, expiry: TraceStep) -> bool:
+    return not expiry.rule.is_clocked_tie and not is_heartbeat(trace.model, expiry)
 
 
 def _with_end_of_violation(trace: Trace, invariant: Property, trials: Counterfactual | None) -> Race | None:
     longer = continued(trace, partial(Interpreter(trace.model).evaluate, invariant.function))
-    if longer is None:
+    race = None if longer is None else _race(trace, longer)
+    if longer is None or race is None:
         return None
-    last = longer[-1]
-    if invariant.name == "uniqueness":
-        race = _race(trace, "the second leader arises", longer, f"{_event(longer, last)}, which deposes one,")
-    else:
-        race = _race(trace, "the violation comes", longer, f"{_event(longer, last)}, which ends it,")
-    if race is None or trials is None:
-        return race
+    leaders = _handover(trace, longer) if invariant.name == "uniqueness" else None
+    if trials and leaders and (sentence := _describe_clocks(trials, race, leaders, longer)):
+        return race._replace(sentence=sentence)
+    if trials and not _is_avoided_after_end(trials, race, longer):
+        return None
 
+    early = _sum_of_harm(trace, race.early)
+    is_deadline = _is_wait(longer[-1]) and sum(bool(one.length) for one in race.late) == 1
+    late = str(total(race.late)) if is_deadline else format_sum(race.late)
+    if leaders:
+        new, old = (node_name(trace.model, node) for node in leaders)
+        remedy = f"{old} steps down only after {late}" if is_deadline else f"{old} can take {late} to step down"
+        return race.told(f"{new} takes over after {early}", remedy)
+    remedy = f"{_event(longer, longer[-1])}, which would prevent it, can take {late}"
+    return race.told(f"the violation begins after {early}", remedy)
+
+
+def _describe_clocks(trials: Counterfactual, race: Race, leaders: tuple[Plain, Plain], longer: Trace) -> str:
+    length = total(race.late) - total(race.early)
+    if length <= 0 or not has_instants(longer.model):
+        return ""
+    actors = {longer[one.end - 1].actor for one in race.early if one.timer and one.length}
+    overlap = Overlap(*leaders, int(length), race.origin, is_timed_by_new=actors == {leaders[0]})
+    return describe_clocks(trials, overlap, longer.states[-1])
+
+
+def _is_avoided_after_end(trials: Counterfactual, race: Race, longer: Trace) -> bool:
+    """Return whether the last step is harmless if it comes after the event that ends the violation in ``longer``."""
+    trace = trials.trace
     expiries = [trace[one.end - 1] for one in race.early if one.timer and _is_decisive(one, race)]
-    if not expiries:  # a stored deadline has no timer to hold
-        return race
-    if {step.rule.method for step in expiries} <= {one.name for one in race.late if one.length}:
-        return None  # the same timeout lets both nodes try, so it is not what should keep them apart
-    return race if _postponed(trials, expiries[-1], len(longer) - expiries[-1].number) else None
+    if expiries:
+        if {step.rule.method for step in expiries} <= {one.name for one in race.late if one.length}:
+            return False  # the same timeout lets both nodes try, so it is not what should keep them apart
+        return _postponed(trials, expiries[-1], len(longer) - expiries[-1].number) is not None
+
+    passed = passed_instant(Interpreter(trace.model), longer.states[-1]) if has_instants(trace.model) else None
+    if passed is None:
+        return False
+    overlap = int(total(race.late) - total(race.early))
+    ended = with_moved_instant(trace.model, trace[-1].before, *passed, -overlap)
+    return trials.is_prevented_from(ended, len(trace) - 1)
+
+
+def _handover(trace: Trace, longer: Trace) -> tuple[Plain, Plain] | None:
+    """Return the node that takes over in the last step of a run, and another that steps down in ``longer``."""
+    faults = FaultEvents(trace)
+
+    def gained(before: State, after: State) -> list[Plain]:
+        return [node for node in trace.nodes if faults.leads(after, node) and not faults.leads(before, node)]
+
+    new, old = gained(trace[-1].before, trace.states[-1]), gained(longer.states[-1], trace.states[-1])
+    return (new[0], old[0]) if len(new) == len(old) == 1 and new != old else None
+
+
+def _sum_of_harm(trace: Trace, waits: list[Wait]) -> str:
+    """A timeout that polls a clock only fills the time, so its periods explain nothing."""
+    timers = [one.timer for one in waits if one.timer and one.length]
+    is_polled = has_instants(trace.model) and len(set(timers)) < len(timers)
+    return str(total(waits)) if is_polled else format_sum(waits)
 
 
 def _with_message(trials: Counterfactual, expiry: TraceStep) -> Race | None:
@@ -117,9 +180,41 @@ def _with_message(trials: Counterfactual, expiry: TraceStep) -> Race | None:
     longer = _postponed(trials, expiry)
     if longer is None or len(longer) < expiry.number or longer[-1].received is None:
         return None
+    # Postponing an earlier expiry may only put the later steps of the run out of order.
+    if expiry.number < len(trials.trace) and not _changes_effect(longer, expiry):
+        return None
     harmful = replace(trials.trace, steps=trials.trace.steps[: expiry.number])
-    remedy = f"{_event(longer, longer[-1])}, which would make that harmless,"
-    return _race(harmful, f"{expiry.step} expires", longer, remedy)
+    return _against_expiry(harmful, longer, "which would make that harmless")
+
+
+def _changes_effect(longer: Trace, expiry: TraceStep) -> bool:
+    """Return whether an expiry would act differently after the writes of the last step of a run."""
+    written = {cell: value_at(longer.states[-1], cell) for cell in _written_cells(longer, longer[-1])}
+    return CausalGraph(longer).behaves_differently(expiry, written)
+
+
+def _written_cells(trace: Trace, step: TraceStep) -> Iterator[StatePath]:
+    """Yield what a step changes, clock offsets included, but not links and timers."""
+    others = {*timing_of(trace.model).variables, *trace.model.networks} - {*OFFSET_VARIABLES}
+    for k, (name, typ) in enumerate(trace.model.variables.items()):
+        if name not in others and step.state is not None:
+            yield from (cell for cell, _ in differences(typ, step.before[k], step.state[k], (k,)))
+
+
+def _against_expiry(harmful: Trace, longer: Trace, effect: str) -> Race | None:
+    if (race := _race(harmful, longer)) is None:
+        return None
+    race = race._replace(late=_with_full_latency(race.late, harmful))
+    remedy = f"{_event(longer, longer[-1])}, {effect}, can take {format_sum(race.late)}"
+    return race.told(f"{harmful[-1].step} expires after {_sum_of_harm(harmful, race.early)}", remedy)
+
+
+def _with_full_latency(waits: list[Wait], trace: Trace) -> list[Wait]:
+    """Let each message of a chain take its longest time, unless a later wait of another kind would absorb that."""
+    if not all(one.timer or one.name == LATENCY for one in waits):
+        return waits
+    timing = timing_of(trace.model)
+    return [one if one.timer else one._replace(length=exact(timing.latency * timing.resolution)) for one in waits]
 
 
 def _postponed(trials: Counterfactual, expiry: TraceStep, known_steps: int = 0) -> Trace | None:
@@ -153,20 +248,20 @@ def _with_restart(trace: Trace, expiry: TraceStep, trials: Counterfactual | None
         return None
     if trials and not trials.is_prevented_from(longer.states[-1], expiry.number):
         return None
-    harm = f"{expiry.step} expires"
-    remedy = f"{_event(longer, longer[-1])}, which would stop or restart it,"
-    return _race(replace(before, steps=(*before.steps, expiry)), harm, longer, remedy)
+    return _against_expiry(replace(before, steps=(*before.steps, expiry)), longer, "which would stop or restart it")
+
+
+def _is_wait(step: TraceStep) -> bool:
+    return step.rule.timing is Pace.TICK and not step.is_fault_of_environment
 
 
 def _event(trace: Trace, step: TraceStep) -> str:
-    if step.rule.timing is Pace.TICK and not step.is_fault_of_environment:
-        return "the passing of time" if has_instants(trace.model) else "the countdown of a timer"
-    if step.received is None:
-        return str(step.step)
-    return f"the message from {node_name(trace.model, step.received.source)}"
+    if _is_wait(step):
+        return f"the expiry of {Chains(trace).to(step.number)[-1].name}"
+    return str(step.step) if step.received is None else FaultEvents(trace).describe_receipt(step.received)
 
 
-def _race(harmful: Trace, harm: str, mending: Trace, remedy: str) -> Race | None:
+def _race(harmful: Trace, mending: Trace) -> Race | None:
     """Compare the chains to the ends of two runs, which differ only from the last step of the first on."""
     early = Chains(harmful).to(len(harmful))
     late = Chains(mending).to(len(mending))
@@ -195,8 +290,18 @@ def _race(harmful: Trace, harm: str, mending: Trace, remedy: str) -> Race | None
         origin = first.end
         early = early[early.index(first) + 1 :]
         late = late[late.index(second) + 1 :]
-    race = Race(f"step {origin}" if origin else "the start", harm, early, remedy, late)
+    if not is_after_harm and _reads_later_fault(harmful, origin):
+        return None  # the fault may as well come just before the expiry, however long that waits
+    race = Race(origin, early, late)
     return race if total(late) and any(_is_decisive(one, race) for one in early) else None
+
+
+def _reads_later_fault(trace: Trace, origin: int) -> bool:
+    """Return whether the last step acts on what a fault has written since step ``origin``."""
+    causes = CausalGraph(trace)
+    faults = (step for step in trace.steps[origin:-1] if step.is_fault_of_environment)
+    undone = ({cell: value_at(fault.before, cell) for cell in _written_cells(trace, fault)} for fault in faults)
+    return any(causes.behaves_differently(trace[-1], values) for values in undone)
 
 
 def _is_decisive(wait: Wait, race: Race) -> bool:

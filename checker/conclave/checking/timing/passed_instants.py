@@ -1,7 +1,6 @@
 """Finds the ``Instant`` for which a run has waited, so that a sum of durations can name it."""
 
 from contextlib import suppress
-from functools import partial
 
 from conclave.base.errors import ModelFault
 from conclave.language.instants import is_reading, map_instants
@@ -12,21 +11,28 @@ from conclave.semantics.traces.trace import Trace, TraceStep
 
 
 def origin_of_passed_instant(interpreter: Interpreter, trace: Trace, wait: TraceStep) -> tuple[int, str] | None:
-    """Return the number of the step that has stored the instant, and its variable.
-
-    If that instant were a tick later, the wait would end with other leaders or enabled steps.
-    """
-    model = trace.model
+    """Return the number of the step that has stored the instant which a wait passes, and its variable."""
     states = trace.states[: wait.number + 1]
-    with suppress(ModelFault):
-        actual = _observation(interpreter, states[-1])
-        for name, instant in stored_readings(model, states[-1]):
-            values = dict(zip(model.variables, states[-1], strict=True))
-            values[name] = map_instants(model.variables[name], values[name], partial(_postponed, instant))
-            if _observation(interpreter, tuple(values.values())) != actual:
-                holders = (k for k, state in enumerate(states) if (name, instant) in stored_readings(model, state))
-                return next(holders), name
+    if passed := passed_instant(interpreter, states[-1]):
+        return next(k for k, state in enumerate(states) if passed in stored_readings(trace.model, state)), passed[0]
     return None
+
+
+def passed_instant(interpreter: Interpreter, state: State) -> tuple[str, int] | None:
+    """Return a variable and its instant: if that were a tick later, a state would have other leaders or steps."""
+    model = interpreter.model
+    with suppress(ModelFault):
+        actual = _observation(interpreter, state)
+        for name, instant in stored_readings(model, state):
+            if _observation(interpreter, with_moved_instant(model, state, name, instant, 1)) != actual:
+                return name, instant
+    return None
+
+
+def with_moved_instant(model: Model, state: State, name: str, instant: int, delay: int) -> State:
+    values = dict(zip(model.variables, state, strict=True))
+    values[name] = map_instants(model.variables[name], values[name], lambda one: one + delay * (one == instant))
+    return tuple(values.values())
 
 
 def stored_readings(model: Model, state: State) -> list[tuple[str, int]]:
@@ -38,10 +44,6 @@ def stored_readings(model: Model, state: State) -> list[tuple[str, int]]:
             map_instants(typ, value, instants.append)
             readings += ((name, instant) for instant in instants if is_reading(instant))
     return readings
-
-
-def _postponed(chosen: int, instant: int) -> int:
-    return instant + 1 if instant == chosen else instant
 
 
 def _observation(interpreter: Interpreter, state: State) -> object:

@@ -40,10 +40,15 @@ def describe_race(trials: Counterfactual, name: str, needs_late_steps: bool) -> 
         if name == TIME_LIMIT:
             return describe_outage(trace)
         if needs_late_steps:
-            return str(lost_race(trace, name, trials) or "")
+            return _describe_lost_race(trials, name)
         run = TimedRun(trace)
-        return str(run.describe_tie(trials) or lost_race(trace, name, trials) or run.describe_desertion(trials))
+        return run.describe_tie(trials) or _describe_lost_race(trials, name) or run.describe_desertion(trials)
     return ""
+
+
+def _describe_lost_race(trials: Counterfactual, name: str) -> str:
+    race = lost_race(trials.trace, name, trials)
+    return "" if race is None else race.sentence
 
 
 class TimedRun:

@@ -57,7 +57,7 @@ class CausalGraph:
 
     def _writes_of(self, step: TraceStep) -> Iterator[tuple[StatePath, Plain]]:
         for k, value_type in self._variables.items():
-            yield from _diff(value_type, step.before[k], (step.state or step.before)[k], (k,))
+            yield from differences(value_type, step.before[k], (step.state or step.before)[k], (k,))
 
     def sending_step(self, receipt: TraceStep) -> int:
         """Return the number of the step that has sent what a step receives, or 0 if it was there from the start."""
@@ -147,13 +147,13 @@ class CausalGraph:
         return frozenset(past)
 
 
-def _diff(value_type: Type, old: Plain, new: Plain, cell: StatePath) -> Iterator[tuple[StatePath, Plain]]:
+def differences(value_type: Type, old: Plain, new: Plain, cell: StatePath) -> Iterator[tuple[StatePath, Plain]]:
     """Yield each location in which two values differ, with its old value."""
     if old == new:
         return
     if type(value_type) is MapType:
         for k, (old_item, new_item) in enumerate(zip(old, new, strict=True)):
-            yield from _diff(value_type.element_type, old_item, new_item, (*cell, k))
+            yield from differences(value_type.element_type, old_item, new_item, (*cell, k))
     else:
         yield cell, old
 

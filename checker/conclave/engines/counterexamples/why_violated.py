@@ -39,7 +39,7 @@ _MAX_EVENTS = 3
 _MAX_REASONS = 3
 
 
-def explain_violation(counterfactual: Counterfactual) -> tuple[str, Trace]:
+def explain_violation(counterfactual: Counterfactual, names_offsets: bool = True) -> tuple[str, Trace]:
     """Return an explanation, and the trace with its irrelevant steps marked."""
     trace = counterfactual.trace
     explainer = _Explainer(counterfactual)
@@ -58,7 +58,8 @@ def explain_violation(counterfactual: Counterfactual) -> tuple[str, Trace]:
 
     has_events = counterfactual.is_invariant and len(trace) in critical
     clauses = explainer.explain_events(critical) if has_events else explainer.explain_run()
-    return join_explanations(*map(_sentence, clauses), _decisive_offsets(counterfactual)), trace
+    offsets = _decisive_offsets(counterfactual) if names_offsets else ""
+    return join_explanations(*map(_sentence, clauses), offsets), trace
 
 
 def _decisive_offsets(counterfactual: Counterfactual) -> str:
