@@ -8,7 +8,12 @@ from xml.etree import ElementTree
 
 import pytest
 
+from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
+from conclave.language.steps import Step
+from conclave.semantics.interpreter.user_expressions import parse_expression
+from conclave.semantics.traces.replay import replay
+from conclave.semantics.traces.shown_values import shown_values
 
 MODELS = """from conclave import *
 class Walk(Model):
@@ -30,12 +35,13 @@ class Overflows(Walk):
     small = None
 class Counts(Model):
     Term = Counter(spread=1)
-    term = Var(Term)
+    term = Map(Range(2), Term)
     rounds = Var(Range(4))
     @rule
     def advance(self):
         when(self.rounds < 3)
-        self.term += 1
+        self.term[0] += 1
+        self.term[1] += 1
         self.rounds += 1
     @invariant
     def few(self):
@@ -109,8 +115,13 @@ def test_a_step_with_a_model_error_has_no_value(saved: Path, capsys: pytest.Capt
 
 
 def test_counters_are_absolute(saved: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    data = json.loads(output(capsys, "run", saved.with_name("models.py:Counts"), "--show", "10 * term", "--json"))
-    assert data["properties"]["few"]["shown"] == {"10 * term": ["0", "10", "20", "30"]}
+    data = json.loads(output(capsys, "run", saved.with_name("models.py:Counts"), "--show", "10 * term[0]", "--json"))
+    assert data["properties"]["few"]["shown"] == {"10 * term[0]": ["0", "10", "20", "30"]}
+
+    model = find_model(str(saved.with_name("models.py:Counts")))()
+    normalized = replay(model, next(model.initial_states()), [Step("advance", ())] * 2)
+    values = shown_values(normalized, [parse_expression("term[0]", model)])
+    assert list(map(str, values["term[0]"])) == ["0", "1", "2"]
 
 
 def test_a_tick_that_changes_a_value_keeps_its_row(saved: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -128,6 +128,7 @@ def test_values(text: str, expected: str) -> None:
         ("boss and is_leader()", "is_leader takes (i)"),
         ("total(1)", "total takes no arguments"),
         ("is_leader", "[is_leader(i) for i in Node]"),
+        ("gets_through", "as in gets_through(0, 0)"),
         ("term(0)", "term is no method"),
         ("term[0] + term[2]", "2 is outside"),
         ("round + role[0]", "unsupported operand"),

@@ -13,6 +13,7 @@ from functools import partial
 from types import MethodType
 from typing import Any
 
+from conclave.base.annotations import signature_of
 from conclave.base.errors import Disabled, ModelFault, ModelMistake, UsageError
 from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.data_types import UnionType
@@ -163,7 +164,9 @@ def _settled(value: Any) -> Any:
         name = value.__name__
         if not isinstance(value.__self__, Model):
             raise _NoValue(f"{name} is a method: call it, as in {name}()")
-        raise _NoValue(f"{describe_parameters(name, value)}: call it, as in {name}(0) or [{name}(i) for i in Node]")
+        count = len(signature_of(value).parameters)
+        for_each = f" or [{name}(i) for i in Node]" if count == 1 else ""
+        raise _NoValue(f"{describe_parameters(name, value)}: call it, as in {name}({', '.join('0' * count)}){for_each}")
     if isinstance(value, NetworkView):
         raise _NoValue("a network has no value: ask for a link, as with between(0, 1) or count(0, 1)")
     if isinstance(value, Model | TypeView) or (callable(value) and not isinstance(value, View | Type)):
