@@ -173,7 +173,7 @@ def test_imports_point_one_way() -> None:
 PARTS_OF_CHECKING = (
     "budgets loading engine evidence decision claims tick_features time_method questions offsets suspend_lengths "
     "cutoffs lifted race_limit knowledge asking timing hints sizes verdicts dispatch quantitative beyond saved "
-    "further scopes plan drift timed_cluster zone_checkpoint run_engine shrinking advice faults cross_check "
+    "further scopes plan drift timed_cluster zone_checkpoint run_engine shrinking several advice faults cross_check "
     "adapters settings verify_certificate"
 )
 
@@ -206,10 +206,10 @@ def edits_verdicts(text: str) -> bool:
 
 
 def test_only_the_decision_revises_the_answer_of_an_engine() -> None:
-    """Afterwards, a counterexample may only be exchanged for a simpler one."""
+    """Afterwards, a counterexample may only be exchanged for a simpler one, or get others beside it."""
     editors = {one.file.removeprefix("checking/") for one in files_below("checking") if edits_verdicts(one.text)}
     others = {file for file in editors if not file.startswith(MAKERS_OF_ANSWERS)}
-    assert others == {"decision.py", "shrinking/simplification.py"}
+    assert others == {"decision.py", "shrinking/simplification.py", "several/listing.py"}
 
 
 def test_the_decision_asks_no_engine_and_no_clock() -> None:

@@ -15,6 +15,7 @@ Start with ``decision.py``, which says what ✓ and ◐ need, and ``plan.py``, w
    ``scopes/`` repeats all this with other limits: narrower ones beside a long search, and wider ones after a ◐.
 5. After *violated*, ``shrinking/`` rids the run of needless faults and steps, and ``saved/`` writes it to a file, or
    replays such a file in a changed model. ``advice/`` suggests what to change, and tries it.
+   On request, ``several/`` lists further runs that use other rules or faults.
 
 Any step may search a *stand-in* for the model (``asking/ladder.py``). ``claims.py`` says what a verdict about it
 claims, and ``decision.py`` which of these claims carry over.

@@ -156,6 +156,8 @@ FULL_TRIALS = 2
 TRIAL_STATES = 500_000
 """Bounds the memory of a trial."""
 
+FIRST_ROUND_WORK = 4.0
+"""For each search of ``--counterexamples``, until all have had their turn. Later rounds get more."""
 DEPOSAL_WORK = 6.0
 """For the faults that depose a leader although *stability* holds. Each takes about a second to compile."""
 

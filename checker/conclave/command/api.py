@@ -79,6 +79,7 @@ def check(
     options: options of the engine, such as ``{"depth": 30}``.
     parameters: the parameters of the model. Unless it has one of that name, ``bounded=True`` is ``--bounded``: it asks
         about the bounded model alone. Likewise, ``wider=K`` is ``--wider K``, and ``races=K`` is ``--races K``.
+        With ``counterexamples=K``, each violated property lists up to K runs that differ, in ``counterexamples``.
 
     Raise ``UsageError`` for an invalid request, ``ModelMistake`` for an invalid model, and ``KeyboardInterrupt`` after
     Ctrl-C.
@@ -97,6 +98,7 @@ def check(
     from conclave.semantics.native.kernels.load_kernels import load_kernels
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
     from conclave.semantics.requests.request import Request
+    from conclave.semantics.results.counterexamples import Counterexample, Counterexamples
     from conclave.semantics.results.verdict import Run, Verdict
 
     deadline = Deadline(seconds)
@@ -109,6 +111,7 @@ def check(
     is_bounded = bool(_take_setting(cls, parameters, "bounded", False))
     wider = _take_setting(cls, parameters, "wider", 1)
     races = _take_setting(cls, parameters, "races", None)
+    count = _take_setting(cls, parameters, "counterexamples", None)
     _reject_misplaced_arguments(cls, parameters)
     bound = _bind_model(model, name, cls, parameters)
 
@@ -118,12 +121,19 @@ def check(
         bound, name, names, max_bytes, deadline, threads, options or {}, is_bounded=is_bounded, wider=wider, races=races
     )
 
+    if count is not None:
+        from conclave.checking.several.listing import validate_count, with_counterexamples
+
+        validate_count(request, engine, count)
+
     single = request.with_question(is_single=True)
     supervisor = Supervisor(single)
     with supervisor.supervising():
         result = with_idle_parameters(run_engine(single, engine))
     result = with_deposals(request, result)
     result = simplify_traces(suggest_sizes(request, result), None, deadline)
+    if count is not None:
+        result = with_counterexamples(request, result, count)
     emit_warnings(result.warnings)
     notes = [*result.notes, *_notes_on_where(bound)]
     if not result.holds:
@@ -132,7 +142,7 @@ def check(
         with supervisor.supervising():
             notes += advise(request, result)
     result = replace(result, notes=tuple(notes), parameters=as_given(result.parameters))
-    return with_plain_strings(result, Run, Verdict)
+    return with_plain_strings(result, Run, Verdict, Counterexamples, Counterexample)
 
 
 def _take_setting(cls: type[Model], keywords: dict[str, Any], name: str, default: Any) -> Any:

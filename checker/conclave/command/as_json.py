@@ -27,6 +27,7 @@ from conclave.semantics.traces.trace import Trace
 if TYPE_CHECKING:
     from conclave.semantics.results.answers import Answer
     from conclave.semantics.results.condition import Condition
+    from conclave.semantics.results.counterexamples import Counterexamples
     from conclave.semantics.results.deciding_lines import DecidingLine, Finding, Reading
     from conclave.semantics.results.failed_proof import FailedProof
     from conclave.semantics.results.probabilistic_results import Chances, Value
@@ -173,6 +174,8 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
         data["position"] = position_as_dict(verdict.position)
     if verdict.certificate:
         data["certificate"] = str(verdict.certificate)
+    if verdict.counterexamples is not None:
+        data["counterexamples"] = _counterexamples_as_dict(verdict.counterexamples)
     return data
 
 
@@ -188,6 +191,14 @@ def _shown_as_dict(trace: Trace) -> dict[str, Any]:
         text: [{"error": value.text} if value.is_error else value.text for value in values]
         for text, values in shown_values(trace, [*variables, *trace.choice.expressions]).items()
     }
+
+
+def _counterexamples_as_dict(listed: Counterexamples) -> dict[str, Any]:
+    found = [
+        {"uses": list(one.uses), "difference": one.difference, **verdict_as_dict(one.verdict)} for one in listed.found
+    ]
+    others = listed.others.value
+    return {"found": found, "others": others, "limits": list(listed.limits), "conclusion": listed.conclusion}
 
 
 def _clocks_as_dict(trace: Trace) -> dict[str, Any]:

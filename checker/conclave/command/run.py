@@ -92,6 +92,12 @@ def add_to(commands: Subcommands) -> None:
         "--all", action="store_true", help="print all counterexamples, step by step, and all verdicts and statistics"
     )
     command.add_argument(
+        "--counterexamples",
+        type=int,
+        metavar="K",
+        help="show up to K counterexamples that use different rules or faults",
+    )
+    command.add_argument(
         "--diagram",
         action="store_true",
         help="draw a counterexample as a sequence diagram, also where steps are listed",
@@ -214,6 +220,10 @@ def _check(args: argparse.Namespace) -> int:
             is_interactive=not args.json,
             may_fork=True,
         )
+        if args.counterexamples is not None:
+            from conclave.checking.several.listing import validate_count
+
+            validate_count(request, args.engine or AUTO, args.counterexamples)
         supervisor = Supervisor(request)
         with supervisor.supervising():
             result = run_engine(request, args.engine or AUTO)
@@ -222,6 +232,8 @@ def _check(args: argparse.Namespace) -> int:
     if any(verdict.trace is not None or verdict.failover for verdict in result.verdicts):
         result = unless_ended(lambda found: _simplified(args, found, display, deadline), request, result)
     result = display.with_printed(result)
+    if args.counterexamples is not None:
+        result = unless_ended(partial(_with_several, args, request, display), request, result)
     result = with_total_time(with_choice(result, choice), time.perf_counter() - args.started)
 
     PreviousCheck(args.last).report_changes({result.title: summarize(result)})
@@ -279,7 +291,8 @@ def _simplified(args: argparse.Namespace, result: Run, display: "ProgressDisplay
     from conclave.command.show import counterexamples
 
     explain = None
-    if not (args.all or args.json or any(getattr(args, output.name, None) for output in output_formats())):
+    is_listed = args.counterexamples is not None and args.property
+    if not (args.all or args.json or is_listed or any(getattr(args, output.name, None) for output in output_formats())):
         _, shown = counterexamples(result, everything=False, printed=display.standing(result))
         explain = [*(verdict.property for verdict in shown), *display.printed]
 
@@ -298,6 +311,21 @@ def _asked(result: Run, printed: Mapping[str, Verdict]) -> Verdict | None:
 
     _, shown = counterexamples(result, everything=False, printed=printed)
     return next(iter([*printed.values(), *shown, *result.with_traces]), None)
+
+
+def _with_several(args: argparse.Namespace, request: Request, display: "ProgressDisplay", result: Run) -> Run:
+    """List the counterexamples to the properties that the user has named, or else to the one that is shown."""
+    from conclave.checking.several.listing import with_counterexamples
+    from conclave.command.show import counterexamples
+
+    names = None
+    if not (args.all or args.property):
+        _, shown = counterexamples(result, everything=False, printed=())
+        names = [*display.printed] or [verdict.property for verdict in shown]
+    try:
+        return with_counterexamples(request, result, args.counterexamples, names)
+    finally:
+        display.end()
 
 
 def _save(result: Run, file: str) -> None:

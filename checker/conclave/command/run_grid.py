@@ -47,6 +47,7 @@ def run_grid(args: argparse.Namespace, model: type[Model], grid: Grid, options: 
     """``options`` are those of the engine."""
     formats = [output.name for output in output_formats() if output.name != "report"]
     unfit = [name for name in (*_ABOUT_ONE_RUN, *formats) if getattr(args, name, None)]
+    unfit += [] if args.counterexamples is None else ["counterexamples"]
     unfit += [name for name in options if name not in (*OPTIONS, "cluster")]
     if unfit:
         flag = unfit[0].replace("_", "-")

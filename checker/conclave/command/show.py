@@ -13,6 +13,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from conclave.base.numerals import format_count, plural
+from conclave.command.show_counterexamples import several_text
 from conclave.command.show_scope import join_lines, notes_text, scope_text
 from conclave.command.show_verdicts import shown_verdicts, summary_line, verdicts_text
 from conclave.command.terminal import colorize, fits_terminal, for_terminal, terminal_width, wrap_text
@@ -72,9 +73,11 @@ def show_run(
         hints.append("add --all to see the run to each state that is reached")
     # The reason for an unknown stands with the verdicts.
     drawn = [replace(verdict, reason="") if verdict.outcome is Outcome.UNKNOWN else verdict for verdict in shown]
+    drawn = [verdict for verdict in drawn if verdict.counterexamples is None]
     parts = [
         result.title,
         verdicts_text(result, asked, verbose),
+        *(several_text(v, lambda one: violations_text([one], everything, diagram, verbose)) for v in result.verdicts),
         violations_text([*drawn, *reached], everything, diagram, verbose),
         *map(_failed_proof_text, result.verdicts),
         _outage_text(result, diagram) if everything else "",
@@ -128,7 +131,7 @@ def _failover_text(result: Run, everything: bool) -> str:
 
 
 def _hidden_traces_hint(violated: Sequence[Verdict], shown: Sequence[Verdict]) -> str:
-    hidden = len(violated) - len(shown)
+    hidden = sum(verdict.counterexamples is None for verdict in violated[len(shown) :])
     if not hidden:
         return ""
 

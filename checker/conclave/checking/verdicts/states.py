@@ -24,6 +24,7 @@ from conclave.language.timeouts.waits import join_ticks
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.limits import without_bars
 from conclave.semantics.results.notes import NeverEnabledNote
 from conclave.semantics.results.scope_text import (
     SKIPS_IGNORED,
@@ -139,7 +140,7 @@ def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
     method = Method.EXHAUSTIVE if exploration.is_complete else Method.PARTIAL
     extent = Extent(method, exploration.search.states, details=tuple(details))
 
-    bounds = exploration.system.horizon
+    bounds = without_bars(exploration.system.horizon)
     if bounds and (reached := int(exploration.search.enabled[_HORIZON_RULES].sum())):
         extent = replace(extent, limits=bounds, states_at_horizon=reached)
     elif exploration.system.may_miss_horizon:

@@ -172,6 +172,8 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
         verdict = with_vacuity(runs, prop, formula, verdict)
     if runs.sink is None or has_known_progress(runs.exploration.system.model):
         return verdict
+    if variant_of(runs.model).barred:  # it only asks for a counterexample, and barred steps end runs on purpose
+        return verdict
 
     from conclave.checking.verdicts.horizon import (
         downgrade_for_cut_trap,

@@ -25,6 +25,7 @@ from conclave.command.reports.markup import EMPTY, Markup, element, join
 from conclave.command.reports.output import SuiteRow, group_by_model, property_names, suite_summary, suite_warnings
 from conclave.command.reports.page import paragraph, slug, warning_boxes
 from conclave.command.reports.sequence.svg import sequence_svg
+from conclave.command.reports.several_markup import numbered_runs
 from conclave.command.reports.standalone.standalone_page import EmbeddedExplorer, embedded_explorer, explorer_scripts
 from conclave.command.reports.text import describe_cost
 from conclave.language.diagnostics.source_positions import is_conclave_file
@@ -78,14 +79,18 @@ def evidence_ids(run: Run, prefix: str = "") -> list[str]:
 
 def _evidence_sections(run: Run, section_ids: list[str], explorer: EmbeddedExplorer | None) -> Markup:
     """Return the sections. The first with a trace is shown first, or else the first that fails."""
-    ranks = [(v.trace is None, v.outcome is Outcome.HOLDS, k) for k, v in enumerate(run.verdicts)]
-    _, _, first = min(ranks, default=(False, False, 0))
+    ranks = [
+        (not v.counterexamples, v.trace is None, v.outcome is Outcome.HOLDS, k) for k, v in enumerate(run.verdicts)
+    ]
+    first = min(ranks)[-1] if ranks else 0
 
     sections = []
     for k, (verdict, section_id) in enumerate(zip(run.verdicts, section_ids, strict=True)):
         heading = element("h2", verdict.property, " ", outcome_badge(verdict))
-        body = evidence_body(verdict, section_id, explorer)
-        sections.append(element("section", heading, body, class_="evidence", id=section_id, data_first=k == first))
+        for one_id, extra, one in numbered_runs(verdict, section_id):
+            body = evidence_body(one, one_id, explorer)
+            is_first = k == first and one_id == section_id
+            sections.append(element("section", heading, extra, body, class_="evidence", id=one_id, data_first=is_first))
     return join(sections)
 
 

@@ -79,6 +79,8 @@ class Variant:
 
     # The runs that count, and what is asked of them.
     removed_rules: frozenset[str] = frozenset()
+    barred: frozenset[str] = frozenset()
+    """The rules and faults that stay enabled, but that no run may use; see ``language/barring.py``."""
     clocks: ClockSetting | None = None
     has_lasting_faults: bool = False
     """Whether the rules have ``fairness_for_starvation``."""
@@ -103,8 +105,9 @@ class Variant:
         return replace(self, chosen_bounds=tuple(merged.items()))
 
     def with_clocks_only(self) -> "Variant":
-        """Return the model as it is written, but with these clocks."""
-        return Variant(clocks=self.clocks, offsets=self.offsets, suspend_lengths=self.suspend_lengths)
+        """Return the model as it is written, but with these clocks. What is barred stays so."""
+        lengths = self.suspend_lengths
+        return Variant(clocks=self.clocks, offsets=self.offsets, suspend_lengths=lengths, barred=self.barred)
 
     @property
     def absent_rules(self) -> frozenset[str]:

@@ -765,7 +765,12 @@ class Compiler:
         values = values or [constant(terms, a.type, a.value) for a in candidate.arguments]
         message_code: Expr | None = None
         accesses: AccessLog = []
+        has_bars = bool(variant_of(self.model).barred)
         try:
+            if has_bars:
+                from conclave.semantics.compiler import barred_steps
+
+                barred_steps.bar_rule(self.model, context, rule)
             if self._clocked is not None:
                 self._clocked.begin(context, rule, None if is_group else candidate.arguments)
             if not is_group:
@@ -788,6 +793,8 @@ class Compiler:
                 element = unpack(terms, rule.parameters[chosen.position].type, message_code)
                 values = [*values[: chosen.position], element, *values[chosen.position :]]
 
+            if has_bars and rule.network is not None:
+                barred_steps.bar_message(self.model, context, rule, values[2])
             if rule.function is not None:
                 counter = None if rule.counter is None else self.cells.places[rule.counter]
                 budget = terms.int(1) if counter is None else context.load(counter).leaf
@@ -807,6 +814,8 @@ class Compiler:
 
             if not is_group:
                 partial_sends.check_crash(evaluator, rule, candidate.arguments)
+            if has_bars:
+                barred_steps.disable_without_effect(self.model, context, rule)
             if context.guard_reads_truncated:
                 raise _late_guard_mistake(rule)
             if chosen_bounds(self.model):

@@ -36,6 +36,18 @@ def sending(terms: Terms, model: Model, step: Instance) -> Expr:
     return terms.or_(*(terms.and_(sent.guard, sent.arrives) for sent in awaited))
 
 
+def differ(terms: Terms, old: Expr, new: Expr) -> Expr:
+    """Return the condition that two values of a cell differ."""
+    if old.kind is not Sort.FIFO:
+        return terms.not_(terms.eq(old, new))
+
+    length = terms.length(old)
+    differences = [differ(terms, length, terms.length(new))]
+    for k in map(terms.int, range(terms.max_length(old))):
+        differences.append(terms.and_(terms.lt(k, length), differ(terms, terms.item(old, k), terms.item(new, k))))
+    return terms.or_(*differences)
+
+
 class TimedSteps:
     """The timing of one model. It is built from all ``instances`` as their methods define them."""
 
@@ -141,19 +153,8 @@ class TimedSteps:
         effects = [sending(terms, self._model, step)]
         for cell, value in step.updates.items():
             if self._cells.cells[cell].variable not in networks:
-                effects.append(self._differ(self._read(cell), value))
+                effects.append(differ(terms, self._read(cell), value))
         return terms.or_(*effects)
-
-    def _differ(self, old: Expr, new: Expr) -> Expr:
-        terms = self._terms
-        if old.kind is not Sort.FIFO:
-            return terms.not_(terms.eq(old, new))
-
-        length = terms.length(old)
-        differences = [self._differ(length, terms.length(new))]
-        for k in map(terms.int, range(terms.max_length(old))):
-            differences.append(terms.and_(terms.lt(k, length), self._differ(terms.item(old, k), terms.item(new, k))))
-        return terms.or_(*differences)
 
     def _read(self, cell: int) -> Expr:
         return self._cells.read(cell, set())

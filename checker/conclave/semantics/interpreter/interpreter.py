@@ -62,6 +62,7 @@ class Interpreter:
         self._ceilings = ceilings_of(model)
         self._lifted_lines = lifted_lines(model)
         self._chosen_bounds = chosen_bounds(model)
+        self._has_bars = bool(variant_of(model).barred)
         self._code = instrumentation(type(model))
         self._rules = {rule.name: rule for rule in model.rules}
         self._choices: dict[str, list[Step]] = {}
@@ -244,6 +245,10 @@ class Interpreter:
         first, last = self._attempt(state, step, self._code)
         if isinstance(last, AssertionError) and self._is_disabled_later(state, step, last):
             return Disabled()
+        if self._has_bars and type(last) is not Disabled:
+            from conclave.semantics.interpreter.barred_steps import barred_obstacle
+
+            first = barred_obstacle(self.model, self._rules[step.rule], step, state) or first
         return last if isinstance(last, Disabled) else first
 
     def _attempt(self, state: State, step: Step, code: Instrumentation) -> tuple[Exception | None, Exception | None]:

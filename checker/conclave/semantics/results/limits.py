@@ -60,6 +60,12 @@ ANY_SIZE = "of the sizes that were searched"
 WITHOUT_FULL_LINKS = Limit(LimitKind.CAPACITY, "runs without a full link or queue")
 WITHOUT_MODEL_ERRORS = Limit(LimitKind.MODEL_ERRORS, "runs without a model error")
 ROOM_FOR_DUPLICATES = Limit(LimitKind.DUPLICATES, "runs without a duplicate on a full link")
+BARRED = Limit(LimitKind.WITHIN, "no barred step is taken")
+"""Cuts off the steps that a copy bars (``language/barring.py``). It is a part of the question, and limits no answer."""
+
+
+def without_bars(bounds: Iterable[Limit]) -> tuple[Limit, ...]:
+    return tuple(bound for bound in bounds if bound != BARRED)
 
 
 def limit_of_races(races: int) -> Limit:

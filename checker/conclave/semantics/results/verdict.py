@@ -44,6 +44,7 @@ from conclave.semantics.traces.trace import Trace, with_waits
 
 if TYPE_CHECKING:
     from conclave.semantics.results.condition import Condition
+    from conclave.semantics.results.counterexamples import Counterexamples
     from conclave.semantics.results.deciding_lines import Finding
     from conclave.semantics.results.failed_proof import FailedProof
     from conclave.semantics.results.outage import Failover, Outage
@@ -183,6 +184,15 @@ class Verdict:
     """``why`` without what the deciding lines say. The texts that Python callers get have no other wordings."""
     may_be_vacuous: bool = False
     """Whether only runs of a stand-in are known to put the proved property to the test."""
+    counterexamples: Counterexamples | None = None
+    """The violations that differ by their rules and faults, if several were asked for."""
+
+    def with_each_run(self, change: Callable[[Verdict], Verdict]) -> Verdict:
+        """Apply a change to the verdict, and to each of its ``counterexamples``."""
+        if self.counterexamples is None:
+            return change(self)
+        found = tuple(replace(one, verdict=change(one.verdict)) for one in self.counterexamples.found)
+        return replace(change(self), counterexamples=replace(self.counterexamples, found=found))
 
     def __post_init__(self) -> None:
         cause = None

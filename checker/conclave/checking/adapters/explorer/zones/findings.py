@@ -39,7 +39,7 @@ from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty, is_checked_if_enabled
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.limits import limit_of_races
+from conclave.semantics.results.limits import limit_of_races, without_bars
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import SKIPS_IGNORED, Extent, Method
 from conclave.semantics.results.verdict import (
@@ -289,7 +289,7 @@ class ZoneFindings:
         extent = Extent(Method.PARTIAL, self.search.fields.stored, details=tuple(details), unit="zone")
         if self.runs is not None:
             reached = int(self.runs.at_horizon.sum())
-            limits = system.horizon if reached or system.may_miss_horizon else ()
+            limits = without_bars(system.horizon) if reached or system.may_miss_horizon else ()
             if self.search.omits_races:
                 limits = (*limits, limit_of_races(self.search.races))
             extent = replace(extent, method=Method.EXHAUSTIVE, limits=limits, states_at_horizon=reached or None)

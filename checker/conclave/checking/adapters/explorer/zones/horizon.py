@@ -16,7 +16,7 @@ from conclave.engines.zones.automaton import Kind
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.loops import LoopQuery
 from conclave.language.rules import RuleKind
-from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.limits import LimitKind, without_bars
 from conclave.semantics.results.scope_text import belongs_to_environment
 
 
@@ -30,14 +30,17 @@ class Horizon:
         space = zones.space
         graph = zones.graph
         self._zones = zones
-        self._cuts = space.labels_of(lambda move: move.kind is Kind.CUT_OFF)
+        own_bounds = without_bars(space.system.horizon)
+        only_barred = {name for bound in space.system.horizon for name in bound.cuts}
+        only_barred -= {name for bound in own_bounds for name in bound.cuts}
+        self._cuts = space.labels_of(lambda move: move.kind is Kind.CUT_OFF and move.rule.name not in only_barred)
         self._ties = space.labels_of(lambda move: move.rule.is_clocked_tie)
         self.reached = zones.enabling(self._cuts)
 
         rules = [space.automaton.moves[label].rule for label in np.unique(graph.labels[graph.labeled(self._cuts)])]
         methods = {rule.method for rule in rules}
         self._rounds = space.labels_of(lambda move: move.kind is Kind.STEP and move.rule.method in methods)
-        bounds = (bound for bound in space.system.horizon if any(rule.name in bound.cuts for rule in rules))
+        bounds = (bound for bound in own_bounds if any(rule.name in bound.cuts for rule in rules))
         self._is_relative = all(bound.kind is LimitKind.SPREAD for bound in bounds)
 
     def doubts(self, zones: ZoneGraph, vertices: BoolArray, query: LoopQuery) -> BoolArray:
