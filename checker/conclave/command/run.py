@@ -310,7 +310,8 @@ def _asked(result: Run, printed: Mapping[str, Verdict]) -> Verdict | None:
     from conclave.command.show import counterexamples
 
     _, shown = counterexamples(result, everything=False, printed=printed)
-    return next(iter([*printed.values(), *shown, *result.with_traces]), None)
+    listed = (one.counterexamples.found[0].verdict for one in result.verdicts if one.counterexamples)
+    return next(iter([*printed.values(), *listed, *shown, *result.with_traces]), None)
 
 
 def _with_several(args: argparse.Namespace, request: Request, display: "ProgressDisplay", result: Run) -> Run:

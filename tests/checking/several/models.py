@@ -16,6 +16,7 @@ from conclave import (
     fault,
     invariant,
     receive,
+    recoverable,
     rule,
     temporal,
     timeout,
@@ -255,6 +256,10 @@ class Stalling(Model):
     @temporal
     def ends(self):
         return eventually(self.is_done)
+
+    @temporal
+    def can_end(self):
+        return recoverable(self.is_done)
 
 
 class Bounded(Model):

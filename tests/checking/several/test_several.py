@@ -15,12 +15,14 @@ from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.counterexamples import Others
 from tests.checking.several import models
 
+pytestmark = pytest.mark.filterwarnings("ignore:no node leads")
+
 FILE = models.__file__
 
 
 def uses_of(step) -> set[str]:
     """Read the uses off the label of a step."""
-    if kind := re.search(r"GRANT|RENEW|REVOKE|Ping|Pong|ELECTION|ANSWER|COORDINATOR", str(step)):
+    if kind := re.search(r"GRANT|RENEW|REVOKE|Ping|Pong", str(step)):
         return {"lose"} if step.rule == "lose" else {f"{step.rule}({kind[0]})"}
     if step.rule.endswith("_early"):
         return {step.rule.removesuffix("_early"), "an early timeout"}
@@ -102,7 +104,8 @@ def test_no_more_names_its_limits() -> None:
 
 
 def test_a_dead_end_never_gets_no_more() -> None:
-    several = listed("bully", "no dead end", n=2, losses=1)
+    several = listed(models.Stalling, "can end")
+    assert "branching-time" in several.conclusion
     assert several.others is Others.UNKNOWN
 
 

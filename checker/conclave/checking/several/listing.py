@@ -95,8 +95,7 @@ class _Listing:
         self.first = first
         self._request = request
         self._count = count
-        self._uses = all_uses(_trace_of(first).model)
-        self._sets = MinimalSets[Verdict](self._uses, _faults(request.model))
+        self._sets = MinimalSets[Verdict](all_uses(request.model), _faults(request.model))
         self._sets.add(uses_in(_trace_of(first)), first)
         self._stops: dict[Uses, Stop] = {}
         """The searches that more work would not help."""
@@ -113,7 +112,8 @@ class _Listing:
         while barred := next((one for one in self.open_questions() if one not in tried), None):
             tried.add(barred)
             self._search(barred, work)
-            work = min(work, budgets.FIRST_ROUND_WORK) if work == inf else work
+            if work == inf:  # the answer may raise several questions
+                return
 
     def _search(self, barred: Uses, work: float) -> None:
         overall = self._request.deadline
@@ -130,7 +130,9 @@ class _Listing:
                 answer = Stop(deadline.cause_of(ending), str(ending))
 
         if isinstance(answer, Verdict):
-            self._record(barred, answer)
+            # A proof whose budget is spent may have settled for narrower limits than the next round reaches.
+            if not (answer.bounded_by and deadline.is_over and not overall.is_over):
+                self._record(barred, answer)
         elif answer.cause is Cause.INTERRUPT and not deadline.is_over:
             overall.is_interrupted = True
         elif not deadline.is_over:
@@ -159,7 +161,7 @@ class _Listing:
         return request.with_listener(on_progress=report)
 
     def _listed(self, uses: Uses) -> str:
-        return join_with_and([use for use in self._uses if use in uses])
+        return join_with_and(self._sets.in_order(uses))
 
     def conclude(self, result: Run, ending: Cause | None) -> Counterexamples:
         first, *rest = self._sets.found.items()
@@ -167,7 +169,7 @@ class _Listing:
         found = tuple(
             Counterexample(
                 self._explained(result, verdict),
-                tuple(use for use in self._uses if use in uses),
+                tuple(self._sets.in_order(uses)),
                 self._difference(uses, shown[0][0]),
             )
             for uses, verdict in shown

@@ -17,7 +17,7 @@ class MinimalSets(Generic[Witness]):
     """What is known so far. ``uses`` are all that the model has, and ``faults`` are some of them."""
 
     def __init__(self, uses: Sequence[str], faults: Uses) -> None:
-        self._order = sorted(uses, key=lambda use: use not in faults)
+        self._order = list(uses)
         self._faults = faults
         self.found: dict[Uses, Witness] = {}
         """The sets that violate the property, each with its run. None includes another."""
@@ -25,9 +25,15 @@ class MinimalSets(Generic[Witness]):
         """The sets without which the property holds."""
 
     def add(self, uses: Uses, run: Witness) -> None:
-        """Record a run that includes no known set. It takes the place of those that include it."""
+        """Record a run, unless it includes a known set. It takes the place of those that include it."""
+        self._order += sorted(uses.difference(self._order))  # a further question of a check may add rules
+        if any(known <= uses for known in self.found):
+            return
         replaced = ((uses, run) if uses <= known else (known, old) for known, old in self.found.items())
         self.found = {**dict(replaced), uses: run}
+
+    def in_order(self, uses: Uses) -> list[str]:
+        return [use for use in self._order if use in uses]
 
     def proof_for(self, barred: Uses) -> Witness | None:
         return next((proof for proved, proof in self.proofs.items() if proved <= barred), None)
@@ -46,7 +52,7 @@ class MinimalSets(Generic[Witness]):
     def shrinking_sets(self) -> list[Uses]:
         """Return the sets to bar in search of a run that uses only a part of a known set."""
         every = frozenset(self._order)
-        return [every - uses | {use} for uses in self.found for use in self._order if use in uses]
+        return [every - uses | {use} for uses in self.found for use in self.in_order(uses)]
 
 
 def _minimal(sets: Iterable[Uses]) -> list[Uses]:
