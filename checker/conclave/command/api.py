@@ -98,8 +98,7 @@ def check(
     from conclave.semantics.native.kernels.load_kernels import load_kernels
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
     from conclave.semantics.requests.request import Request
-    from conclave.semantics.results.counterexamples import Counterexample, Counterexamples
-    from conclave.semantics.results.verdict import Run, Verdict
+    from conclave.semantics.results.verdict import Counterexample, Counterexamples, Run, Verdict
 
     deadline = Deadline(seconds)
     if deadline.seconds is not None:

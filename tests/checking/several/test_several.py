@@ -12,7 +12,7 @@ from conclave.command.main import main
 from conclave.errors import UsageError
 from conclave.language.data.variant import variant_of
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.results.counterexamples import Others
+from conclave.semantics.results.verdict import Others
 from tests.checking.several import models
 
 pytestmark = pytest.mark.filterwarnings("ignore:no node leads")

@@ -26,9 +26,8 @@ from conclave.language.rules import RuleKind
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.counterexamples import Counterexample, Counterexamples, Others
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
-from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.semantics.results.verdict import Counterexample, Counterexamples, Others, Outcome, Run, Stop, Verdict
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and

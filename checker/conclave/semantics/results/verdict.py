@@ -44,7 +44,6 @@ from conclave.semantics.traces.trace import Trace, with_waits
 
 if TYPE_CHECKING:
     from conclave.semantics.results.condition import Condition
-    from conclave.semantics.results.counterexamples import Counterexamples
     from conclave.semantics.results.deciding_lines import Finding
     from conclave.semantics.results.failed_proof import FailedProof
     from conclave.semantics.results.outage import Failover, Outage
@@ -94,6 +93,37 @@ class Stop(NamedTuple):
     def problem(self) -> str:
         """The first part of the reason, which ``stop_with_remedy`` keeps apart from the remedies."""
         return parts_of(self.reason)[0]
+
+
+class Others(Enum):
+    """Whether further counterexamples differ from all that are listed. The values are those of ``--json``."""
+
+    NONE = "none"
+    MORE = "more"
+    UNKNOWN = "unknown"
+
+
+@dataclass(frozen=True)
+class Counterexample:
+    """A violation, with the rules and faults of its run. ``difference`` compares these with the first one's."""
+
+    verdict: Verdict
+    uses: tuple[str, ...]
+    difference: str
+
+
+@dataclass(frozen=True)
+class Counterexamples:
+    """Violations of one property, none of which uses all the rules and faults of another.
+
+    conclusion: a sentence on the ``others``, with the limits of the searches, or why it is unknown.
+    limits: if there are no others, the limits within which that is proved.
+    """
+
+    found: tuple[Counterexample, ...]
+    others: Others
+    conclusion: str
+    limits: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, repr=False)
