@@ -45,10 +45,9 @@ class Effort:
                 Replayer.of(self._model).speculation(),
             ):
                 yield
-        except (GaveUp, *expected):
-            pass
         except Exception as error:
-            self.failures.append(failure_note(part, self._name, error))
+            if not isinstance(error, (GaveUp, *expected)):
+                self.failures.append(failure_note(part, self._name, error))
 
 
 def failure_note(part: str, name: str, error: Exception) -> str:

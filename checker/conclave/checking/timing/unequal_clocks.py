@@ -12,7 +12,7 @@ from conclave.language.data.types import Plain
 from conclave.language.faults.skew import OFFSET_VARIABLES, skew_of
 from conclave.language.instants import NODE_CLOCKS, elapsed
 from conclave.language.model import Model, State
-from conclave.semantics.traces.clock_readings import monotonic_reading, wall_reading
+from conclave.semantics.traces.clock_readings import monotonic_reading, processes_of, wall_reading
 from conclave.semantics.traces.trace_text import node_name
 
 
@@ -104,7 +104,7 @@ def _gain(model: Model, node: Plain, start: State, end: State) -> int:
 
 
 def _cell(model: Model, variable: str, node: Plain) -> StatePath:
-    return [*model.variables].index(variable), [*model.Node].index(node)
+    return [*model.variables].index(variable), processes_of(model).index(node)
 
 
 def _capitalized(text: str) -> str:
