@@ -4,7 +4,15 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
 from conclave.base.deadline import GaveUp, deadline_scope
-from conclave.base.work import INTERPRETED_STEP, RECORDED_STEP, TRIAL_STEP, Allowance, spending, unmetered
+from conclave.base.work import (
+    EXAMINED_LINE,
+    INTERPRETED_STEP,
+    RECORDED_STEP,
+    TRIAL_STEP,
+    Allowance,
+    spending,
+    unmetered,
+)
 from conclave.checking import budgets
 from conclave.language.model import Model
 from conclave.semantics.interpreter.interpreter import LIVE_STEPS
@@ -12,7 +20,7 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.interpreter.timer_waits import forget_lengths
 from conclave.semantics.traces.replayer import Replayer
 
-_UNITS = frozenset({INTERPRETED_STEP, RECORDED_STEP, TRIAL_STEP})
+_UNITS = frozenset({EXAMINED_LINE, INTERPRETED_STEP, RECORDED_STEP, TRIAL_STEP})
 """The moves of actors do not count, since a search may have cached them."""
 
 

@@ -14,7 +14,7 @@ from dataclasses import replace
 from functools import partial
 from itertools import chain, islice
 
-from conclave.base.work import portion
+from conclave.base.work import EXAMINED_LINE, portion, spend
 from conclave.engines.counterexamples.false_parts.scope import stored_names
 from conclave.engines.counterexamples.slicing.addressing import ANY, Addressing
 from conclave.engines.counterexamples.slicing.aims import Aim, changes_of
@@ -238,6 +238,7 @@ class Obstacles:
             yield from self._of_write(aim, cell, write, step, PAST)
 
     def _of_line(self, aim: Aim, line: PossibleEffect) -> Iterator[Obstacle]:
+        spend(EXAMINED_LINE)
         if aim.handler is not None and not self._addressing.can_trigger(line, aim.handler):
             return
         if line.rule.network is not None:
