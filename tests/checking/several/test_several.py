@@ -10,7 +10,8 @@ from conclave import check
 from conclave.checking.several import listing
 from conclave.command.main import main
 from conclave.errors import UsageError
-from conclave.language.data.variant import variant_of
+from conclave.language.data.variant import copy_model, variant_of
+from conclave.models.bully import Bully
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.verdict import Others
 from tests.checking.several import models
@@ -22,7 +23,7 @@ FILE = models.__file__
 
 def uses_of(step) -> set[str]:
     """Read the uses off the label of a step."""
-    if kind := re.search(r"GRANT|RENEW|REVOKE|Ping|Pong", str(step)):
+    if kind := re.search(r"GRANT|RENEW|REVOKE|Ping|Pong|ELECTION|ANSWER|COORDINATOR", str(step)):
         return {"lose"} if step.rule == "lose" else {f"{step.rule}({kind[0]})"}
     if step.rule.endswith("_early"):
         return {step.rule.removesuffix("_early"), "an early timeout"}
@@ -68,6 +69,14 @@ def test_the_list_has_exactly_the_minimal_sets(model, size) -> None:
     assert len(expected) == size
     assert sets_of(several) == expected
     assert several.others is Others.NONE
+
+
+def test_the_list_of_bully_has_exactly_the_minimal_sets() -> None:
+    parameters = {"n": 2, "crashes": 1, "restarts": 1, "losses": 1}
+    several = listed(Bully, "uniqueness", **parameters)
+    model = copy_model(Bully(**parameters), sizes={"net": 8})
+    assert sets_of(several) == minimal_sets(model, lambda s: all(s.is_alive(i) and s.is_leader(i) for i in s.Node))
+    assert all(one.verdict.deciding_lines for one in several.found)
 
 
 def test_zones_find_the_same_sets_as_ticks() -> None:
@@ -123,6 +132,7 @@ def test_ctrl_c_keeps_what_is_found(monkeypatch, capsys) -> None:
     assert main(["run", f"{FILE}:Lock", "--counterexamples", "9"]) != 0
     output = capsys.readouterr().out
     assert "2 counterexamples to safe" in output
+    assert output.count("Why:") == 2
     assert "Whether there are more is unknown: the search was interrupted." in output
 
 

@@ -59,13 +59,12 @@ def with_counterexamples(request: Request, result: Run, count: int, names: Colle
     """Give each violated property, or each of ``names``, up to ``count`` counterexamples that differ."""
     verdicts = {verdict.property: verdict for verdict in result.verdicts}
     wanted = [one for one in result.verdicts if _is_refuted_by_run(one) and (names is None or one.property in names)]
-    listings = [_Listing(request, verdict, count) for verdict in wanted]
+    listings = [_Listing(request, result, verdict, count) for verdict in wanted]
     ending = Cause.INTERRUPT if result.interrupted else _search_all(request, listings)
-    result = replace(result, interrupted=ending is Cause.INTERRUPT)
     for listing in listings:
-        found = listing.conclude(result, ending)
+        found = listing.conclude(ending)
         verdicts[listing.first.property] = replace(listing.first, counterexamples=found)
-    return replace(result, verdicts=tuple(verdicts.values()))
+    return replace(result, verdicts=tuple(verdicts.values()), interrupted=ending is Cause.INTERRUPT)
 
 
 def _is_refuted_by_run(verdict: Verdict) -> bool:
@@ -90,8 +89,9 @@ def _search_all(request: Request, listings: list["_Listing"]) -> Cause | None:
 class _Listing:
     """The search for the counterexamples to one property. ``first`` is the verdict of the check."""
 
-    def __init__(self, request: Request, first: Verdict, count: int) -> None:
+    def __init__(self, request: Request, result: Run, first: Verdict, count: int) -> None:
         self.first = first
+        self._result = result
         self._request = request
         self._count = count
         self._sets = MinimalSets[Verdict](all_uses(request.model), _faults(request.model))
@@ -145,7 +145,10 @@ class _Listing:
             self._sets.proofs[barred] = verdict
         else:
             scope = Text(verdict.scope, f", without {self._listed(barred)}")
-            self._sets.add(uses_in(verdict.trace), replace(verdict, scope=scope))
+            uses = uses_in(verdict.trace)
+            self._sets.add(uses, replace(verdict, scope=scope))
+            if uses in self._sets.found:  # at once, since no time may be left at the end
+                self._sets.found[uses] = self._explained(self._sets.found[uses])
 
     def _reporting(self, barred: Uses) -> Request:
         """Return the request whose progress tells what is found, and what is searched."""
@@ -162,15 +165,11 @@ class _Listing:
     def _listed(self, uses: Uses) -> str:
         return join_with_and(self._sets.in_order(uses))
 
-    def conclude(self, result: Run, ending: Cause | None) -> Counterexamples:
+    def conclude(self, ending: Cause | None) -> Counterexamples:
         first, *rest = self._sets.found.items()
         shown = [first, *sorted(rest, key=lambda one: len(one[0]))][: self._count]
         found = tuple(
-            Counterexample(
-                self._explained(result, verdict),
-                tuple(self._sets.in_order(uses)),
-                self._difference(uses, shown[0][0]),
-            )
+            Counterexample(verdict, tuple(self._sets.in_order(uses)), self._difference(uses, shown[0][0]))
             for uses, verdict in shown
         )
         if len(self._sets.found) > self._count:
@@ -210,12 +209,10 @@ class _Listing:
             return f"uses {self._listed(uses) or 'no rule'}"
         return f"needs {self._listed(uses - first)}; does without {self._listed(first - uses)}"
 
-    def _explained(self, result: Run, verdict: Verdict) -> Verdict:
+    def _explained(self, verdict: Verdict) -> Verdict:
         """Simplify and explain a run, unless it would then use other rules."""
-        if verdict is self.first:
-            return verdict
         trace = _trace_of(verdict)
-        alone = replace(result, verdicts=(verdict,))
+        alone = replace(self._result, verdicts=(verdict,))
         (simple,) = simplify_traces(alone, None, self._request.deadline, may_search=False).verdicts
         if uses_in(_trace_of(simple)) == uses_in(trace):
             return simple
