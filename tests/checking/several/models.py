@@ -156,15 +156,10 @@ class Patient(Election):
         if self.x == 3:
             self.is_bad = True
 
-    @fault
-    def upset(self):
+    @rule(i=Election.Node, is_wrong=bool)
+    def work(self, i, is_wrong):
         when(self.x == 0)
-        self.x = 3
-
-    @rule(i=Election.Node)
-    def work(self, i):
-        when(self.x == 0)
-        self.x = 1
+        self.x = 3 if is_wrong else 1
 
     @timeout(i=Election.Node)
     def expire(self, i):
