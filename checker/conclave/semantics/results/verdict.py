@@ -355,6 +355,7 @@ class Verdict:
             false_parts=(),
             deciding_lines=(),
             brief_why=None,
+            counterexamples=None,
             overflow=None,
             assumptions=(),
             failover=None,
