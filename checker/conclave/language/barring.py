@@ -13,7 +13,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from conclave.language.classes.bound_rules import Expiry, Rule
-from conclave.language.data.data_types import UnionType
+from conclave.language.data.data_types import LiteralType, UnionType
 from conclave.language.data.types import EnumType, Plain, RecordType, Type
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.faults.partial_sends import last_sent_variables
@@ -36,13 +36,13 @@ class Tag(NamedTuple):
 
 
 def tag_of(message: Type) -> Tag | None:
-    """The kind of a message is its class in a union, its value as an enum, or else its first field that is an enum."""
-    if isinstance(message, EnumType):
+    """The kind of a message is its class in a union, or else its first enum or ``Literal``, which may be all of it."""
+    if isinstance(message, EnumType | LiteralType):
         return Tag(message, None)
     if isinstance(message, UnionType):
         return Tag(message.types[0], 0)
     fields = message.types if isinstance(message, RecordType) else ()
-    return next((Tag(typ, k) for k, typ in enumerate(fields) if isinstance(typ, EnumType)), None)
+    return next((Tag(typ, k) for k, typ in enumerate(fields) if isinstance(typ, EnumType | LiteralType)), None)
 
 
 def uses_by_kind(model: Model, rule: Rule) -> dict[Plain, Uses]:

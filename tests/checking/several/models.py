@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass
 from enum import Enum
+from typing import Literal
 
 from conclave import (
     Election,
@@ -105,6 +106,29 @@ class Handlers(Model):
             assert not message.is_late
         else:
             assert i == 0
+
+
+class Strings(Model):
+    """Strings are the kinds of message, and two of the three do harm."""
+
+    Node = Range(2)
+    net = Network(Node, carries=Literal["grant", "renew", "revoke"])
+    has_sent = Var(bool)
+    holds = Var(bool)
+
+    @rule(kind=Literal["grant", "renew", "revoke"])
+    def send(self, kind):
+        when(not self.has_sent)
+        self.has_sent = True
+        self.net.send(0, 1, kind)
+
+    @receive(net)
+    def handle(self, i, sender, message):
+        self.holds = message != "revoke"
+
+    @invariant
+    def safe(self):
+        return not self.holds
 
 
 class Detour(Model):

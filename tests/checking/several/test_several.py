@@ -92,6 +92,12 @@ def test_model_errors_differ_by_the_class_of_their_message() -> None:
     assert several.others is Others.NONE
 
 
+def test_strings_are_kinds_of_message() -> None:
+    several = listed(models.Strings, "safe")
+    assert sorted(one.uses for one in several.found) == [("send", "handle(grant)"), ("send", "handle(renew)")]
+    assert several.others is Others.NONE
+
+
 def test_a_barred_rule_stays_fair() -> None:
     several = listed(models.Stalling, "ends")
     assert sets_of(several) == {frozenset(["start", "stop"]), frozenset(["start", "leave", "come_back"])}
