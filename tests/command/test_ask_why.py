@@ -177,3 +177,19 @@ def test_actors_are_refused(tmp_path: Path, capsys: pytest.CaptureFixture[str]) 
     (tmp_path / "a.py").write_text("from conclave import Actor\nclass Idle(Actor):\n    is_leader = False\n")
     assert main(["run", str(tmp_path / "a.py"), "--why", "is_leader"]) == 2
     assert "--why does not work with actors and programs" in capsys.readouterr().err
+
+
+def test_a_disabled_fault_names_its_budget(capsys: pytest.CaptureFixture[str]) -> None:
+    main(["run", "bully", "n=2", "crashes=1", "restarts=1", "--property", "uniqueness", "--why", "crash(0)"])
+    assert re.search(r"crash\(i=0\) is disabled.*crashes_left = 0 since step 1", capsys.readouterr().out)
+
+
+def test_a_value_leads_to_the_declarations_behind_it(ask: Ask) -> None:
+    text = ask(STARVED + "class Heir(Starved): pass\ndel Starved\n", "rang", "beats")
+    assert "rang starts as False: m.py:4 rang = Var(bool)" in text
+    assert "the timer of beat() runs from step 4: m.py:6 @timeout(after=2)" in text
+
+
+def test_an_overdue_timer_comes_with_the_pause_of_its_node(capsys: pytest.CaptureFixture[str]) -> None:
+    main(["run", "row-lease-no-margin", "n=2", "pauses=1", "skew=500", "--why", "until"])
+    assert re.search(r"node \d is paused after step \d+", capsys.readouterr().out.partition("\n--why")[2])

@@ -10,6 +10,7 @@ from contextlib import redirect_stdout
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+from conclave.base.deadline import GaveUp
 from conclave.base.errors import UsageError
 
 if TYPE_CHECKING:
@@ -61,13 +62,23 @@ def parse_questions(texts: Sequence[str], model: Model) -> list[Question]:
 def answer_questions(questions: Sequence[Question], verdict: Verdict | None) -> Replies:
     if not questions:
         return Replies()
+    from conclave.checking.shrinking import effort
     from conclave.engines.counterexamples.questions.answering import Answers
     from conclave.semantics.results.answers import Answer
 
     if verdict is None or verdict.trace is None:
         return Replies(None, tuple(Answer(one.text, "there is no counterexample to ask") for one in questions))
-    with redirect_stdout(io.StringIO()):  # The author's code may print.
-        return Replies(verdict.property, tuple(map(Answers(verdict.trace).answer, questions)))
+    run = Answers(verdict.trace)
+    answers = []
+    for question in questions:
+        try:
+            with redirect_stdout(io.StringIO()):  # The author's code may print.
+                answers.append(run.answer(question))
+        except GaveUp as problem:
+            answers.append(Answer(question.text, f"{problem}: write the run with --save, and ask conclave replay"))
+        except Exception as error:  # No failure may cost the verdict.
+            answers.append(Answer(question.text, effort.failure_note("this answer", verdict.property, error)))
+    return Replies(verdict.property, tuple(answers))
 
 
 def print_replies(replies: Replies, verbose: bool) -> None:
@@ -83,7 +94,7 @@ def _rows(answer: Answer, name: str | None, verbose: bool) -> list[str]:
     run = "" if name is None else f", in the run for {name}"
     rows = wrapped(f"--why {shlex.quote(answer.question)}{run}: {answer.text}", "", 4, width)
     for section in answer.sections:
-        rows += wrapped(f"{section.title[0].upper()}{section.title[1:]}:", "  ", 4, width)
+        rows += wrapped(f"{section.heading}:", "  ", 4, width)
         facts = section.facts if verbose else without_details(section.facts)
         rows += (_FACT_INDENT + row for row in finding_rows(facts, width - len(_FACT_INDENT)))
     if answer.further:

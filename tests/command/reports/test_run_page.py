@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import base64
 import re
+import zlib
 from dataclasses import replace
 from html.parser import HTMLParser
 from pathlib import Path
@@ -64,7 +66,9 @@ def test_one_file_and_nothing_from_outside() -> None:
 def test_names_of_a_model_are_data() -> None:
     page = hostile_run()
     started = parsed(page).started
-    assert sum(tag == "script" for tag, _ in started) == 2, "its own script and the data of one run"
+    assert sum(tag == "script" for tag, _ in started) == 3, "its own script, and the data and the answers of one run"
+    (packed,) = re.findall(r'class="packed">([^<]*)', page)
+    started += parsed(zlib.decompress(base64.b64decode(packed)).decode()).started
     assert not any(tag in ("img", "b") for tag, _ in started)
     assert "\x00" not in page
     assert "\x1b" not in page

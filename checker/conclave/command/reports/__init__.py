@@ -2,6 +2,7 @@
 
 * Text: start with ``text.py``, which lists the steps of a trace.
 * *Why*, with the deciding lines: ``why_text.py``, and ``why_markup.py`` with ``excerpts.py`` for pages.
+* ``answer_markup.py`` packs the answers of ``--why`` into a report, and ``answers.js`` shows one after a click.
 * ``folding.py`` chooses the routine steps that a long run folds.
 * Diagrams: ``flow.py`` extracts what ``sequence/`` draws. Programs have a ``timeline/`` instead, and ``graphs/`` draws
   whole state graphs.

@@ -46,8 +46,8 @@ PALE_BARS_NOTE = "; pale: with the best scheduler"
 
 def evidence_page(title: str, body: Markup, style: str = "", frame_scripts: Sequence[str] = ()) -> str:
     """Return a page that shows one section of evidence at a time."""
-    script = resource("player.js", "timeline/timeline.js", "report.js")
-    style = resource("timeline/timeline.css") + style
+    script = resource("player.js", "timeline/timeline.js", "answers.js", "report.js")
+    style = resource("timeline/timeline.css", "answers.css") + style
     return html_page(f"{title}: Conclave", body, script, style=style, frame_scripts=frame_scripts)
 
 

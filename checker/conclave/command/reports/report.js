@@ -32,7 +32,8 @@ function playerOf(section) {
   if (!root) return null;
   if (!players.has(section.id)) {
     const data = JSON.parse(document.getElementById(root.dataset.source).textContent);
-    players.set(section.id, new (data.entries ? TimelinePlayer : Player)(root, data, (step) => note(section.id, step)));
+    const kind = data.entries ? TimelinePlayer : section.dataset.answers ? AskingPlayer : Player;
+    players.set(section.id, new kind(root, data, (step) => note(section.id, step)));
     if (data.explorer) addExit(players.get(section.id), data.explorer);
   }
   return players.get(section.id);

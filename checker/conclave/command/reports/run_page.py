@@ -12,6 +12,7 @@ from conclave.base.errors import Position
 from conclave.base.numerals import format_count, plural
 from conclave.base.text import join_clauses
 from conclave.checking.faults.untried import untried_in
+from conclave.command.reports.answer_markup import PageAnswers
 from conclave.command.reports.evidence import (
     evidence_body,
     evidence_page,
@@ -85,13 +86,14 @@ def _evidence_sections(run: Run, section_ids: list[str], explorer: EmbeddedExplo
     first = min(ranks)[-1] if ranks else 0
 
     sections = []
+    answers = PageAnswers()
     for k, (verdict, section_id) in enumerate(zip(run.verdicts, section_ids, strict=True)):
         heading = element("h2", verdict.property, " ", outcome_badge(verdict))
         for one_id, extra, one in numbered_runs(verdict, section_id):
             body = evidence_body(one, one_id, explorer)
-            is_first = k == first and one_id == section_id
-            sections.append(element("section", heading, extra, body, class_="evidence", id=one_id, data_first=is_first))
-    return join(sections)
+            data = {"data_first": k == first and one_id == section_id, "data_answers": answers.add(one)}
+            sections.append(element("section", heading, extra, body, class_="evidence", id=one_id, **data))
+    return join([*sections, *answers.elements])
 
 
 def _scopes(run: Run) -> list[str]:

@@ -20,9 +20,12 @@ def why_markup(verdict: Verdict, player_id: str = "") -> Markup:
         return EMPTY
 
     brief = without_details(verdict.deciding_lines)
-    parts = [element("p", element("strong", "Why: "), sentences_of(verdict), class_="why"), _list(brief, player_id)]
+    parts = [
+        element("p", element("strong", "Why: "), sentences_of(verdict), class_="why"),
+        findings_markup(brief, player_id),
+    ]
     if brief != verdict.deciding_lines:
-        whole = _list(verdict.deciding_lines, player_id)
+        whole = findings_markup(verdict.deciding_lines, player_id)
         parts.append(element("details", element("summary", "All deciding lines"), whole))
     return join(parts)
 
@@ -39,7 +42,7 @@ def deciding_source(verdict: Verdict) -> Markup:
     return join([element("h3", "The deciding lines and their last writers, in the source"), excerpts])
 
 
-def _list(findings: Sequence[Finding], player_id: str) -> Markup:
+def findings_markup(findings: Sequence[Finding], player_id: str) -> Markup:
     items = []
     for finding in findings:
         lines = (_line(line, player_id) for line in finding.lines)

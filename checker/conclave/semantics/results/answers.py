@@ -6,16 +6,13 @@ from conclave.semantics.results.deciding_lines import Finding
 
 
 @dataclass(frozen=True)
-class Fact(Finding):
-    """``step`` is the step that it is about, or 0."""
-
-    step: int = 0
-
-
-@dataclass(frozen=True)
 class Section:
     title: str
-    facts: tuple[Fact, ...]
+    facts: tuple[Finding, ...]
+
+    @property
+    def heading(self) -> str:
+        return self.title[0].upper() + self.title[1:]
 
 
 @dataclass(frozen=True)

@@ -11,8 +11,8 @@ from conclave.engines.counterexamples.questions.listing import Listing
 from conclave.engines.counterexamples.questions.question import Question, RulePattern, cell_named, parts_of
 from conclave.engines.counterexamples.questions.rules import RuleAnswers
 from conclave.engines.counterexamples.questions.values import ValueAnswers
-from conclave.engines.counterexamples.slicing.cells import cell_name, cell_type, show_cell
-from conclave.engines.counterexamples.slicing.events import Cell
+from conclave.engines.counterexamples.slicing.cells import cell_type, show_cell
+from conclave.engines.counterexamples.slicing.events import Cell, Value
 from conclave.engines.counterexamples.slicing.history import History
 from conclave.engines.counterexamples.slicing.obstacles import describe_state
 from conclave.engines.counterexamples.slicing.origins import cells_read
@@ -20,7 +20,9 @@ from conclave.engines.counterexamples.slicing.wording import Wording
 from conclave.language.data.types import BoolType, MapType
 from conclave.semantics.interpreter.expression_names import SELF, outer_names
 from conclave.semantics.interpreter.user_expressions import UserExpression
-from conclave.semantics.results.answers import Answer, Fact, Section
+from conclave.semantics.results.answers import Answer, Section
+from conclave.semantics.results.deciding_lines import Finding
+from conclave.semantics.results.finding_rows import without_details
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import format_step
 
@@ -36,27 +38,31 @@ class Answers:
         self._model = trace.model
         self._wording = Wording(History(trace))
         self._listing = Listing(self._wording)
-        self.values = ValueAnswers(self._listing)
-        self.rules = RuleAnswers(self._listing, self.values)
+        self._values = ValueAnswers(self._listing)
+        self._rules = RuleAnswers(self._listing, self._values)
+        self._functions: dict[UserExpression, Callable[[Any], Any]] = {}
 
     def answer(self, question: Question) -> Answer:
         steps = len(self._trace)
         if question.step is not None and question.step > steps:
             return Answer(question.text, f"there is no step {question.step}: the run has {plural(steps, 'step')}")
         answer = self._answer(question, steps if question.step is None else question.step)
-        return replace(answer, further=tuple(self._further(answer, question.topic))[:_MAX_FURTHER])
+        return replace(answer, further=tuple(self._further(answer))[:_MAX_FURTHER])
 
     def _answer(self, question: Question, number: int) -> Answer:
         subject = question.subject
-        step = self._trace[number - 1] if number else None
-        is_taken = isinstance(subject, RulePattern) and question.step and step and subject.matches(step.rule, step.step)
-        if subject is None or is_taken:
-            assert step is not None
+        step = self._trace[number - 1] if question.step else None
+        if step and (subject is None or (isinstance(subject, RulePattern) and subject.matches(step.rule, step.step))):
             text = f"step {number} is {format_step(self._model, step)}"
-            return Answer(question.text, text, number, self.rules.of_step(number))
+            return Answer(question.text, text, number, self._rules.of_step(number))
+        return self.in_state(question, number)
+
+    def in_state(self, question: Question, number: int) -> Answer:
+        """Answer a question about a value or a rule for the state after a step, whichever step the question has."""
+        subject = question.subject
         if isinstance(subject, RulePattern):
             text = f"the rule {question.topic} up to step {number}" if number else f"the rule {question.topic}"
-            return Answer(question.text, text, number, self.rules.sections(subject, number))
+            return Answer(question.text, text, number, self._rules.sections(subject, number))
 
         at = min(number, len(self._trace.states) - 1)  # a step that fails has no state
         if isinstance(subject, UserExpression):
@@ -67,6 +73,20 @@ class Answers:
         text = f"{question.topic} = {show_cell(self._model, cell, self._trace.states[at])} {describe_state(at)}"
         return Answer(question.text, text, at, tuple(self._of_cells([cell], at)))
 
+    def last_writes(self, cell: Cell, at: int) -> list[Section]:
+        """Return the part of an answer that takes little work."""
+        return [self._values.last_write(entry, at) for entry in self._entries(cell)[:_MAX_CELLS]]
+
+    def start_of_stretch(self, question: Question, at: int) -> int:
+        """Return the first state with the same last writes of a value, or the same start of a rule's timer."""
+        subject = question.subject
+        if isinstance(subject, RulePattern):
+            return self._rules.timer_since(subject, at)
+        if isinstance(subject, UserExpression):
+            return at  # what it reads may differ in each state
+        assert subject is not None
+        return max(self._wording.writer(cell, at).number for cell in self._entries(subject))
+
     def _of_expression(self, question: Question, expression: UserExpression, at: int) -> Answer:
         state = self._trace.states[at]
         try:
@@ -75,16 +95,21 @@ class Answers:
         except ModelFault as fault:
             text = f"{question.topic} fails {describe_state(at)}: {fault.problem}"
 
-        values = self._wording.history.recorder.call(self._recordable(expression), state).values
+        values = self._read_by(expression, at)
         lines = tuple(line for line in self._listing.of_values(values, at) if line.position.file != _FILE)
         cells = cells_read(values)
         sections = list(self._of_cells(cells, at))
         if lines or len(cells) != 1:
             parts = [part for value in values for part in value.sources]  # the only value is that of the function
             readings = "; ".join(map(str, self._wording.readings(parts, at)))
-            fact = Fact("these lines compute it", lines) if lines else Fact(readings or "no variable")
+            fact = Finding("these lines compute it", lines) if lines else Finding(readings or "no variable")
             sections.insert(0, Section("what it reads", (fact,)))
         return Answer(question.text, text, at, tuple(sections))
+
+    def _read_by(self, expression: UserExpression, at: int) -> tuple[Value, ...]:
+        if expression not in self._functions:
+            self._functions[expression] = self._recordable(expression)
+        return self._wording.history.recorder.call(self._functions[expression], self._trace.states[at]).values
 
     def _recordable(self, expression: UserExpression) -> Callable[[Any], Any]:
         """Return an expression as a function whose source can be read, as the recorder needs it."""
@@ -98,9 +123,9 @@ class Answers:
         entries = dict.fromkeys(entry for cell in cells for entry in self._entries(cell))
         latest = sorted(entries, key=lambda cell: -self._wording.writer(cell, at).number)
         for cell in latest[:_MAX_CELLS]:
-            yield from self.values.sections(cell, at)
+            yield from self._values.sections(cell, at)
         if rest := latest[_MAX_CELLS:]:
-            yield Section("the other values", tuple(Fact(str(self._wording.cell(cell, at))) for cell in rest))
+            yield Section("the other values", tuple(Finding(str(self._wording.cell(cell, at))) for cell in rest))
 
     def _entries(self, cell: Cell) -> Sequence[Cell]:
         """Split a map that is read as a whole. The set that a node holds stays one value."""
@@ -109,21 +134,19 @@ class Answers:
             return [cell]
         return [entry for part in parts_of(self._model, cell) for entry in self._entries(part)]
 
-    def _further(self, answer: Answer, topic: str) -> Iterator[str]:
-        """Yield a question for each cell that a line has read, and that a step had written."""
-        asked = {(topic, answer.step)}
-        explained = {section.title.rpartition(" ")[2] for section in answer.sections}
-        facts = (fact for section in answer.sections for fact in section.facts)
-        for line in (line for fact in facts for line in fact.lines if not line.is_detail):
+    def _further(self, answer: Answer) -> list[str]:
+        """Return a question for each cell that a line has read. Those that a step had written come first."""
+        end = min(answer.step or 0, len(self._trace.states) - 1)
+        titles = [section.title for section in answer.sections]
+        facts = without_details([fact for section in answer.sections for fact in section.facts])
+        questions: dict[tuple[Cell, int], str] = {}
+        for line in (line for fact in facts for line in fact.lines):
+            at = line.step - 1 if line.step else end
             for reading in line.readings:
-                at = line.step - 1 if line.step else answer.step
-                cell = cell_named(self._model, reading.name)
-                if cell is None or at is None or reading.is_detail:
-                    continue
-                written = self._wording.writer(cell, at).number
-                is_explained = (
-                    reading.name in explained and written == self._wording.writer(cell, answer.step or 0).number
-                )
-                if (reading.step or 0) == written and not is_explained and (reading.name, written) not in asked:
-                    asked.add((reading.name, written))
-                    yield f"{cell_name(self._model, cell)}@{at}"
+                cell = cell_named(self._model, reading.name) if reading.origin else None
+                if cell is None or (written := self._wording.writer(cell, at).number) != (reading.step or 0):
+                    continue  # It was read in another state, or after a write of the same step.
+                is_explained = any(title.endswith(f" {reading.name}") for title in titles)
+                if not (is_explained and written == self._wording.writer(cell, end).number):
+                    questions.setdefault((cell, written), f"{reading.name}@{at}")
+        return [questions[key] for key in sorted(questions, key=lambda key: not key[1])]

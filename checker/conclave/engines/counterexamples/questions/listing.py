@@ -143,7 +143,7 @@ def _skipped(branch: Branch) -> str:
 
 
 def _without_repeats(lines: Iterable[DecidingLine]) -> tuple[DecidingLine, ...]:
-    """Keep the first execution of each line with each result, but no call that another line contains."""
+    """Keep the first execution of each line with each result, but no part of another line that adds nothing."""
     kept: dict[object, DecidingLine] = {}
     for line in lines:
         kept.setdefault((line.position.file, line.position.line, line.source, line.result), line)
@@ -152,5 +152,8 @@ def _without_repeats(lines: Iterable[DecidingLine]) -> tuple[DecidingLine, ...]:
 
 def _is_part(line: DecidingLine, other: DecidingLine) -> bool:
     is_beside = (line.position.file, line.position.line) == (other.position.file, other.position.line)
-    is_outdone = other.result is not None or not line.note
-    return is_beside and is_outdone and line is not other and line.result is None and line.source in other.source
+    if not is_beside or line is other:
+        return False
+    if line.result is not None:  # as in a comprehension
+        return not line.readings and line.source != other.source and line.source in other.source
+    return line.source in other.source and (other.result is not None or not line.note)

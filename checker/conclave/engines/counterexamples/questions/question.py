@@ -16,7 +16,7 @@ from conclave.semantics.interpreter.user_expressions import UserExpression, pars
 from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.trace_text import join_with_or
 
-_STEP = re.compile(r"(.*)@([^@'\"]*)", re.DOTALL)
+_STEP = re.compile(r"(.*)@([^]@)'\"]*)", re.DOTALL)
 _CALL = re.compile(r"(?:self\.)?(\w+)\s*(?:\((.*)\))?", re.DOTALL)
 _NAMED = re.compile(r"(\w+)\s*=(.*)", re.DOTALL)
 _MAX_LISTED_VALUES = 12

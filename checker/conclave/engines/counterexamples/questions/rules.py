@@ -1,6 +1,7 @@
 """Answers a question about a rule: what it did when it ran, and what keeps it from running in a state."""
 
 from collections.abc import Iterator, Sequence
+from functools import partial
 from itertools import islice
 
 from conclave.base.errors import Beyond, Disabled
@@ -8,14 +9,21 @@ from conclave.base.numerals import plural
 from conclave.engines.counterexamples.questions.listing import Listing
 from conclave.engines.counterexamples.questions.question import RulePattern
 from conclave.engines.counterexamples.questions.values import ValueAnswers
+from conclave.engines.counterexamples.slicing.cells import cell_value
+from conclave.engines.counterexamples.slicing.events import Cell
 from conclave.engines.counterexamples.slicing.history import StartCause
 from conclave.engines.counterexamples.slicing.obstacles import describe_state
+from conclave.language.data.read_tracking import locations_read
 from conclave.language.data.types import Plain
-from conclave.language.model import Rule
+from conclave.language.data.values import to_view
+from conclave.language.model import Rule, State
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import RuleTimer
-from conclave.semantics.results.answers import Fact, Section
+from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.results.answers import Section
+from conclave.semantics.results.deciding_lines import Finding
 from conclave.semantics.traces.arrows import MessageOutcome
+from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.trace_text import format_step, join_with_and
 
 _MAX_INSTANCES = 12
@@ -43,12 +51,20 @@ class RuleAnswers:
         taken = [step.number for step in self._trace[:at] if pattern.matches(step.rule, step.step)]
         at = min(at, len(self._trace.states) - 1)
         present = self._instances(pattern, rule, at) if rule.network is None else self._messages(pattern, rule, at)
-        executions = tuple(self._executions(taken)) or (Fact("it has not run"),)
+        executions = tuple(self._executions(taken)) or (Finding("it has not run"),)
         return Section(describe_state(at), tuple(present)), Section("when it ran", executions)
+
+    def timer_since(self, pattern: RulePattern, at: int) -> int:
+        """Return the state in which the timer of a rule has last started or stopped."""
+        timers = timing_of(self._model).timers.values()
+        timer = next(one for one in timers if pattern.matches(one.timeout.rule, Step(pattern.name, one.arguments)))
+        if (start := self._history.timer_start(timer, at)) is not None:
+            return start.number
+        return next((k for k in range(at, 0, -1) if self._history.timer_start(timer, k - 1)), 0)
 
     # The steps that the run has taken.
 
-    def _executions(self, numbers: Sequence[int]) -> Iterator[Fact]:
+    def _executions(self, numbers: Sequence[int]) -> Iterator[Finding]:
         """Yield the last step for each way through the rule, the latest first."""
         paths: dict[object, list[int]] = {}
         for number in reversed(numbers):
@@ -57,9 +73,9 @@ class RuleAnswers:
         groups = list(paths.values())
         yield from map(self._execution, groups[:_MAX_PATHS])
         if rest := [number for group in groups[_MAX_PATHS:] for number in group]:
-            yield Fact(f"it took other branches in {_steps(rest)}")
+            yield Finding(f"it took other branches in {_steps(rest)}")
 
-    def _execution(self, numbers: Sequence[int]) -> Fact:
+    def _execution(self, numbers: Sequence[int]) -> Finding:
         number, *earlier = numbers
         step = self._trace[number - 1]
         text = f"step {number} is {format_step(self._model, step)}"
@@ -69,11 +85,11 @@ class RuleAnswers:
             text += f", and fails: {step.fault}"
         if earlier:
             text += f"; the same branches in {_steps(earlier)}"
-        return Fact(text, self._listing.of_step(number), step=number)
+        return Finding(text, self._listing.of_step(number))
 
     # The steps that it could take.
 
-    def _instances(self, pattern: RulePattern, rule: Rule, at: int) -> Iterator[Fact]:
+    def _instances(self, pattern: RulePattern, rule: Rule, at: int) -> Iterator[Finding]:
         steps = (
             step for step in self._history.recorder.steps(self._trace.states[at], [rule]) if pattern.matches(rule, step)
         )
@@ -82,30 +98,29 @@ class RuleAnswers:
             if (timer := self._history.timer_of(step)) is not None:
                 yield from self._restarts(timer, at)
         if rest := sum(1 for _ in steps):
-            yield Fact(f"{plural(rest, 'further instance')}: name the arguments to see one")
+            yield Finding(f"{plural(rest, 'further instance')}: name the arguments to see one")
 
-    def _messages(self, pattern: RulePattern, rule: Rule, at: int) -> Iterator[Fact]:
+    def _messages(self, pattern: RulePattern, rule: Rule, at: int) -> Iterator[Finding]:
         steps = self._history.recorder.steps(self._trace.states[at], [rule])
         waiting = [step for step in steps if pattern.matches(rule, step)]
         yield from (self._status(rule, step, str(step), at) for step in waiting[:_MAX_INSTANCES])
         if not waiting:
-            yield Fact("it is disabled: no such message can arrive next")
+            yield Finding("it is disabled: no such message can arrive next")
 
         missed = (MessageOutcome.LOST, MessageOutcome.DROPPED, MessageOutcome.VANISHED)
         lost = [arrow for arrow in self._history.arrows if arrow.outcome in missed and (arrow.end or 0) <= at]
         lost = [arrow for arrow in lost if pattern.matches_message(self._model, rule, arrow.message)]
-        yield from (Fact(self._events.describe_loss(arrow), step=arrow.end or 0) for arrow in lost[-_MAX_PATHS:])
+        yield from (Finding(self._events.describe_loss(arrow)) for arrow in lost[-_MAX_PATHS:])
 
-    def _status(self, rule: Rule, step: Step, name: str, at: int) -> Fact:
+    def _status(self, rule: Rule, step: Step, name: str, at: int) -> Finding:
         state = self._trace.states[at]
         recording = self._history.recorder.step(state, step)
         if (guard := recording.false_guard) is not None:
-            return Fact(f"{name} is disabled {self._since(step, at)}", self._listing.of_guard(guard, at), step=at)
+            return Finding(f"{name} is disabled {self._since(step, at)}", self._listing.of_guard(guard, at))
         if isinstance(recording.obstacle, Beyond):
-            return Fact(f"{name} would pass a bound of the model", step=at)
+            return Finding(f"{name} would pass a bound of the model")
         if isinstance(recording.obstacle, Disabled):
-            actor = None if rule.actor is None else step.arguments[rule.actor].value
-            return Fact(f"{name} is disabled{self._hindrance(rule, actor, at)}", step=at)
+            return Finding(f"{name} is disabled{self._hindrance(rule, step, at)}")
 
         lines = tuple(line for guard in recording.guards for line in self._listing.of_guard(guard, at))
         timer = self._history.timer_of(step)
@@ -113,11 +128,11 @@ class RuleAnswers:
             needed = str(start.longest) if start.shortest == start.longest else f"{start.shortest} to {start.longest}"
             since = f"step {start.number}" if start.number else "the start"
             text = f"{name} passes its guards, and its timer has run for {start.waited} of {needed} since {since}"
-            return Fact(text, (*self._values.obstacles.duration(timer, start.number), *lines), step=at)
+            return Finding(text, (*self._values.obstacles.duration(timer, start.number), *lines))
         if not self._history.recorder.is_enabled(state, step):
-            return Fact(f"{name} passes its guards, but the model's timing holds it back", lines, step=at)
+            return Finding(f"{name} passes its guards, but the model's timing holds it back", lines)
         is_optional = self._trace.loop_start is not None and not rule.is_fair
-        return Fact(f"{name} is enabled{', and has no fairness' if is_optional else ''}", lines, step=at)
+        return Finding(f"{name} is enabled{', and has no fairness' if is_optional else ''}", lines)
 
     def _since(self, step: Step, at: int) -> str:
         """Say since when a step has been disabled, by whichever guard."""
@@ -125,23 +140,38 @@ class RuleAnswers:
             at -= 1
         return f"since step {at}" if at else "from the start"
 
-    def _hindrance(self, rule: Rule, actor: Plain, at: int) -> str:
+    def _hindrance(self, rule: Rule, step: Step, at: int) -> str:
+        """Say what disables a step if no guard of the author does: its node, its budget, or a guard of Conclave."""
         state = self._trace.states[at]
-        if rule.counter is not None and state[list(self._model.variables).index(rule.counter)] == 0:
-            return f": {rule.counter} = 0"
-        if actor is None or not rule.is_node_step:
+        actor = step.arguments[rule.actor].value if rule.actor is not None and rule.is_node_step else None
+        if actor is not None and (word := self._halt(rule, actor, state)):
+            return f": {self._events.name(actor)} is {word}"
+        if rule.counter is not None and cell_value(self._model, Cell(rule.counter), state) == 0:
+            return f": {self._wording.cell(Cell(rule.counter), at)}"
+        if rule.function is None:
             return ""
+        values = [to_view(argument.type, argument.value) for argument in step.arguments]
+        locations = locations_read(self._model, state, partial(rule.function, self._model, *values))
+        hidden = hidden_names(self._model).union(self._model.networks)
+        readings = [self._wording.cell(Cell(name, tuple(path)), at) for name, *path in locations if name not in hidden]
+        return f"; it reads {'; '.join(map(str, readings))}" if readings else ""
+
+    def _halt(self, rule: Rule, actor: Plain, state: State) -> str:
         conditions = {
             "down": self._events.is_down(state, actor),
             "suspended": self._events.is_suspended(state, actor),
             "paused": self._events.is_paused(state, actor),
             "hung": rule.may_hang and self._events.query(state, "is_hung", actor) is True,
         }
-        return next((f": {self._events.name(actor)} is {word}" for word, is_so in conditions.items() if is_so), "")
+        return next((word for word, is_so in conditions.items() if is_so), "")
 
-    def _restarts(self, timer: RuleTimer, at: int) -> Iterator[Fact]:
+    def _restarts(self, timer: RuleTimer, at: int) -> Iterator[Finding]:
         """Yield each line that has started a timer anew, latest first. Its own expiry does not count."""
-        starts = {start.number: start for k in range(at, 0, -1) if (start := self._history.timer_start(timer, k))}
+        starts = {}
+        while at > 0:
+            if (start := self._history.timer_start(timer, at)) is not None:
+                starts[start.number] = start
+            at = (at if start is None else start.number) - 1
         by_site: dict[object, list[int]] = {}
         for number, start in starts.items():
             if start.effect is not None:
@@ -155,7 +185,7 @@ class RuleAnswers:
             text = f"the timer of {name} {verb} in step {number}, {self._wording.trigger(number)}"
             if earlier:
                 text += f"; the same line in {_steps(earlier)}"
-            yield Fact(text, self._listing.of_effect(start.effect, number), step=number)
+            yield Finding(text, self._listing.of_effect(start.effect, number))
 
 
 def _handler(step: Step) -> Step:

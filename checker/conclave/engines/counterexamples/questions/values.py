@@ -1,17 +1,27 @@
 """Answers a question about a cell: which step wrote it last, and what has stopped the steps that could change it."""
 
+import linecache
 from collections.abc import Container, Iterable, Iterator
+from dataclasses import replace
 from functools import partial
 from operator import ne
 
+from conclave.base.work import RECORDED_STEP, spend
 from conclave.engines.counterexamples.questions.listing import Listing
 from conclave.engines.counterexamples.slicing.aims import Aim, change_of
 from conclave.engines.counterexamples.slicing.cells import cell_name, cell_value, show_cell
 from conclave.engines.counterexamples.slicing.chains import Obstacle
 from conclave.engines.counterexamples.slicing.events import Cell, Restart, Write
-from conclave.engines.counterexamples.slicing.obstacles import Obstacles
-from conclave.semantics.results.answers import Fact, Section
+from conclave.engines.counterexamples.slicing.obstacles import Obstacles, describe_state
+from conclave.language.classes.overriding import member_position
+from conclave.language.diagnostics.source_positions import is_checker_file, is_environment_file
+from conclave.language.steps import Step
+from conclave.semantics.results.answers import Section
+from conclave.semantics.results.deciding_lines import DecidingLine, Finding
 
+_MAX_STATES = 100
+"""The latest states in which the steps are tried that a run does not take."""
+_MAX_SENDERS = 6
 _MAX_MESSAGES = 3
 """The length to which a chain of messages is followed that are missing for want of each other."""
 
@@ -25,24 +35,32 @@ class ValueAnswers:
         self._model = listing.wording.model
         self.obstacles = Obstacles(listing.wording, 0)
 
-    def sections(self, cell: Cell, at: int) -> Iterator[Section]:
-        name = cell_name(self._model, cell)
-        yield Section(f"the last write of {name}", tuple(self._writes(cell, at)))
+    def last_write(self, cell: Cell, at: int) -> Section:
+        return Section(f"the last write of {cell_name(self._model, cell)}", tuple(self._writes(cell, at)))
 
+    def sections(self, cell: Cell, at: int) -> Iterator[Section]:
+        yield self.last_write(cell, at)
+
+        name = cell_name(self._model, cell)
         written = self._wording.writer(cell, at).number
         renewed = self._history.last_assignment(cell, at).number
-        obstacles = self.obstacles.between(written, at)
+        obstacles = self.obstacles.between(max(written, at - _MAX_STATES), at)
         change = change_of(self._model, cell, partial(ne, cell_value(self._model, cell, self._trace.states[at])))
-        direct = [one for one in obstacles.to_aim(change) if not _is_executed_in(one, (written, renewed))]
-        facts = _distinct(direct, by_node=True)
+        direct = [one for one in _to_aim(obstacles, change) if not _is_executed_in(one, (written, renewed))]
+        facts = [*_distinct(direct, by_node=True), *self._pauses(direct, at)]
         if self._wording.counts_down(cell, at):
-            facts.append(Fact(f"the passing of time lowers {name}"))
-        yield Section(f"what could have changed {name}", tuple(facts) or (Fact("no other step of the algorithm"),))
+            facts.append(Finding(f"the passing of time lowers {name}"))
+        yield Section(
+            f"what could have changed {name}", tuple(facts) or (Finding("no step was found; faults are not listed"),)
+        )
 
-        if senders := _distinct(_to_missing_messages(obstacles, direct), by_node=False):
+        senders = _distinct(sorted(_to_missing_messages(obstacles, direct), key=_is_hypothetical), by_node=False)
+        if rest := [replace(one, is_detail=True) for one in senders[_MAX_SENDERS:]]:
+            senders[_MAX_SENDERS:] = [*rest, Finding(f"{len(rest)} of these facts appear only with --all")]
+        if senders:
             yield Section("what could have led to those messages", tuple(senders))
 
-    def trigger(self, number: int) -> Iterator[Fact]:
+    def trigger(self, number: int) -> Iterator[Finding]:
         """Yield the send of the message that a step receives, or the start of the timer that expires in it."""
         events = self._wording.events
         sender = self._history.sender(number)
@@ -50,15 +68,21 @@ class ValueAnswers:
             message = sender.send.message
             text = f"{events.name(message.source)} sends {events.describe_content(message)} in step {sender.number}"
             lines = self._listing.of_effect(sender.send, sender.number)
-            yield Fact(f"{text}, {self._wording.trigger(sender.number)}", lines, step=sender.number)
+            yield Finding(f"{text}, {self._wording.trigger(sender.number)}", lines)
 
         start = self._wording.timer_start(number)
-        if start is not None and isinstance(start.effect, Restart):
-            text = f"the timer of {self._trace[number - 1].step} restarts in step {start.number}"
-            lines = self._listing.of_effect(start.effect, start.number)
-            yield Fact(f"{text}, {self._wording.trigger(start.number)}", lines, step=start.number)
+        timer = self._history.timer_of(self._trace[number - 1].step)
+        if start is not None and timer is not None:
+            text = f"the timer of {Step(timer.timeout.rule.method, timer.arguments)} "
+            lines = tuple(self.obstacles.duration(timer, start.number))
+            if isinstance(start.effect, Restart):
+                text += f"restarts in step {start.number}, {self._wording.trigger(start.number)}"
+                lines += self._listing.of_effect(start.effect, start.number)
+            else:
+                text += f"runs from step {start.number}" if start.number else "runs from the start"
+            yield Finding(text, lines)
 
-    def _writes(self, cell: Cell, at: int) -> Iterator[Fact]:
+    def _writes(self, cell: Cell, at: int) -> Iterator[Finding]:
         """Yield the write that has given a cell its value, and the last one that has left it so."""
         number, write = self._wording.writer(cell, at)
         yield from self._write(cell, number, write, "becomes {}")
@@ -66,17 +90,35 @@ class ValueAnswers:
         if later > number:
             yield from self._write(cell, later, renewal, "is set to {} again")
 
-    def _write(self, cell: Cell, number: int, write: Write | None, change: str) -> Iterator[Fact]:
+    def _write(self, cell: Cell, number: int, write: Write | None, change: str) -> Iterator[Finding]:
         name = cell_name(self._model, cell)
         value = show_cell(self._model, cell, self._trace.states[number])
         if not number:
-            yield Fact(f"{name} starts as {value}")
+            yield Finding(f"{name} starts as {value}", tuple(self._declaration(cell)))
             return
         lines = self._listing.of_step(number) if write is None else self._listing.of_effect(write, number)
-        yield Fact(
-            f"{name} {change.format(value)} in step {number}, {self._wording.trigger(number)}", lines, step=number
-        )
+        yield Finding(f"{name} {change.format(value)} in step {number}, {self._wording.trigger(number)}", lines)
         yield from self.trigger(number)
+
+    def _declaration(self, cell: Cell) -> Iterator[DecidingLine]:
+        owner = next((cls for cls in type(self._model).__mro__ if cell.variable in vars(cls)), None)
+        position = None if owner is None else member_position(owner, cell.variable)
+        if position is not None and not is_checker_file(position.file) and not is_environment_file(position.file):
+            yield DecidingLine(position, linecache.getline(position.file, position.line).strip())
+
+    def _pauses(self, obstacles: Iterable[Obstacle], at: int) -> Iterator[Finding]:
+        """Yield the nodes that stand still, since a timer that is overdue does not say so."""
+        events = self._wording.events
+        state = self._trace.states[at]
+        for node in dict.fromkeys(one.node for one in obstacles if one.node is not None):
+            if events.is_paused(state, node):
+                how = "suspended" if events.is_suspended(state, node) else "paused"
+                yield Finding(f"{events.name(node)} is {how} {describe_state(at)}")
+
+
+def _to_aim(obstacles: Obstacles, aim: Aim) -> Iterator[Obstacle]:
+    spend(RECORDED_STEP)  # It takes as long if all its recordings are there.
+    return obstacles.to_aim(aim)
 
 
 def _to_missing_messages(obstacles: Obstacles, found: list[Obstacle]) -> Iterator[Obstacle]:
@@ -86,25 +128,32 @@ def _to_missing_messages(obstacles: Obstacles, found: list[Obstacle]) -> Iterato
         awaited = (send for one in found if one.awaits_message for send in one.further)
         sends = [send for send in dict.fromkeys(awaited) if isinstance(send, Aim) and send not in seen]
         seen.update(sends)
-        found = [one for send in sends for one in obstacles.to_aim(send)]
+        found = [one for send in sends for one in _to_aim(obstacles, send)]
         yield from (one for one in found if not one.awaits_message)
+
+
+def _is_hypothetical(obstacle: Obstacle) -> bool:
+    """Return whether an obstacle is about a step that the run does not take."""
+    return bool(obstacle.lines) and not any(line.step for line in obstacle.lines)
 
 
 def _is_executed_in(obstacle: Obstacle, numbers: Container[int]) -> bool:
     return any(line.step in numbers for line in obstacle.lines[-1:])
 
 
-def _distinct(obstacles: Iterable[Obstacle], by_node: bool) -> list[Fact]:
+def _distinct(obstacles: Iterable[Obstacle], by_node: bool) -> list[Finding]:
     """Keep the latest of the obstacles that have the same lines with the same results."""
     groups: dict[object, dict[object, Obstacle]] = {}
     for one in obstacles:
         lines = tuple((line.position, line.result) for line in one.lines if not line.is_detail)
-        key = (lines, one.node if by_node else None) if lines else one.text
+        key: object = (lines, one.node if by_node else None) if lines else one.text
+        if one.awaits_message:  # A handler may have several lines for one message.
+            key = one.text.partition(" ")[0], one.text.partition(", but ")[2]
         groups.setdefault(key, {}).setdefault((one.node, one.step), one)
 
     facts = []
     for group in groups.values():
         latest = max(group.values(), key=lambda one: one.step)
-        others = " (and others like it)" if len(group) > 1 and latest.lines else ""
-        facts.append(Fact(latest.text + others, tuple(latest.lines), step=latest.step))
+        others = " (and others like it)" if len(group) > 1 and not latest.awaits_message else ""
+        facts.append(Finding(latest.text + others, tuple(latest.lines)))
     return facts

@@ -41,6 +41,9 @@ class Addressing:
         self._state_names = {name for source in self._sources for name in _names_of_state(source.tree)}
         self._strings = {name: text for source in self._sources for name, text in _named_strings(source)}
         carried = (links.carries for links in model.networks.values())
+        self._tests: dict[PossibleEffect, list[_KindTest]] = {}
+        self._kinds: dict[tuple[Site, ...], set[str]] = {}
+        self._keys: dict[object, list[Plain]] = {}
         self._classes = {
             one.cls.__name__ for union in carried if isinstance(union, UnionType) for one in union.variants
         }
@@ -50,7 +53,10 @@ class Addressing:
 
         The keys are the indices of a write, the ends of a send, or the arguments of a timer.
         """
-        values = self._key_values(line, {(0, name): value for name, value in arguments.items()})
+        call = line, *arguments.items()
+        if call not in self._keys:
+            self._keys[call] = self._key_values(line, {(0, name): value for name, value in arguments.items()})
+        values = self._keys[call]
         if line.kind is EffectKind.SEND and values == [keys[1], ANY]:
             return False  # an open target, as in a broadcast, is taken to be another party
         return may_match(values, keys)
@@ -77,12 +83,14 @@ class Addressing:
         text: the message, if it is known. One line may send several kinds.
         """
         words = set(re.findall(r"\w+", text))
-        content = _call_arguments(send.site.node)[2:]
-        kinds = {kind for part in content for kind in self._kinds_sent(part, (*send.callers, send.site))}
-        kinds = kinds & words or kinds
+        stack = (*send.callers, send.site)
+        if stack not in self._kinds:
+            content = _call_arguments(send.site.node)[2:]
+            self._kinds[stack] = {kind for part in content for kind in self._kinds_sent(part, stack)}
+        kinds = self._kinds[stack] & words or self._kinds[stack]
         if not kinds or self.awaited(line) & words:
             return True
-        tests = list(self._kind_tests(line))
+        tests = self._kind_tests(line)
         kinds = kinds.difference(*(tested for tested, is_required in tests if not is_required))
         return bool(kinds) and all(kinds & tested for tested, is_required in tests if is_required)
 
@@ -168,7 +176,12 @@ class Addressing:
                 return set()
         return {kind for child in ast.iter_child_nodes(node) for kind in self._kinds_in(child)}
 
-    def _kind_tests(self, line: PossibleEffect) -> Iterator[_KindTest]:
+    def _kind_tests(self, line: PossibleEffect) -> list[_KindTest]:
+        if line not in self._tests:
+            self._tests[line] = list(self._tests_on_way(line))
+        return self._tests[line]
+
+    def _tests_on_way(self, line: PossibleEffect) -> Iterator[_KindTest]:
         for site in (*line.callers, line.site):
             function = self._function_around(site)
             if function is not None and isinstance(function.tree, ast.FunctionDef):

@@ -64,6 +64,7 @@ class History:
         self.model = trace.model
         self.recorder = Recorder(trace.model)
         self._recordings: dict[int, Recording] = {}
+        self._changed_in: dict[tuple[Cell, int], int] = {}
         self._runs: dict[tuple[RuleTimer, int], bool] = {}
 
     @cached_property
@@ -102,7 +103,9 @@ class History:
 
     def last_change(self, cell: Cell, at: int) -> Writer:
         """Return the write since which a cell has had its value."""
-        number = next((number for number in range(at, 0, -1) if self._changes(number, cell)), 0)
+        if (cell, at) not in self._changed_in:
+            self._changed_in[cell, at] = next((k for k in range(at, 0, -1) if self._changes(k, cell)), 0)
+        number = self._changed_in[cell, at]
         writes = reversed(self.recording(number).writes if number else [])
         changes = (write for write in writes if write.cell.overlaps(cell) and write.before != write.after)
         return Writer(number, next(changes, None))

@@ -76,7 +76,12 @@ class PossibleEffect:
         if branch.callers != self.callers[:depth]:
             return False
         node = (*self.callers, self.site)[depth].node
-        return any(node in ast.walk(part) for part in code)
+        return any(node in _nodes_in(part) for part in code)
+
+
+@lru_cache(maxsize=4096)
+def _nodes_in(code: ast.AST) -> frozenset[ast.AST]:
+    return frozenset(ast.walk(code))
 
 
 def innermost(branches: Iterable[Branch]) -> Branch | None:
