@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import conclave
-from conclave.command import as_json, public_names
+from conclave.command import as_json, ask_why, public_names
 from conclave.command.main import build_parser
 
 PAGE = Path(__file__).parent.parent / "docs" / "reference.md"
@@ -101,7 +101,7 @@ def test_the_keys_of_json_are_documented() -> None:
     """Compare the tables of output.md with the keys in the source, which include those that few runs have."""
     text = PAGE.with_name("output.md").read_text()
     writers = {
-        "Keys of a run": [as_json.run_as_dict, as_json._statistics_as_dict],
+        "Keys of a run": [as_json.run_as_dict, as_json._statistics_as_dict, ask_why.replies_as_dict],
         "Keys of a property": [as_json.verdict_as_dict, as_json._clocks_as_dict],
     }
     for heading, functions in writers.items():

@@ -87,7 +87,7 @@ def test_the_failover_of_client_go():
     [
         ({"lease": 10000}, {"lease": 10001}, "greater than deadline=10000"),
         ({"deadline": 2400}, {"deadline": 2401}, "1.2 times retry=2000"),
-        ({"lease": 999, "deadline": 10, "retry": 2}, {"lease": 1000, "deadline": 10, "retry": 2}, "write 999000"),
+        ({"lease": 999, "deadline": 10, "retry": 2}, {"lease": 1000, "deadline": 10, "retry": 2}, "at least 1s"),
     ],
 )
 def test_what_client_go_rejects(rejected, accepted, message):

@@ -107,5 +107,6 @@ def replies_as_dict(replies: Replies) -> dict[str, Any]:
     """Return the key ``answers`` of ``--json``, if anything was asked."""
     from conclave.command.as_json import answer_as_dict
 
-    answers = [answer_as_dict(answer, replies.property) for answer in replies.answers]
-    return {"answers": answers} if answers else {}
+    if not replies.answers:
+        return {}
+    return {"answers": [answer_as_dict(answer, replies.property) for answer in replies.answers]}

@@ -1,4 +1,8 @@
-"""Converts the times that a user gives into the unit of a model, and warns of a bare number in the wrong unit."""
+"""Converts the times that a user gives into the unit of a model, and warns of a bare number in the wrong unit.
+
+``without_units`` converts, before a parameter validates its value. The warning comes when the model is bound, so a time
+that was written with its unit carries a mark until then, which ``plain_value`` removes.
+"""
 
 import re
 from collections.abc import Iterator, Mapping, Sequence

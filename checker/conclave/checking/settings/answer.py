@@ -323,7 +323,8 @@ class _Answer:
 
     def _untried(self, proved: Run) -> UntriedFaults | None:
         """The window of the start follows the user's own times, rather than those of a spot check."""
-        untried, own = untried_in(proved), untried_faults(self._question.request.model)
+        untried = untried_in(proved)
+        own = untried_faults(self._question.request.model)
         return replace(untried, start=own.start) if untried and untried.start and own and own.start else untried
 
     def _add_failover(self, settings: Condition, checks: SpotChecks) -> None:

@@ -113,7 +113,8 @@ class Bisection:
 
     def _at_edge_of_accepted(self, accepted: int, rejected: int) -> int:
         """Return a rejected value next to an accepted one, or the accepted one if ``rejected`` is such a value."""
-        inside, outside = accepted, rejected
+        inside = accepted
+        outside = rejected
         while abs(inside - outside) > 1:
             value = self._between(outside, inside)
             inside, outside = (value, outside) if self.accepts(value) else (inside, value)

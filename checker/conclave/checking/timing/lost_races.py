@@ -164,7 +164,8 @@ def _handover(trace: Trace, longer: Trace) -> tuple[Plain, Plain] | None:
     def gained(before: State, after: State) -> list[Plain]:
         return [node for node in trace.nodes if faults.leads(after, node) and not faults.leads(before, node)]
 
-    new, old = gained(trace[-1].before, trace.states[-1]), gained(longer.states[-1], trace.states[-1])
+    new = gained(trace[-1].before, trace.states[-1])
+    old = gained(longer.states[-1], trace.states[-1])
     return (new[0], old[0]) if len(new) == len(old) == 1 and new != old else None
 
 

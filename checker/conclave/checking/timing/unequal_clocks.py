@@ -54,7 +54,8 @@ def _describe_offset(trials: Counterfactual, overlap: Overlap) -> str:
     delay = lead - overlap.length + 1
     for name, instant in stored_readings(model, before):
         if trials.is_prevented_from(with_moved_instant(model, before, name, instant, delay), len(trace) - 1):
-            new, old = node_name(model, overlap.new), node_name(model, overlap.old)
+            new = node_name(model, overlap.new)
+            old = node_name(model, overlap.old)
             sees = f"sees {name} pass, and " if instant <= reading < instant + delay else ""
             return OffsetSentence(
                 f"{_capitalized(new)}'s clock is {lead} ahead of {old}'s, "
@@ -89,7 +90,8 @@ def _describe_lag(trials: Counterfactual, overlap: Overlap, end: State) -> str:
     caught_up = with_values(before, {clock: value_at(before, clock) + gain + loss})
     if not trials.is_prevented_from(caught_up, len(trace) - 1):
         return ""
-    new, old = node_name(model, overlap.new), node_name(model, overlap.old)
+    new = node_name(model, overlap.new)
+    old = node_name(model, overlap.old)
     changes = [f"{new}'s monotonic clock gains {gain}"] if gain else []
     if loss:
         changes.append(f"{old}'s {'' if gain else 'monotonic clock '}loses {loss}")

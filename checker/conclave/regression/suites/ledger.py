@@ -65,7 +65,8 @@ class Entry:
         return is_refuted and self.status is Status.DIFFERS
 
     def __str__(self) -> str:
-        expected, actual = self.expected, self.actual
+        expected = self.expected
+        actual = self.actual
         if self.subject == WITHOUT_LEADER:
             expected, actual = with_rounded_times(expected, actual)
         return f"{self.subject}: expected {expected}, found {actual}"
