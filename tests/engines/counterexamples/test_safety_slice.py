@@ -25,7 +25,8 @@ from conclave import (
     when,
 )
 from conclave.base.errors import Position
-from conclave.engines.counterexamples.slicing.selection import Entry, select_findings
+from conclave.engines.counterexamples.slicing.entries import Entry, Role
+from conclave.engines.counterexamples.slicing.selection import select_findings
 from conclave.semantics.results.deciding_lines import DecidingLine, Reading
 
 
@@ -208,9 +209,9 @@ def test_a_model_error_shows_its_line_and_the_conditions_that_lead_there(model, 
     assert "if self.is_open | is_open = True since step 1 (open" in text
 
 
-def waiting(node: int, term: int, line: int = 1, rank: float = 0) -> Entry:
+def waiting(node: int, term: int, line: int = 1, distance: int = 0) -> Entry:
     guard = DecidingLine(Position("model.py", line, 1), "when(ready)", False, (Reading(f"term[{node}]", str(term)),))
-    return Entry(f"node {node} waits", [guard], rank, node)
+    return Entry(f"node {node} waits", distance=distance, node=node, lines=[guard], roles={guard: Role.MAIN})
 
 
 def test_only_nodes_with_equal_values_are_folded():
@@ -224,5 +225,5 @@ def test_a_folded_node_shows_its_step_if_that_differs():
 
 
 def test_the_twelve_nearest_lines_are_shown_and_the_others_are_kept_as_details():
-    findings = select_findings([waiting(0, term=k, line=k, rank=10 - k) for k in range(10)])
+    findings = select_findings([waiting(0, term=k, line=k, distance=10 - k) for k in range(10)])
     assert [one.is_detail for one in findings] == [True] * 4 + [False] * 6

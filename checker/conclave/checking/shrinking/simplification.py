@@ -49,6 +49,8 @@ _GRACE_SECONDS = 0.5
 """Time allowed for simplification after the deadline or Ctrl-C. With more, ``--seconds`` is overrun by more."""
 _EXPLANATION_SECONDS = 1.5
 """The same for all explanations together. With less, a check that runs out of time more often lacks its *Why*."""
+_CHOICE_SHARE = 0.3
+"""The trials with other initial values leave the rest of the work to the sentences."""
 _TRIAL_SHARE = 0.8
 """No trial goes on in the rest of the work, so that the results of earlier trials can still be put into words."""
 
@@ -192,12 +194,13 @@ class _Presentation:
             return replace(verdict, reason=describe_violation(trace, *self._temporal[verdict.property], steps))
         return verdict
 
-    def _explained(self, verdict: Verdict, effort: Effort) -> Verdict:
+    def _trials(self, verdict: Verdict, effort: Effort, share: float) -> Counterfactual | None:
+        """Set up the variations of a counterexample, which may take a share of the work that is left."""
         target = self._targets.get(verdict.property) if verdict.outcome is Outcome.VIOLATED else None
         if verdict.trace is not None and verdict.trace.fault is not None and not verdict.overflow:
             target = Property(verdict.property, Scope.ALWAYS, lambda _: True)  # a trial fails on a model error
         if verdict.trace is None or target is None:
-            return verdict
+            return None
 
         diagnosis = self._diagnoses.get(verdict.property, Diagnosis())
         model = self._result.model
@@ -207,15 +210,24 @@ class _Presentation:
             model = _with_runs_of(verdict.trace.model, model)
         check_deadlines()
 
-        from conclave.checking.timing.unequal_clocks import OffsetSentence
         from conclave.engines.counterexamples.counterfactual import Counterfactual
-        from conclave.engines.counterexamples.why_violated import explain_violation
 
         # No trial applies to a loop that needs a proof of its own, or that fails with any random outcomes.
         is_proved = verdict.beyond and verdict.trace.loop_start is not None
         has_trials = not is_proved and not (verdict.is_almost_sure and draws_in_loop(verdict.trace))
+        return Counterfactual(verdict.trace, target, model, effort.portion(share if has_trials else 0))
+
+    def _explained(self, verdict: Verdict, effort: Effort) -> Verdict:
+        trials = self._trials(verdict, effort, _TRIAL_SHARE)
+        if trials is None or verdict.trace is None:
+            return verdict
+
+        from conclave.checking.timing.unequal_clocks import OffsetSentence
+        from conclave.engines.counterexamples.why_violated import explain_violation
+
+        target = trials.prop
+        diagnosis = self._diagnoses.get(verdict.property, Diagnosis())
         timers = ""
-        trials = Counterfactual(verdict.trace, target, model, effort.portion(_TRIAL_SHARE if has_trials else 0))
         with effort.on("the timing", expected=(ModelFault, ReplayError)):
             timers = _describe_timers(verdict, trials, diagnosis)
 
@@ -236,7 +248,8 @@ class _Presentation:
         from conclave.checking.shrinking.deciding_lines import with_deciding_lines
 
         with effort.on("the deciding lines"):
-            return with_deciding_lines(verdict, self._targets.get(verdict.property))
+            trials = partial(self._trials, verdict, effort, _CHOICE_SHARE)
+            return with_deciding_lines(verdict, self._targets.get(verdict.property), trials)
         return verdict
 
     def _with_diagnosis(self, verdict: Verdict) -> Verdict:

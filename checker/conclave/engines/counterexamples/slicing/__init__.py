@@ -7,8 +7,11 @@ steps: it knows who wrote a cell (``cells.py``), sent a message, or started a ti
 
 ``safety.py`` slices backwards from a bad state, along the writes and messages that ``origins.py`` follows.
 For a missed goal, ``liveness.py`` finds the writes that the run lacks (``aims.py``). ``addressing.py`` chooses the
-steps that could make one, ``obstacles.py`` says what stops each, and ``chains.py`` follows and ranks the obstacles.
+steps that could make one, ``obstacles.py`` says what stops each, and ``chains.py`` follows the obstacles.
 ``skipping.py`` finds the branch, and in a loop the iteration, that has left a line out.
-``wording.py`` gives each line its values and last writers, and ``selection.py`` chooses the lines of brief output.
+``loops.py`` adds what repeats in the loop of a lasso, and ``initial_choice.py`` the initial values that a run needs.
+
+``wording.py`` gives each line its values and last writers. ``entries.py`` has the rules that order the lines,
+``selection.py`` fills brief output by them, and ``folding.py`` folds the entries of symmetric nodes.
 ``overrides.py`` brings forward the lines that a model adds to a shipped one.
 """

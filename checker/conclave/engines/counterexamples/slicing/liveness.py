@@ -5,17 +5,19 @@ writes that undo it. Otherwise it starts at the steps that could meet a need (``
 """
 
 from collections.abc import Callable, Iterator
+from itertools import chain
 from typing import Any, NamedTuple
 
 from conclave.engines.counterexamples.confirm import Observer
 from conclave.engines.counterexamples.continuation import goals_of
 from conclave.engines.counterexamples.slicing.aims import Aim, changes_of
-from conclave.engines.counterexamples.slicing.chains import EVENT, PAST, Obstacle
+from conclave.engines.counterexamples.slicing.chains import Obstacle
+from conclave.engines.counterexamples.slicing.entries import Entry, Kind
 from conclave.engines.counterexamples.slicing.events import inputs_of
 from conclave.engines.counterexamples.slicing.history import History
+from conclave.engines.counterexamples.slicing.loops import with_loop_first
 from conclave.engines.counterexamples.slicing.obstacles import Obstacles, describe_state
 from conclave.engines.counterexamples.slicing.overrides import with_overrides
-from conclave.engines.counterexamples.slicing.selection import Entry
 from conclave.engines.counterexamples.slicing.wording import Wording
 from conclave.language.data.types import Plain
 from conclave.language.election import Election
@@ -73,7 +75,7 @@ class _LivenessSlice:
         self._target = target
         self._observer = Observer(history.model)
         self._period = range(_start_of_period(history.trace, target), len(self._states))
-        self._wording = Wording(history)
+        self._wording = Wording(history, omits_settings=True)
         self._obstacles = Obstacles(self._wording, self._period.start)
 
     def entries(self) -> list[Entry]:
@@ -94,13 +96,14 @@ class _LivenessSlice:
         entries = (entries or self._unwritten(aims)) + self._ignored_messages(entries)
         if entries and all(line.is_detail for entry in entries for line in entry.lines):
             entries += self._obstacles.follow(self._obstacles.of_last_steps(), 1)
-        return with_overrides(entries, self._wording)
+        return with_overrides(with_loop_first(entries, self._wording), self._wording)
 
     def _ignored_messages(self, entries: list[Entry]) -> list[Entry]:
-        """Return the ignored messages whose steps no entry shows."""
-        known = {line.step for entry in entries for line in entry.lines}
-        ignored = self._obstacles.of_ignored_messages()
-        return self._obstacles.follow((one for one in ignored if known.isdisjoint(line.step for line in one.lines)), 1)
+        """Return the refused and the ignored messages whose steps no entry shows."""
+        known = {line.step for entry in entries if entry.kind is not Kind.ABSENCE for line in entry.lines}
+        ignored = chain(self._obstacles.of_refusals(), self._obstacles.of_ignored_messages())
+        fresh = {one.step: one for one in reversed(list(ignored)) if known.isdisjoint(line.step for line in one.lines)}
+        return self._obstacles.follow(reversed(fresh.values()), 1)
 
     def _is_awaited(self, step: Step) -> bool:
         """Return whether a formula names a step. In a state in which a run must not end, any step would do."""
@@ -112,7 +115,7 @@ class _LivenessSlice:
         lines = [self._wording.condition(branch, at) for branch in recording.branches]
         if need.arguments and len({reading for line in lines for reading in line.readings}) > 1:
             yield Obstacle(
-                f"{need} is {recording.result} {describe_state(at)}", lines, need.arguments[0], PAST, step=at
+                f"{need} is {recording.result} {describe_state(at)}", lines, need.arguments[0], Kind.WRITE, step=at
             )
 
     def _missed_goals(self) -> Iterator[tuple[Formula, dict[int, bool]]]:
@@ -161,13 +164,13 @@ class _LivenessSlice:
             aims = list(self._aims(need, at))
             cells = [aim.cell for aim in aims if aim.cell is not None]
             written = [cell for cell in cells if self._wording.writer(cell, at).number == at]
-            writes = [write for cell in written for write in self._obstacles.last_change(cell, at, 0)]
+            writes = [write for cell in written for write in self._obstacles.last_change(cell, at, Kind.SETBACK)]
             yield from writes
             if not writes:
                 text = f"{need} becomes {after.result} in step {at}, {self._wording.trigger(at)}"
                 lines = [self._wording.condition(branch, at) for branch in after.branches]
-                earlier = [write for cell in cells for write in self._obstacles.last_change(cell, at, EVENT)]
-                yield Obstacle(text, lines, next(iter(need.arguments), None), 0, [*earlier, *aims], step=at)
+                earlier = [write for cell in cells for write in self._obstacles.last_change(cell, at, Kind.SETBACK)]
+                yield Obstacle(text, lines, next(iter(need.arguments), None), Kind.SETBACK, [*earlier, *aims], step=at)
 
     def _unwritten(self, aims: list[Aim | Obstacle]) -> list[Entry]:
         """Return the values that the goal reads, for a model in which no line could change them."""

@@ -19,15 +19,8 @@ from conclave.engines.counterexamples.false_parts.scope import stored_names
 from conclave.engines.counterexamples.slicing.addressing import ANY, Addressing
 from conclave.engines.counterexamples.slicing.aims import Aim, changes_of
 from conclave.engines.counterexamples.slicing.cells import cell_name, cell_value, show_cell
-from conclave.engines.counterexamples.slicing.chains import (
-    CONDITION,
-    EVENT,
-    PAST,
-    REMOTE,
-    SKIPPED,
-    Obstacle,
-    follow_chains,
-)
+from conclave.engines.counterexamples.slicing.chains import Obstacle, follow_chains
+from conclave.engines.counterexamples.slicing.entries import Entry, Kind
 from conclave.engines.counterexamples.slicing.events import (
     Branch,
     BranchKind,
@@ -43,9 +36,15 @@ from conclave.engines.counterexamples.slicing.events import (
 )
 from conclave.engines.counterexamples.slicing.history import StartCause
 from conclave.engines.counterexamples.slicing.possible_effects import EffectKind, PossibleEffect, possible_effects
-from conclave.engines.counterexamples.slicing.selection import Entry
 from conclave.engines.counterexamples.slicing.skipping import skipping_branch
-from conclave.engines.counterexamples.slicing.wording import Wording, is_trivial, reads_only_arguments, reads_state
+from conclave.engines.counterexamples.slicing.wording import (
+    Wording,
+    is_decided_by_parameters,
+    is_switched_off,
+    is_trivial,
+    reads_only_arguments,
+    reads_state,
+)
 from conclave.language.data.types import Plain
 from conclave.language.data.values import to_view
 from conclave.language.faults.partial_sends import unsent
@@ -134,10 +133,27 @@ class Obstacles:
             recording = self._history.recording(step.number)
             if _is_idle(recording) and not self._stays_down(step.actor):
                 tests = [one for one in recording.branches if one.kind not in _SILENT_KINDS]
-                tests = [one for one in tests if not self._is_for_others(one)] or tests
-                lines = [self._condition(one, step.number - 1, step.number) for one in tests[-1:]]
-                distance = CONDITION if step.number > self._period.start else REMOTE
-                yield Obstacle(f"{self._event(step)} without effect", lines, step.actor, distance, step=step.number)
+                tests = [one for one in tests if not self._wording.is_setting(one)]
+                reasons = [one for one in tests if not self._is_for_others(one)]
+                lines = [self._condition(one, step.number - 1, step.number) for one in (reasons or tests)[-1:]]
+                kind = Kind.SETBACK if reasons and step.number > self._period.start else Kind.ABSENCE
+                yield Obstacle(f"{self._event(step)} without effect", lines, step.actor, kind, step=step.number)
+
+    def of_refusals(self) -> Iterator[Obstacle]:
+        """Yield the branches by which handlers of the period leave a message unanswered, whatever else they do."""
+        receipts = {step.step: step for step in self._trace[self._period.start :] if step.received}
+        for step in islice(receipts.values(), _MAX_INSTANCES):
+            assert step.received is not None
+            recording = self._history.recording(step.number)
+            if self._is_spent() or recording.sends:
+                continue
+            source, target = step.received.target, step.received.source
+            for line in self._lines:
+                is_send = line.kind is EffectKind.SEND and line.rule.method == step.rule.method
+                branch = line.stopped_by(recording) if is_send else None
+                if branch is not None and _weighs_message(branch):
+                    aim = Aim(EffectKind.SEND, line.name, (source, target), f"answer {self._events.name(target)}")
+                    yield from self._of_execution(aim, line, step)
 
     def of_last_steps(self) -> Iterator[Obstacle]:
         """Yield the conditions and loops in the last step of each live node. The missing line may belong there."""
@@ -147,7 +163,7 @@ class Obstacles:
                 branches = filter(reads_state, self._history.recording(step.number).branches)
                 lines = _without_repeats(self._condition(one, step.number - 1, step.number) for one in branches)
                 text = f"{self._event(step)}, the last of {self._events.name(actor)}"
-                yield Obstacle(text, lines, actor, REMOTE, step=step.number)
+                yield Obstacle(text, lines, actor, Kind.ABSENCE, step=step.number)
 
     def of_disabled(self, is_wanted: Callable[[Step], bool]) -> Iterator[Obstacle]:
         """Yield the guards that disable some steps in the last state."""
@@ -158,7 +174,7 @@ class Obstacles:
                     obstacle = self._stopped(f"{step} is disabled at the end", guard, step, self._period[-1])
                     yield replace(obstacle, node=_actor(rule, step))
 
-    def last_change(self, cell: Cell, at: int, distance: float = PAST) -> Iterator[Obstacle]:
+    def last_change(self, cell: Cell, at: int, kind: Kind = Kind.WRITE) -> Iterator[Obstacle]:
         """Yield the author's write that has given a cell its value, if any."""
         number, write = self._wording.writer(cell, at)
         if write is not None and self._events.crashed_or_restarted(self._trace[number - 1]) is None:
@@ -171,7 +187,7 @@ class Obstacles:
             read = {reading.name for line in lines if not line.is_detail for reading in line.readings}
             is_plain = read <= {cell_name(self._model, cell)} and not lines[-1].readings
             is_link = is_plain and number <= self._period.start and not self._wording.is_reset(cell, at)
-            yield Obstacle(text, lines, step.actor, distance, self._occasion(step, write), is_link=is_link, step=number)
+            yield Obstacle(text, lines, step.actor, kind, self._occasion(step, write), is_link=is_link, step=number)
 
     def _occasion(self, step: TraceStep, effect: Effect) -> Iterator[Aim | Obstacle]:
         """Yield what has led to an unwanted effect: a message, a timer that nothing restarts, or earlier writes."""
@@ -187,30 +203,33 @@ class Obstacles:
         tested = (value for branch in effect.controls[-2:] for value in branch.deciding_values)
         yield from self._changes([*effect.sources, *tested], number - 1)
 
-    def _sending(self, receipt: TraceStep, distance: float = CONDITION) -> Iterator[Obstacle]:
+    def _sending(self, receipt: TraceStep) -> Iterator[Obstacle]:
         sender = self._history.sender(receipt.number) if receipt.received else None
         if sender is not None and sender.send is not None:
-            yield self._sent(sender.send, self._trace[sender.number - 1], distance)
+            yield self._sent(sender.send, self._trace[sender.number - 1])
 
-    def _sent(self, send: Send, step: TraceStep, distance: float) -> Obstacle:
+    def _sent(self, send: Send, step: TraceStep) -> Obstacle:
         text = (
             f"{_name(step.rule, step.step)} sends {self._events.describe_content(send.message)} in step {step.number}"
         )
         lines = self._lines_of(send, step.number)
-        return Obstacle(text, lines, step.actor, distance, self._premises(send, step.number), step=step.number)
+        return Obstacle(text, lines, step.actor, Kind.MESSAGE, self._premises(send, step.number), step=step.number)
 
     def _lines_of(self, effect: Effect, number: int) -> list[DecidingLine]:
         """Return an effect after the conditions that it depends on. All but the nearest two are details."""
         branches = [*effect.controls, *_branches_behind(effect.sources)]
         telling = [one for one in branches if one.kind not in _SILENT_KINDS and not self._is_for_others(one)]
         telling = [one for one in telling if one.site.line != effect.site.line and not _picks_targets(one, effect)]
+        telling = [one for one in telling if not self._wording.is_setting(one)]
         telling = [one for one in telling if not self._wording.only_arms(one, number)]
         calls = [DecidingLine(call.position, call.text, step=number) for call in effect.callers[-1:]]
         lines = (self._condition(branch, number - 1, number, branch in telling[-2:]) for branch in branches)
         return _without_repeats([*lines, *calls, self._wording.effect(effect, number)])
 
     def _condition(self, branch: Branch, at: int, number: int | None, is_shown: bool = True) -> DecidingLine:
-        return replace(self._wording.condition(branch, at, number), is_detail=not is_shown)
+        return replace(
+            self._wording.condition(branch, at, number), is_detail=not is_shown or self._wording.is_setting(branch)
+        )
 
     def to_aim(self, aim: Aim) -> Iterator[Obstacle]:
         candidates = [(of_line, line) for line in self._lines if (of_line := aim.at_line(self._model, line))]
@@ -218,13 +237,13 @@ class Obstacles:
             yield from self._of_line(of_line, line)
         if aim.cell is not None and not aim.is_wanted(cell_value(self._model, aim.cell, self._last_state)):
             # If no line can replace a value, its write is all there is to see.
-            yield from self.last_change(aim.cell, self._period[-1], PAST if candidates else EVENT)
-            yield from self._of_repeated_value(aim, aim.cell)
+            yield from self.last_change(aim.cell, self._period[-1], Kind.WRITE if candidates else Kind.SETBACK)
+            yield from self._of_repeated_value(aim, aim.cell, is_final=not candidates)
 
-    def _of_repeated_value(self, aim: Aim, cell: Cell) -> Iterator[Obstacle]:
+    def _of_repeated_value(self, aim: Aim, cell: Cell, is_final: bool) -> Iterator[Obstacle]:
         """Yield a last write that leaves a cell as it was, if it is by a fault or by a node that is down.
 
-        Aims lead to all other such writes.
+        is_final: whether no line can write a wanted value, so that any such write counts. Else aims lead to the others.
         """
         end = self._period[-1]
         number, write = self._history.last_assignment(cell, end)
@@ -233,9 +252,9 @@ class Obstacles:
         step = self._trace[number - 1]
         is_computed = any(value.cell for value in inputs_of(write.sources))
         if step.rule.kind is RuleKind.FAULT and is_computed:
-            yield from self._of_write(aim, cell, write, step, EVENT)
-        elif _is_own_rule(step.rule) and self._stays_down(step.actor):
-            yield from self._of_write(aim, cell, write, step, PAST)
+            yield from self._of_write(aim, cell, write, step, Kind.SETBACK)
+        elif _is_own_rule(step.rule) and (is_final or self._stays_down(step.actor)):
+            yield from self._of_write(aim, cell, write, step, Kind.WRITE)
 
     def _of_line(self, aim: Aim, line: PossibleEffect) -> Iterator[Obstacle]:
         spend(EXAMINED_LINE)
@@ -275,10 +294,6 @@ class Obstacles:
         recording = self._history.recording(number)
         effects = list(filter(aim.is_target_of, line.effects_in(recording)))
         event = self._event(step)
-        distance = EVENT
-        if number <= self._period.start:
-            distance = PAST if effects else SKIPPED
-
         if not effects:
             branch = skipping_branch(self._addressing, aim, line, recording)
             if branch is not None and not self._is_for_others(branch):
@@ -286,20 +301,17 @@ class Obstacles:
                 text = f"{event} without effect, and {omission}" if _is_idle(recording) else f"{event}, but {omission}"
                 obstacle = self._stopped(text, branch, step.step, number - 1, number)
                 further = chain(self._content_origin(step, branch.deciding_values), obstacle.further)
-                is_ignored = step.received is not None and _is_idle(recording)
-                cells = (value.cell for value in inputs_of(branch.deciding_values) if value.cell)
-                obstacle.is_notable = is_ignored or any(self._wording.is_from_fault(cell, number - 1) for cell in cells)
-                yield replace(
-                    obstacle, node=step.actor, distance=distance, further=further, subject=number, step=number
-                )
+                kind = Kind.SETBACK if obstacle.kind is Kind.GUARD else obstacle.kind
+                yield replace(obstacle, node=step.actor, kind=kind, further=further, subject=number, step=number)
         elif aim.cell is not None and isinstance(effects[-1], Write):
-            yield from self._of_write(aim, aim.cell, effects[-1], step, distance)
+            kind = Kind.SETBACK if number > self._period.start else Kind.WRITE
+            yield from self._of_write(aim, aim.cell, effects[-1], step, kind)
         elif aim.handler is not None and isinstance(send := effects[-1], Send):
             arrows = (arrow for arrow in self._history.arrows if (arrow.sent, arrow.message) == (number, send.message))
             if not any(self._can_lead_to(aim.handler, arrow, *aim.keys) for arrow in arrows):
-                yield self._sent(send, step, distance)
+                yield self._sent(send, step)
 
-    def _of_write(self, aim: Aim, cell: Cell, write: Write, step: TraceStep, distance: float) -> Iterator[Obstacle]:
+    def _of_write(self, aim: Aim, cell: Cell, write: Write, step: TraceStep, kind: Kind) -> Iterator[Obstacle]:
         """Yield a write if its value is of no use, or else the writes that replace it."""
         number = step.number
         after = self._trace.states[number]
@@ -309,13 +321,11 @@ class Obstacles:
             change = f"sets {name} to {value}"
             if self._history.last_change(cell, number).number < number:
                 change = f"leaves {name} at {value}"
-                distance *= 2
+                kind = kind if step.rule.kind is RuleKind.FAULT else Kind.WRITE
             last = next(filter(aim.is_target_of, reversed(self._history.recording(number).writes)), write)
             further = chain(self._content_origin(step, last.sources), self._premises(last, number))
             text = f"{self._event(step)}, and {change}"
-            yield Obstacle(
-                text, self._lines_of(last, number), step.actor, distance, further, subject=number, step=number
-            )
+            yield Obstacle(text, self._lines_of(last, number), step.actor, kind, further, subject=number, step=number)
         elif number > self._period.start:
             yield from self._undoing(aim, cell)
 
@@ -328,11 +338,11 @@ class Obstacles:
         is_wanted = {at: aim.is_wanted(cell_value(self._model, cell, self._trace.states[at])) for at in self._period}
         for at in self._period[1:]:
             if is_wanted[at - 1] and not is_wanted[at]:
-                yield from self.last_change(cell, at, EVENT)
+                yield from self.last_change(cell, at, Kind.SETBACK)
 
     def _content_origin(self, step: TraceStep, values: Iterable[Value]) -> Iterator[Obstacle]:
         if any(value.kind is ValueKind.MESSAGE for value in inputs_of(values)):
-            yield from self._sending(step, EVENT)
+            yield from self._sending(step)
 
     def _is_for_others(self, branch: Branch) -> bool:
         """Return whether a condition only reserves a line for another kind of message."""
@@ -353,7 +363,10 @@ class Obstacles:
             self._condition(one, at, number, not is_trivial(one) and not reads_only_arguments(one)) for one in inner
         )
         further = self._changes(branch.deciding_values, at, helps, branch.site)
-        return Obstacle(text, _without_repeats(lines), further=further, starts_with_main=True)
+        is_fixed = is_switched_off(branch) or (is_trivial(branch) and reads_only_arguments(branch))
+        kind = Kind.ABSENCE if is_fixed else Kind.GUARD
+        is_setting = self._wording.is_setting(branch)
+        return Obstacle(text, _without_repeats(lines), None, kind, further, starts_with_main=True, is_link=is_setting)
 
     # Rules and timeouts.
 
@@ -374,7 +387,7 @@ class Obstacles:
         could = f"{step} could {aim.action}{self._before}, but"
         if self._stays_down(actor):
             text = f"{could} {self._events.name(actor)} is down"
-            yield Obstacle(text, node=actor, distance=REMOTE, subject=("down", actor), step=self._before_step)
+            yield Obstacle(text, node=actor, kind=Kind.ABSENCE, subject=("down", actor), step=self._before_step)
             return
 
         recordings = {at: self._history.recorder.step(self._trace.states[at], step) for at in self._period}
@@ -382,28 +395,29 @@ class Obstacles:
         enabled = [at for at, recording in recordings.items() if recording.obstacle is None]
         if enabled:
             timer = self._history.timer_of(step)
+            branch = skipping_branch(self._addressing, aim, line, recordings[enabled[-1]])
             if timer is not None:
-                yield from self._of_timer(could, timer, actor)
+                for obstacle in self._of_timer(could, timer, actor):
+                    # An expiry is of no help if the step then skips the line.
+                    yield obstacle if branch is None else replace(obstacle, kind=Kind.ABSENCE, further=())
             elif not guards:
                 is_forever = self._trace.loop_start is not None
                 fairness = ", and has no fairness" if is_forever and not line.rule.is_fair else ""
                 text = f"{could} is not taken {self._during}{fairness}"
-                distance = CONDITION if is_forever else REMOTE
+                kind = Kind.GUARD if is_forever else Kind.ABSENCE
                 named = self._before_step or self._during_step
-                yield Obstacle(text, [_unexecuted(line)], actor, distance, subject=str(step), step=named)
-            if (branch := skipping_branch(self._addressing, aim, line, recordings[enabled[-1]])) is not None:
+                yield Obstacle(text, [_unexecuted(line)], actor, kind, subject=str(step), step=named)
+            if branch is not None:
                 text = (
                     f"if {step} runs {describe_state(enabled[-1])}, it {_omission(aim, line, recordings[enabled[-1]])}"
                 )
-                yield replace(
-                    self._stopped(text, branch, step, enabled[-1]), node=actor, distance=PAST, step=enabled[-1]
-                )
+                yield replace(self._stopped(text, branch, step, enabled[-1]), node=actor, step=enabled[-1])
         elif not guards:
             is_paused = self._events.is_paused(self._last_state, actor)
             how = "suspended" if self._events.is_suspended(self._last_state, actor) else "paused"
             reason = f"{self._events.name(actor)} is {how}" if is_paused else "cannot be taken"
             text = f"{could} {reason} {self._at_end}"
-            yield Obstacle(text, [_unexecuted(line)], actor, PAST, subject=str(step), step=self._before_step)
+            yield Obstacle(text, [_unexecuted(line)], actor, Kind.GUARD, subject=str(step), step=self._before_step)
 
         latest = {_decision(guard): at for at, guard in guards.items()}
         for at in latest.values():
@@ -411,7 +425,7 @@ class Obstacles:
             when = describe_state(at) if varies else self._during
             obstacle = self._stopped(f"{could} is disabled {when}", guards[at], step, at)
             obstacle.step = self._before_step or (at if varies else self._during_step)
-            yield replace(obstacle, node=actor, distance=REMOTE if is_trivial(guards[at]) else CONDITION)
+            yield replace(obstacle, node=actor, kind=Kind.ABSENCE if is_trivial(guards[at]) else obstacle.kind)
 
     def _of_timer(self, could: str, timer: RuleTimer, actor: Plain) -> Iterator[Obstacle]:
         """Yield the lines that restart a timer in the period, or else the time that it has left."""
@@ -429,7 +443,7 @@ class Obstacles:
             text = f"{progress}: {step.rule.method} restarts it in step {number}{receipt}"
             further = chain(self._sending(step), self._premises(effect, number))
             lines = self._lines_of(effect, number)
-            yield Obstacle(text, lines, actor, EVENT, further, is_notable=True, step=self._before_step or number)
+            yield Obstacle(text, lines, actor, Kind.SETBACK, further, step=self._before_step or number)
         if not restarts:
             since = f"step {oldest.number}" if oldest.number else "the start"
             lines = self.duration(timer, oldest.number)
@@ -438,7 +452,8 @@ class Obstacles:
                 lines.append(replace(self._wording.effect(oldest.effect, oldest.number), note=note))
             text = f"{could} its timer has run for {oldest.waited} of {needed} since {since}"
             named = self._before_step or oldest.number
-            yield Obstacle(text, lines, actor, starts_with_main=True, is_notable=True, step=named)
+            kind = Kind.SETBACK if oldest.waited else Kind.ABSENCE
+            yield Obstacle(text, lines, actor, kind, starts_with_main=True, step=named)
 
     def duration(self, timer: RuleTimer, at: int) -> list[DecidingLine]:
         """Return the declaration of a timeout, with the values from which a function computes its duration."""
@@ -477,6 +492,9 @@ class Obstacles:
         is_too_late = self._prevented is not None and any(arrow.end is None for arrow in arrows)
         if last_receipt > self._period.start or is_too_late:
             return
+        branch = line.stopped_by(self._history.recording(last_receipt)) if last_receipt else None
+        if branch is not None and is_decided_by_parameters(branch):  # No further message would get there.
+            return
         kind = " or ".join(sorted(self._addressing.awaited(line)))
         name = self._events.name(target)
         action = f"send {kind} to {name}" if kind else f"send to {name}"
@@ -487,7 +505,7 @@ class Obstacles:
         text = f"{line.rule.method} could {aim.action}{self._before}, but {name} gets no {awaited}{since}"
         lines = [replace(_unexecuted(line), is_detail=True)]
         named = self._before_step or last_receipt
-        yield Obstacle(text, lines, target, PAST if last_receipt else EVENT, [send], awaits_message=True, step=named)
+        yield Obstacle(text, lines, target, Kind.ABSENCE, [send], awaits_message=True, step=named)
 
     def _arrows(self) -> Iterator[Arrow]:
         """Yield the messages as they stand at the end of the period, but for one that the prevented step takes."""
@@ -519,7 +537,9 @@ class Obstacles:
         elif arrow.outcome is not MessageOutcome.RECEIVED:
             if self._would_reach(line, arrow.message, arrow.end - 1):
                 named = 0 if self._trace[arrow.end - 1].rule.function is unsent else arrow.end
-                yield Obstacle(self._events.describe_loss(arrow), node=arrow.message.target, step=named)
+                yield Obstacle(
+                    self._events.describe_loss(arrow), node=arrow.message.target, kind=Kind.SETBACK, step=named
+                )
         elif self._trace[arrow.end - 1].state is not None:
             yield from self._of_execution(aim, line, self._trace[arrow.end - 1])
 
@@ -542,7 +562,7 @@ class Obstacles:
         is_taken_later = self._prevented is not None and arrow not in self._history.arrows
         when = self._before if is_taken_later else ""
         obstacle = Obstacle(f"{self._events.describe_message(message)} is still in transit{when}")
-        obstacle.distance = CONDITION if self._would_reach(line, message, arrow.sent) else REMOTE
+        obstacle.kind = Kind.SETBACK if self._would_reach(line, message, arrow.sent) else Kind.ABSENCE
         for step in self._interpreter.steps(state, [line.rule]):
             is_delivery = [a.value for a in step.arguments[:3]] == [message.target, message.source, message.content]
             if is_delivery and (guard := self._history.recorder.step(state, step).false_guard):
@@ -590,6 +610,11 @@ def _picks_targets(branch: Branch, effect: Effect) -> bool:
     """Return whether a condition is like the ``j != i`` of a broadcast."""
     kinds = {value.kind for value in inputs_of(branch.deciding_values)}
     return isinstance(effect, Send) and bool(branch.loops) and kinds <= {ValueKind.ARGUMENT, ValueKind.LOCAL}
+
+
+def _weighs_message(branch: Branch) -> bool:
+    """Return whether a condition is decided by both the message and the state."""
+    return {ValueKind.MESSAGE, ValueKind.CELL} <= {value.kind for value in inputs_of(branch.deciding_values)}
 
 
 def _is_idle(recording: Recording) -> bool:

@@ -1,7 +1,7 @@
 """The backward slice of a run: the conditions under which values were written, through messages and timers.
 
-Each link adds to the rank of an entry, and the lowest rank is followed first. Ranks only choose what is shown; every
-entry is a fact of the run.
+The nearest entry is followed first. Kinds and roles (``entries.py``) only choose what is shown; every entry is a fact
+of the run.
 """
 
 from collections import Counter
@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 
 from conclave.base.deadline import check_deadlines
 from conclave.engines.counterexamples.slicing.cells import cell_name, cell_value, show_cell
+from conclave.engines.counterexamples.slicing.entries import Entry, Kind, Role, precedence
 from conclave.engines.counterexamples.slicing.events import (
     Branch,
     BranchKind,
@@ -23,51 +24,12 @@ from conclave.engines.counterexamples.slicing.events import (
     inputs_of,
 )
 from conclave.engines.counterexamples.slicing.history import Writer
-from conclave.engines.counterexamples.slicing.selection import LAST_RESORT, TARGET_ROWS, Entry
+from conclave.engines.counterexamples.slicing.selection import TARGET_ROWS
 from conclave.engines.counterexamples.slicing.wording import Wording, reads_only_arguments, reads_state
 from conclave.language.data.types import Plain
 from conclave.semantics.results.deciding_lines import DecidingLine
 
 MAX_LINKS = 3
-
-# What a link adds to the rank.
-_MESSAGE = 0.7
-_RESET = 0.3
-"""A value that a cell has had before, so that something is forgotten."""
-_FLAG_RESET = 1.0
-_LAPSE = 0.5
-"""A change to a value on which an effect has relied."""
-_DEADLINE = 0.6
-"""An instant that is computed from the clock and a setting."""
-_ACCUMULATION = 0.9
-"""The previous addition to a set or a count."""
-_STALE = 1.1
-"""A value whose premise has lapsed before it is read."""
-_OPERAND = 1.3
-_VALUE = 1.5
-_TIMER = 1.5
-
-# What a line adds to the rank of its entry.
-_READS_RESET = -0.4
-_SOUGHT_WRITE = -0.1
-_NAMED_CONDITION = -0.05
-"""The line that computes a flag says more than ``if flag``."""
-_THRESHOLD = 0.2
-"""A comparison with a parameter that a helper passes, however deep."""
-_OUTER_CONDITION = 0.25
-_PLAIN_CONDITION = 0.3
-"""It reads a single value, or only initial ones."""
-_HELPER = 0.45
-_EARLIER_WRITE = 0.8
-_STATELESS = 0.8
-_COMPUTED_WRITE = 0.9
-_COMPUTED_SEND = 1.2
-_ITERATION = 2.8
-"""One of several evaluations, as in ``any`` or a loop."""
-_ARMING = 2.8
-"""Such a guard shows only for want of another line, since the repair may be a further condition."""
-_EVIDENT = 3.5
-"""A line that says little beyond its heading, such as the write of a constant."""
 
 
 @dataclass
@@ -105,7 +67,7 @@ class Origins:
         """Explain the added effects and their origins, up to ``MAX_LINKS`` away."""
         while self._pending:
             check_deadlines()
-            link = min(self._pending, key=lambda link: link.entry.rank)
+            link = min(self._pending, key=lambda link: precedence(link.entry))
             self._pending.remove(link)
             is_late = len(self.entries) >= TARGET_ROWS and self._is_spent()
             if link.depth and (is_late or link.effect in self._explained):
@@ -115,9 +77,7 @@ class Origins:
             if link.effect is not None:
                 self._explain(link, link.effect)
                 self._follow_lapses(link, link.effect)
-                is_routine = all(
-                    line.is_detail or link.entry.penalties.get(line, 0) >= LAST_RESORT for line in link.entry.lines
-                )
+                is_routine = all(role is Role.ROUTINE for role in link.entry.roles.values())
                 link.entry.is_link = link.depth > 0 and is_routine
             elif link.number:  # A method of Conclave has made the change.
                 guards = self.history.recording(link.number).guards
@@ -136,41 +96,37 @@ class Origins:
         return f"{name} {change} in step {number}, {self.wording.trigger(number)}"
 
     def add_conditions(
-        self, entry: Entry, branches: Sequence[Branch], at: int, step: int | None, base: float = 0
+        self, entry: Entry, branches: Sequence[Branch], at: int, step: int | None, best: Role = Role.MAIN
     ) -> None:
-        """Add nested conditions to an entry, each with those of its helpers. The innermost ranks first."""
+        """Add nested conditions to an entry, each with those of its helpers. None gets a better role than ``best``."""
         evaluations = Counter(branch.site for branch in branches)
-        for index, branch in enumerate(branches):
-            penalty = base + _OUTER_CONDITION * min(sum(map(reads_state, branches[index + 1 :])), 2)
+        innermost = next(filter(reads_state, branches[::-1]), None)
+        for branch in branches:
             line = self.wording.condition(branch, at, step)
-            if step and self.wording.only_arms(branch, step):
-                penalty += _ARMING
-            elif evaluations[branch.site] > 1:
-                penalty += _ITERATION
+            if evaluations[branch.site] > 1 or (step and self.wording.only_arms(branch, step)):
+                role = Role.ROUTINE
             elif not reads_state(branch) or all(reading.is_detail for reading in line.readings):
-                penalty += _STATELESS
-            elif base < _EVIDENT and any(
-                self.wording.is_reset(cell, at) for cell in cells_read(branch.deciding_values)
+                role = Role.SUPPORT
+            elif branch is innermost or any(
+                self.wording.is_reset(one, at) for one in cells_read(branch.deciding_values)
             ):
-                penalty = base + _READS_RESET
-            elif len(line.readings) == 1 or not any(reading.position for reading in line.readings):
-                penalty += _PLAIN_CONDITION
-            self._add_line(entry, line, penalty)
-            self._add_helpers(entry, branch.deciding_values, at, step, penalty)
+                role = Role.MAIN
+            else:
+                role = Role.CONDITION
+            entry.add_line(line, max(role, best))
+            self._add_helpers(entry, branch.deciding_values, at, step, max(role, best))
 
-    def follow_values(
-        self, parent: Entry, values: Iterable[Value], at: int, depth: int = 0, limit: float = _VALUE
-    ) -> None:
-        """Add the last writers of what has been read in state ``at``. A link adds at most ``limit`` to the rank."""
+    def follow_values(self, parent: Entry, values: Iterable[Value], at: int, depth: int = 0) -> None:
+        """Add the last writers of what has been read in state ``at``."""
         for cell in cells_read(values):
             number, write = self.wording.writer(cell, at)
             if write is not None:
-                distance = min(limit, self._distance(write, number, at))
-                entry = self._child(parent, self.describe_write(write.cell, number), number, distance)
+                kind = Kind.SETBACK if self._is_setback(write, number, at) else Kind.WRITE
+                entry = self._child(parent, self.describe_write(write.cell, number), number, kind)
                 self.add(entry, number, write, depth + 1, at)
             number, renewal = self.history.last_assignment(cell, at)
             if renewal is not None and renewal is not write:
-                entry = self._child(parent, self.describe_write(renewal.cell, number), number, 2 * limit)
+                entry = self._child(parent, self.describe_write(renewal.cell, number), number, Kind.WRITE)
                 self.add(entry, number, renewal, depth + 1)
 
     def _explain(self, link: _Link, effect: Effect) -> None:
@@ -183,45 +139,43 @@ class Origins:
             if value.write is not None and value.write not in self._explained:
                 self._explain(link, value.write)
 
-        base = 0 if effect is link.effect else _EARLIER_WRITE
+        best = Role.MAIN if effect is link.effect else Role.SUPPORT
         evident = [branch for branch in effect.controls if link.depth and self._is_evident(branch, effect, entry)]
         for branch in effect.controls:
             self._owners.setdefault(branch, entry)
-        self.add_conditions(entry, evident, at, link.number, _EVIDENT)
-        self.add_conditions(entry, [one for one in effect.controls if one not in evident], at, link.number, base)
+        for branch in evident:
+            entry.add_line(replace(self.wording.condition(branch, at, link.number), is_detail=True), Role.ROUTINE)
+        self.add_conditions(entry, [one for one in effect.controls if one not in evident], at, link.number, best)
         line = self.wording.effect(effect, link.number)
-        self._add_line(entry, line, base + self._effect_penalty(link, effect, line))
+        role = self._role_of_effect(link, effect, line)
+        entry.add_line(replace(line, is_detail=role is None), max(role or best, best))
         if isinstance(effect, Send) and not any(map(reads_state, effect.controls)):
             self._show_dispatch(entry, effect)
-        self._add_helpers(entry, effect.sources, at, link.number, base)
-
+        self._add_helpers(entry, effect.sources, at, link.number, best)
         if link.depth < MAX_LINKS:
-            former = [value for value in effect.sources if isinstance(effect, Write) and value.cell == effect.cell]
-            self.follow_values(entry, former, at, link.depth, _ACCUMULATION)
-            self.follow_values(entry, effect.sources, at, link.depth, _OPERAND)
             self.follow_values(entry, values, at, link.depth)
 
-    def _effect_penalty(self, link: _Link, effect: Effect, line: DecidingLine) -> float:
-        is_sought = link.depth > 0 and effect is link.effect
-        if is_sought and isinstance(effect, Write):
-            if line.readings or self.wording.is_reset(effect.cell, link.number):
-                return _SOUGHT_WRITE
-            return _EVIDENT
+    def _role_of_effect(self, link: _Link, effect: Effect, line: DecidingLine) -> Role | None:
+        """Return None for a line that says little beyond its heading, such as the write of a constant."""
+        if link.depth > 0 and effect is link.effect and isinstance(effect, Write):
+            is_plain = not line.readings and effect.before != effect.after
+            return None if is_plain and not self.wording.is_reset(effect.cell, link.number) else Role.MAIN
         if all(other.is_detail for other in link.entry.lines if other.step):
-            return 0
-        if not line.readings:
-            return _EVIDENT
-        return _COMPUTED_WRITE if isinstance(effect, Write) else _COMPUTED_SEND
+            return Role.MAIN
+        return Role.SUPPORT if line.readings else None
 
     def _show_dispatch(self, entry: Entry, send: Send) -> None:
         """Show the test of the message for an answer that nothing else controls, since a condition may be missing."""
         tests = [branch.site.position for branch in send.controls if _reads_message(branch)]
-        entry.lines = [replace(line, is_detail=False) if line.position in tests[-1:] else line for line in entry.lines]
+        for place, line in enumerate(entry.lines):
+            if line.position in tests[-1:]:
+                entry.lines[place] = replace(line, is_detail=False)
+                entry.add_line(entry.lines[place], Role.CONDITION)
 
     def _is_evident(self, branch: Branch, effect: Effect, entry: Entry) -> bool:
         return self._owners.get(branch, entry) is not entry or _guards_only_itself(branch, effect)
 
-    def _add_helpers(self, entry: Entry, values: Sequence[Value], at: int, step: int | None, penalty: float) -> None:
+    def _add_helpers(self, entry: Entry, values: Sequence[Value], at: int, step: int | None, best: Role) -> None:
         inner = list(dict.fromkeys(_inner_branches(values)))
         evaluations = Counter(branch.site for branch in {branch for _, branch in inner})
         flags = {value.site.line for value in values if value.kind is ValueKind.LOCAL and value.site}
@@ -229,27 +183,16 @@ class Origins:
             if branch.kind is BranchKind.OPERAND or any(branch.site.text in line.source for line in entry.lines):
                 continue
             line = self.wording.condition(branch, at, step)
-            distance = depth * _HELPER
+            is_flag = branch.kind is BranchKind.RESULT and branch.site.line in flags
+            is_threshold = branch.result and any(value.kind is ValueKind.PARAMETER for value in branch.deciding_values)
+            is_new = len(line.readings) > 1 or bool(branch.operands)  # Otherwise the caller's line has its value.
             if evaluations[branch.site] > 1 or reads_only_arguments(branch):
-                distance = _ITERATION
-            elif branch.kind is BranchKind.RESULT and branch.site.line in flags:
-                distance = _NAMED_CONDITION
-            elif any(value.kind is ValueKind.PARAMETER for value in branch.deciding_values) and branch.result:
-                distance = _THRESHOLD
-            elif not reads_state(branch) or all(reading.is_detail for reading in line.readings):
-                distance += _STATELESS
-            elif len(line.readings) == 1 and not branch.operands:  # The caller's line has that value.
-                distance += 3 * _HELPER
-            self._add_line(entry, line, penalty + distance)
-
-    def _add_line(self, entry: Entry, line: DecidingLine, penalty: float) -> None:
-        if line in entry.lines:  # It controls an earlier write of the step, too.
-            entry.penalties[line] = min(penalty, entry.penalties[line])
-            return
-        if penalty >= _EVIDENT:
-            line = replace(line, is_detail=True)
-        entry.lines.append(line)
-        entry.penalties[line] = penalty
+                role = Role.ROUTINE
+            elif is_flag or is_threshold or (depth == 1 and is_new and reads_state(branch)):
+                role = Role.CONDITION
+            else:
+                role = Role.SUPPORT
+            entry.add_line(line, max(role, best))
 
     def _follow_trigger(self, link: _Link) -> None:
         """Add the send of the message that a step receives, or the start of the timer that expires in it."""
@@ -259,7 +202,7 @@ class Origins:
             message = sender.send.message
             text = f"{events.name(message.source)} sends {events.describe_content(message)} in step {sender.number}"
             text += f", {self.wording.trigger(sender.number)}"
-            entry = self._child(link.entry, text, sender.number, self._distance_to_sender(link))
+            entry = self._child(link.entry, text, sender.number, Kind.MESSAGE)
             self.add(entry, sender.number, sender.send, link.depth + 1, link.number - 1)
 
         start = self.wording.timer_start(link.number)
@@ -267,7 +210,9 @@ class Origins:
             verb = "restarts" if isinstance(start.effect, Restart) else "starts"
             timeout = self.trace[link.number - 1].step
             text = f"the timer of {timeout} {verb} in step {start.number}, {self.wording.trigger(start.number)}"
-            self.add(self._child(link.entry, text, start.number, _TIMER), start.number, start.effect, link.depth + 1)
+            self.add(
+                self._child(link.entry, text, start.number, Kind.WRITE), start.number, start.effect, link.depth + 1
+            )
 
     def _follow_lapses(self, link: _Link, effect: Effect) -> None:
         """Add the steps that change a premise of an effect before the effect is used."""
@@ -281,8 +226,9 @@ class Origins:
             if (cell, number) not in self._lapsed:
                 self._lapsed.add((cell, number))
                 is_built_in_fault = lapse is None and self.trace[number - 1].is_fault_of_environment
-                entry = self._child(link.entry, text, number, _VALUE if is_built_in_fault else _LAPSE)
-                entry.lines = [] if lapse is None else [self.wording.effect(lapse, number)]
+                entry = self._child(link.entry, text, number, Kind.WRITE if is_built_in_fault else Kind.SETBACK)
+                if lapse is not None:
+                    entry.add_line(self.wording.effect(lapse, number), Role.MAIN)
                 entry.subject = "lapse", number
                 self.entries.append(entry)
 
@@ -313,22 +259,13 @@ class Origins:
         actor = self.trace[number - 1].actor if number else None
         return actor if actor in self.trace.nodes else None
 
-    def _child(self, parent: Entry, text: str, number: int, distance: float) -> Entry:
-        return Entry(text, rank=parent.rank + distance, node=self.node_of(number), parent=parent, step=number)
+    def _child(self, parent: Entry, text: str, number: int, kind: Kind) -> Entry:
+        return parent.child(text, kind, number, self.node_of(number))
 
-    def _distance_to_sender(self, link: _Link) -> float:
-        """The sender of a message that resets a value is near, since it has decided on that reset."""
-        if not link.depth:
-            return _MESSAGE
-        is_reset = isinstance(link.effect, Write) and self.wording.is_reset(link.effect.cell, link.number)
-        return _RESET if is_reset else 2 * _MESSAGE
-
-    def _distance(self, write: Write, number: int, used: int) -> float:
-        if self.wording.is_reset(write.cell, number):
-            return _FLAG_RESET if isinstance(write.after, bool) else _RESET
-        if {ValueKind.CLOCK, ValueKind.PARAMETER} <= {value.kind for value in inputs_of(write.sources)}:
-            return _DEADLINE
-        return _STALE if any(self._lapses(write, number, used)) else _VALUE
+    def _is_setback(self, write: Write, number: int, used: int) -> bool:
+        """Return whether a write resets a value, sets a deadline, or is outdated when its value is used."""
+        is_deadline = {ValueKind.CLOCK, ValueKind.PARAMETER} <= {value.kind for value in inputs_of(write.sources)}
+        return is_deadline or self.wording.is_reset(write.cell, number) or any(self._lapses(write, number, used))
 
 
 def deciding_values(effect: Effect) -> list[Value]:

@@ -9,6 +9,7 @@ import re
 import sys
 from collections.abc import Iterable
 
+from conclave.base.errors import Position
 from conclave.engines.counterexamples.blame import FaultEvents
 from conclave.engines.counterexamples.slicing.cells import cell_name, cell_value, show_cell
 from conclave.engines.counterexamples.slicing.events import (
@@ -24,6 +25,7 @@ from conclave.engines.counterexamples.slicing.events import (
 from conclave.engines.counterexamples.slicing.history import History, TimerStart, Writer
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.diagnostics.source_positions import is_checker_file, is_environment_file
+from conclave.language.model import Model
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Message
 from conclave.semantics.results.deciding_lines import DecidingLine, Reading
@@ -44,14 +46,16 @@ class _BriefEvents(FaultEvents):
 class Wording:
     """Describes the parts of one run. ``at`` is an index into its states, and ``number`` is that of a step."""
 
-    def __init__(self, history: History) -> None:
+    def __init__(self, history: History, omits_settings: bool = False) -> None:
+        """``omits_settings``: whether a condition that reads only parameters is a detail."""
+        self._omits_settings = omits_settings
         self.history = history
         self.trace = history.trace
         self.model = history.model
         self.events = _BriefEvents(history.trace)
-        classes = type(self.model).__mro__
-        built_in = {name for cls in classes if _is_built_in(cls) for name in vars(cls)}
-        self._own_names = {name for cls in classes for name in vars(cls)} - built_in
+        self.settings: set[Position] = set()
+        """The places of the settings that have been described."""
+        self._own_names = own_names(self.model)
 
     def condition(self, branch: Branch, at: int, step: int | None = None) -> DecidingLine:
         """Describe a condition with the values that decide it. A trivial one is a detail."""
@@ -60,8 +64,15 @@ class Wording:
         values = branch.deciding_values
         if reads_only_arguments(branch):  # as in ``sender < i``
             readings = tuple(dict.fromkeys(Reading(value.name, value.shown) for value in values))
+        if is_setting := self.is_setting(branch):
+            self.settings.add(site.position)
         result = None if branch.kind is BranchKind.LOOP else branch.result
-        return DecidingLine(site.position, site.text, result, readings, step, is_detail=is_trivial(branch))
+        return DecidingLine(
+            site.position, site.text, result, readings, step, is_detail=is_setting or is_trivial(branch)
+        )
+
+    def is_setting(self, branch: Branch) -> bool:
+        return self._omits_settings and _reads_only_parameters(branch)
 
     def effect(self, effect: Effect, number: int) -> DecidingLine:
         """Describe a write, a send or a restart with the values that it is computed from."""
@@ -179,6 +190,33 @@ def reads_only_arguments(branch: Branch) -> bool:
     return all(value.kind is ValueKind.ARGUMENT for value in branch.deciding_values)
 
 
+def is_switched_off(branch: Branch) -> bool:
+    """Return whether parameters decide a condition, if need be together with the kind of a message."""
+    tests = branch.operands or [branch]
+    return any(map(is_decided_by_parameters, tests)) and all(
+        is_decided_by_parameters(one) or is_trivial(one) for one in tests
+    )
+
+
+def is_decided_by_parameters(branch: Branch) -> bool:
+    kinds = {value.kind for value in inputs_of(branch.deciding_values)}
+    return kinds - {ValueKind.LOCAL, ValueKind.CALL} == {ValueKind.PARAMETER}
+
+
+def _reads_only_parameters(branch: Branch) -> bool:
+    """Return whether a condition only asks for the configuration, also in operands that it has not evaluated."""
+    if branch.kind is BranchKind.ASSERTION or not is_decided_by_parameters(branch):
+        return False
+    has_alternative = any(isinstance(part, ast.BoolOp) for part in ast.walk(branch.site.node))
+    parameters = {value.name for value in inputs_of(branch.values) if value.kind is ValueKind.PARAMETER}
+    return not has_alternative or _names_in(branch.site.node) <= parameters
+
+
+def _names_in(code: ast.AST) -> set[str]:
+    names = {part.id for part in ast.walk(code) if isinstance(part, ast.Name)}
+    return (names | {part.attr for part in ast.walk(code) if isinstance(part, ast.Attribute)}) - {"self"}
+
+
 def is_trivial(branch: Branch) -> bool:
     """Return whether a condition is a bound, or only dispatches, as on a message's kind or by ``j != i``."""
     if branch.kind is BranchKind.BOUND:
@@ -219,6 +257,13 @@ def _is_evident(value: Value) -> bool:
     if value.kind is ValueKind.LOCAL:
         return not value.sources and value.shown.startswith("'")
     return value.name.startswith(("len(", "min(", "max(")) and all(source.cell for source in value.sources)
+
+
+def own_names(model: Model) -> set[str]:
+    """Return the names that the author has declared, and Conclave has not."""
+    classes = type(model).__mro__
+    built_in = {name for cls in classes if _is_built_in(cls) for name in vars(cls)}
+    return {name for cls in classes for name in vars(cls)} - built_in
 
 
 def file_of(cls: type) -> str:
