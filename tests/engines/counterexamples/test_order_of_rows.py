@@ -228,3 +228,31 @@ def test_a_choice_of_initial_values_that_the_run_needs_takes_a_row(prop, choice,
 
 def test_a_choice_that_the_run_only_reads_takes_none():
     assert "initial choice" not in brief(Drawn, "closed")
+
+
+class Lockstep(Election):
+    """Nodes that wait equally long outbid each other forever."""
+
+    slow_links = Param(0)
+    wait = Map(Node, Var(Range(201), initial=Among([100, 200])))
+    bid = Map(Node, int)
+    leads = Map(Node, bool)
+    net = Network(Node, carries=int)
+
+    @timeout(i=Node, after=lambda m, i: m.wait[i])
+    def offer(self, i):
+        when(not any(self.leads[j] for j in self.Node))
+        self.bid[i] += 1
+        self.net.send(i, 1 - i, self.bid[i])
+
+    @receive(net)
+    def on_bid(self, i, sender, bid):
+        if bid > self.bid[i]:
+            self.leads[sender] = True
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+
+def test_a_loop_with_growing_numbers_gets_its_choice_too():
+    assert "needs the initial choice wait[0] = 100 and wait[1] = 100" in brief(Lockstep, "termination", n=2)

@@ -194,8 +194,8 @@ class _Presentation:
             return replace(verdict, reason=describe_violation(trace, *self._temporal[verdict.property], steps))
         return verdict
 
-    def _trials(self, verdict: Verdict, effort: Effort, share: float) -> Counterfactual | None:
-        """Set up the variations of a counterexample, which may take a share of the work that is left."""
+    def _trials(self, verdict: Verdict, effort: Effort, of_choice: bool = False) -> Counterfactual | None:
+        """Set up the variations of a counterexample: of its initial values, or else of its steps."""
         target = self._targets.get(verdict.property) if verdict.outcome is Outcome.VIOLATED else None
         if verdict.trace is not None and verdict.trace.fault is not None and not verdict.overflow:
             target = Property(verdict.property, Scope.ALWAYS, lambda _: True)  # a trial fails on a model error
@@ -212,13 +212,14 @@ class _Presentation:
 
         from conclave.engines.counterexamples.counterfactual import Counterfactual
 
-        # No trial applies to a loop that needs a proof of its own, or that fails with any random outcomes.
-        is_proved = verdict.beyond and verdict.trace.loop_start is not None
+        # No step is tried in a loop that needs a proof of its own, and nothing in one that fails with any draws.
+        is_proved = verdict.beyond and verdict.trace.loop_start is not None and not of_choice
         has_trials = not is_proved and not (verdict.is_almost_sure and draws_in_loop(verdict.trace))
+        share = _CHOICE_SHARE if of_choice else _TRIAL_SHARE
         return Counterfactual(verdict.trace, target, model, effort.portion(share if has_trials else 0))
 
     def _explained(self, verdict: Verdict, effort: Effort) -> Verdict:
-        trials = self._trials(verdict, effort, _TRIAL_SHARE)
+        trials = self._trials(verdict, effort)
         if trials is None or verdict.trace is None:
             return verdict
 
@@ -248,7 +249,7 @@ class _Presentation:
         from conclave.checking.shrinking.deciding_lines import with_deciding_lines
 
         with effort.on("the deciding lines"):
-            trials = partial(self._trials, verdict, effort, _CHOICE_SHARE)
+            trials = partial(self._trials, verdict, effort, of_choice=True)
             return with_deciding_lines(verdict, self._targets.get(verdict.property), trials)
         return verdict
 

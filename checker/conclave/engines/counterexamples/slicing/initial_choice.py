@@ -29,6 +29,8 @@ def chosen_variables(model: Model) -> list[str]:
 def needed_choice(trials: Counterfactual) -> list[Entry]:
     """Return an entry for the cells of which another initial value prevents the violation, if there are any."""
     model, initial = trials.trace.model, trials.trace.initial
+    if trials.is_prevented_by(Intervention(initial=initial)):  # Then a trial says nothing about another choice.
+        return []
     witnesses: dict[_Cells, State] = {}
     for name in chosen_variables(model):
         for cells, states in _alternatives(model, initial, name).items():

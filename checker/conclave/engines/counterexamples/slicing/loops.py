@@ -25,8 +25,15 @@ def with_loop_first(entries: list[Entry], wording: Wording) -> list[Entry]:
     expiries = {step.rule.method: step for step in wording.trace[start:][::-1] if step.rule.expiry is not None}
     steps = sorted((step for name, step in expiries.items() if name not in told), key=lambda step: step.number)
     timeouts = [entry for step in steps for entry in _expiry(step, _distance(step, setbacks, wording), wording)]
+    setbacks.sort(key=lambda entry: _is_restart(entry, wording))
     loop = sorted([*setbacks, *timeouts], key=lambda entry: entry.distance)
     return list(depth_first(list(dict.fromkeys([*loop, *entries]))))
+
+
+def _is_restart(setback: Entry, wording: Wording) -> bool:
+    """Return whether a setback only postpones a timeout. That says less than a refusal, since the step is untried."""
+    restarts = {restart.site.position for restart in wording.history.recording(setback.step).restarts}
+    return any(line.position in restarts for line in setback.roles)
 
 
 def _distance(expiry: TraceStep, setbacks: list[Entry], wording: Wording) -> int:
