@@ -245,7 +245,7 @@ def test_an_is_alive_that_ignores_the_start_is_refused():
     [
         ("bully start_within=5", "it needs an Election with time"),
         ("bully-timed start_within=-1", "a number of at least 0"),
-        ("bully-timed start_within=5s", "a number of at least 0"),
+        ("bully-timed start_within=soon", "a number of at least 0"),
         ("lease start_within=0.5", "whole number"),
         ("lease start_within=1 --engine every-n", "use --engine explorer"),
     ],
