@@ -217,7 +217,7 @@ def test_no_single_event_is_to_blame(name: str, asked: str, parameters: dict[str
 @pytest.mark.parametrize(
     ("name", "asked", "parameters", "pattern"),
     [
-        ("paxos", "decision", {"n": 2}, r"round\[0\] = 2 since step 4 \(prepare"),
+        ("paxos", "decision", {"n": 2}, r"(?s)if self.is_above.*sets round\[1\] to 2; likewise node 0 \(step 4\)"),
         ("lamport-literal", "agreement", {"n": 2, "duplicates": 1}, r"stand\(i=0\) could .* is disabled"),
     ],
 )
