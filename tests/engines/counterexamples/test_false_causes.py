@@ -1,6 +1,7 @@
 """*Why* and the advice name no message, race or timeout that is beside the point by construction."""
 
 import re
+from dataclasses import dataclass
 
 import pytest
 
@@ -189,3 +190,65 @@ def test_beside_the_deciding_lines_only_causes_are_printed(capsys):
     main(["run", f"{__file__}:Deputy", "losses=1", "--property", "uniqueness", "--engine", "explorer"])
     assert re.search(r"Why: Node 1 leads from step \d+ on, because the message", capsys.readouterr().out)
     assert "when win expires" in why(Deputy, losses=1)
+
+
+@dataclass(frozen=True)
+class Probe:
+    who: int
+
+
+@dataclass(frozen=True)
+class Elected:
+    who: int
+
+
+class ShortRound(Election):
+    """Each branch forwards the message that it has got. The announcement stops before node 1."""
+
+    has_begun = Map(Node, bool)
+    leader = Map(Node, Optional(Node))
+    net = Network(Node, carries=Probe | Elected)
+
+    def right(self, i):
+        return (i + 1) % self.n
+
+    @rule(i=Node)
+    def begin(self, i):
+        when(not self.has_begun[i])
+        self.has_begun[i] = True
+        self.net.send(i, self.right(i), Probe(i))
+
+    @receive(net)
+    def on_message(self, i, sender, message):
+        match message:
+            case Probe(who):
+                if who > i:
+                    self.net.send(i, self.right(i), message)
+                elif who == i:
+                    self.leader[i] = i
+                    self.net.send(i, self.right(i), Elected(i))
+            case Elected(who):
+                self.leader[i] = who
+                if self.right(self.right(i)) != who:
+                    self.net.send(i, self.right(i), message)
+
+    def is_leader(self, i):
+        return self.leader[i] == i
+
+    def leader_of(self, i):
+        return self.leader[i]
+
+
+@pytest.fixture(scope="module")
+def short_round():
+    findings = check(ShortRound, properties="recovery").verdict("recovery").deciding_lines
+    return "\n".join(finding.text for finding in findings)
+
+
+def test_a_forwarded_message_keeps_its_kind(short_round):
+    assert re.search(r"gets Elected.* does not send Elected to node 1", short_round)
+    assert not re.search(r"gets Elected.* does not send Probe", short_round)
+
+
+def test_no_condition_is_blamed_for_a_send_to_another_node(short_round):
+    assert not re.search(r"\(i=2\).* does not send \w+ to node 1", short_round)

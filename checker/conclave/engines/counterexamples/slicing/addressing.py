@@ -88,6 +88,8 @@ class Addressing:
             content = _call_arguments(send.site.node)[2:]
             self._kinds[stack] = {kind for part in content for kind in self._kinds_sent(part, stack)}
         kinds = self._kinds[stack] & words or self._kinds[stack]
+        if isinstance(send, PossibleEffect) and self._forwards(send):
+            kinds = self.awaited(send)
         if not kinds or self.awaited(line) & words:
             return True
         tests = self._kind_tests(line)
@@ -102,6 +104,21 @@ class Addressing:
     def is_dispatch(self, test: ast.AST) -> bool:
         """Return whether a condition only tells kinds of messages apart."""
         return any(self._tests_in(test, True)) and any(self._tests_in(test, False))
+
+    def _forwards(self, send: PossibleEffect) -> bool:
+        """Return whether a line of a handler sends the very message that the handler has got."""
+        stack = (*send.callers, send.site)
+        content = next(iter(_call_arguments(send.site.node)[2:]), None)
+        while isinstance(content, ast.Name) and not self._is_assigned(content.id, stack[-1]):
+            if len(stack) == 1:
+                return send.rule.network is not None and content.id == send.rule.message_names[2]
+            content = self._argument(content.id, stack)
+            stack = stack[:-1]
+        return False
+
+    def _is_assigned(self, name: str, site: Site) -> bool:
+        function = self._function_around(site)
+        return function is None or any(name in stored_names(node) for node in ast.iter_child_nodes(function.tree))
 
     def _reads_model(self, expression: ast.AST) -> bool:
         return not self._state_names.isdisjoint(_names_in(expression))
@@ -147,7 +164,18 @@ class Addressing:
         return next((node.value for node in assignments if node.targets == stores), None)
 
     def _may_vary(self, node: ast.AST) -> bool:
-        return isinstance(node, ast.Call) or (isinstance(node, ast.Attribute) and node.attr in self._model.variables)
+        if isinstance(node, ast.Call):
+            return not self._is_formula(node.func)
+        return isinstance(node, ast.Attribute) and node.attr in self._model.variables
+
+    def _is_formula(self, callee: ast.expr) -> bool:
+        """Return whether a method, such as ``self.successor``, reads no variable and calls nothing."""
+        match callee:
+            case ast.Attribute(ast.Name("self"), name):
+                method = getattr(type(self._model), name, None)
+                for source in (one for one in self._sources if one.function is method):
+                    return not any(isinstance(node, ast.Call) or self._may_vary(node) for node in source.nodes)
+        return False
 
     def _argument(self, name: str, stack: Sequence[Site]) -> ast.expr | None:
         function = self._function_around(stack[-1])
