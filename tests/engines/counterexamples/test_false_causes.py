@@ -252,3 +252,53 @@ def test_a_forwarded_message_keeps_its_kind(short_round):
 
 def test_no_condition_is_blamed_for_a_send_to_another_node(short_round):
     assert not re.search(r"\(i=2\).* does not send \w+ to node 1", short_round)
+
+
+class SelfDoubt(Election):
+    """A heartbeat reassures every node but its sender, which steps down and is elected again."""
+
+    leads = Map(Node, bool)
+    is_candidate = Map(Node, bool)
+    has_heard = Map(Node, bool)
+
+    @timeout(i=Node, after=2)
+    def beat(self, i):
+        when(self.leads[i])
+        for j in self.Node:
+            if j != i:
+                self.has_heard[j] = True
+
+    @timeout(i=Node, after=5)
+    def doubt(self, i):
+        if not self.has_heard[i]:
+            self.leads[i] = False
+            self.is_candidate[i] = True
+        self.has_heard[i] = False
+
+    @timeout(i=Node, after=1)
+    def win(self, i):
+        when(self.is_candidate[i])
+        for j in self.Node:
+            self.leads[j] = j == i
+            self.is_candidate[j] = False
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+    def leader_of(self, i):
+        return 0 if self.leads[0] else 1 if self.leads[1] else None
+
+
+def test_the_first_start_of_a_timer_is_no_restart(capsys):
+    main(
+        ["run", f"{__file__}:SelfDoubt", "n=2", "--property", "recovery", "--why", "leads[0]@2", "--why", "leads[1]@2"]
+    )
+    answers = " ".join(capsys.readouterr().out.partition("--why")[2].split())
+    assert "its timer has run for 0 of 1 since step 2" in answers
+    assert "restarts it" not in answers
+
+
+def test_a_write_that_a_loop_skips_for_one_key_is_a_refusal():
+    findings = check(SelfDoubt, n=2, properties="recovery").verdict("recovery").deciding_lines
+    brief = [line.source for one in findings if not one.is_detail for line in one.lines if not line.is_detail]
+    assert "if j != i" in brief

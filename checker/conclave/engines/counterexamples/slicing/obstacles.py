@@ -118,6 +118,10 @@ class Obstacles:
         return part
 
     @property
+    def _is_loop(self) -> bool:
+        return self._period.start == self._trace.loop_start and not self._is_cut_short
+
+    @property
     def _last_state(self) -> State:
         return self._trace.states[self._period[-1]]
 
@@ -301,7 +305,8 @@ class Obstacles:
                 text = f"{event} without effect, and {omission}" if _is_idle(recording) else f"{event}, but {omission}"
                 obstacle = self._stopped(text, branch, step.step, number - 1, number)
                 further = chain(self._content_origin(step, branch.deciding_values), obstacle.further)
-                kind = Kind.SETBACK if obstacle.kind is Kind.GUARD else obstacle.kind
+                skips_key = aim.cell is not None and bool(branch.loops) and not is_switched_off(branch)
+                kind = Kind.SETBACK if obstacle.kind is Kind.GUARD or skips_key else obstacle.kind
                 yield replace(obstacle, node=step.actor, kind=kind, further=further, subject=number, step=number)
         elif aim.cell is not None and isinstance(effects[-1], Write):
             kind = Kind.SETBACK if number > self._period.start else Kind.WRITE
@@ -435,6 +440,8 @@ class Obstacles:
         oldest = max(starts, key=lambda start: start.waited)
         needed = str(oldest.longest) if oldest.shortest == oldest.longest else f"{oldest.shortest} to {oldest.longest}"
         again = [one for one in starts if one.number > self._period.start and one.cause is not StartCause.EXPIRY]
+        if again and again[0] is starts[0] and starts[0].cause is StartCause.ENABLED and not self._is_loop:
+            again = [one for one in again if one.number > starts[0].number]  # the first start is no restart
         restarts = {one.effect.site: (one.number, one.effect) for one in again if one.effect is not None}
         progress = f"{could} its timer gets only to {oldest.waited} of {needed}"
         for number, effect in restarts.values():
