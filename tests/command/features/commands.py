@@ -183,7 +183,7 @@ def _other_faults_off(version: Version) -> list[str]:
     """The rows that have nothing to do with the feature would only take time."""
     faults = (
         "crashes restarts pauses losses partitions wrong_suspicions delays duplicates broken_links cut_links "
-        "party_cuts hangs preemptions late_starts start_within drift drift_rate skew"
+        "party_cuts hangs preemptions late_starts start_within drift drift_rate skew suspends"
     )
     declared = find_model(version.model).declared_parameters
     others = [name for name in faults.split() if name in declared and name not in version.keywords]
