@@ -40,7 +40,9 @@ def exact_answer(topic: str) -> Answer:
     if is_code:
         return Answer(spelled, similar=similar)
 
-    found = _distinct([*spelled, *terms])
+    # An option that is asked for without its dashes follows the term of that name.
+    options = [name for name in spelled if name.word.startswith("-") and name.word != word]
+    found = _distinct([*(name for name in spelled if name not in options), *terms, *options])
     opened = places(topic)
     known = [*opened, *(definition.section for definition in found)]
     related = [section for section in _heading(topic).sections if section not in known]
