@@ -8,8 +8,6 @@ import stat
 import tempfile
 from pathlib import Path
 
-from conclave.base.replace_file import write_and_rename
-
 _DIGEST_BYTES = hashlib.sha256().digest_size
 
 
@@ -102,6 +100,8 @@ def _read(path: Path) -> bytes | None:
 
 def _write(path: Path, location: Path, content: bytes) -> bool:
     depth = len(path.relative_to(cache_directory()).parts)
+    from conclave.base.replace_file import write_and_rename
+
     try:
         for folder in reversed(location.parents[:depth]):
             folder.mkdir(mode=0o700, parents=True, exist_ok=True)

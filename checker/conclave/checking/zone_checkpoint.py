@@ -22,8 +22,7 @@ from conclave.checking.time_method import Drift, time_method
 from conclave.engines.liveness.graph.csr import Int64Array
 from conclave.engines.search.disk.checkpoint import HAS_ZONES, Checkpoint, Identity, read_identity
 from conclave.engines.search.disk.files import RowFile
-from conclave.engines.search.persistence import CHECKPOINT_SECONDS
-from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.request import CHECKPOINT_SECONDS, Request
 from conclave.semantics.results.verdict import Run
 
 Snapshot = dict[str, Any]

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import argparse
 import io
 import shlex
 from collections.abc import Sequence
@@ -28,16 +27,6 @@ class Replies:
 
     property: str | None = None
     answers: tuple[Answer, ...] = ()
-
-
-def add_why(command: argparse.ArgumentParser) -> None:
-    command.add_argument(
-        "--why",
-        action="append",
-        default=[],
-        metavar="EXPR",
-        help="ask the counterexample about a value or a rule, such as 'term[0]@7' (may be repeated)",
-    )
 
 
 def parse_questions(texts: Sequence[str], model: Model) -> list[Question]:

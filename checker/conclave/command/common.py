@@ -40,6 +40,16 @@ def add_cluster(command: ArgumentParser) -> None:
     )
 
 
+def add_why(command: argparse.ArgumentParser) -> None:
+    command.add_argument(
+        "--why",
+        action="append",
+        default=[],
+        metavar="EXPR",
+        help="ask the counterexample about a value or a rule, such as 'term[0]@7' (may be repeated)",
+    )
+
+
 def add_verbose(command: ArgumentParser, effect: str = "print what runs when, on standard error") -> None:
     command.add_argument("--verbose", action="store_true", help=effect)
 

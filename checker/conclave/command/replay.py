@@ -7,9 +7,9 @@ import sys
 from dataclasses import replace
 from pathlib import Path
 
-from conclave.command.ask_why import add_why, answer_questions, parse_questions, print_replies, replies_as_dict
+from conclave.command.ask_why import answer_questions, parse_questions, print_replies, replies_as_dict
 from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
-from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands, add_why
 from conclave.command.write_reports import announce_report, check_targets, write_run
 
 

@@ -26,9 +26,16 @@ from conclave.checking.asking.log import recording
 from conclave.checking.asking.simplest import is_timed_run
 from conclave.checking.engine import engines, with_total_time
 from conclave.checking.run_engine import run_engine
-from conclave.command.ask_why import Replies, add_why, answer_questions, parse_questions, print_replies, replies_as_dict
 from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
-from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration, add_verbose, options_to_repeat
+from conclave.command.common import (
+    EXIT_FAILED,
+    EXIT_OK,
+    Subcommands,
+    add_configuration,
+    add_verbose,
+    add_why,
+    options_to_repeat,
+)
 from conclave.command.since_last import PreviousCheck, add_watch, summarize
 from conclave.command.write_reports import add_outputs, announce_report, check_targets, write_file, write_run
 from conclave.language.classes.marks import MEASURE, marked_names
@@ -48,6 +55,7 @@ from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_or
 
 if TYPE_CHECKING:
+    from conclave.command.ask_why import Replies
     from conclave.command.progress import ProgressDisplay
     from conclave.regression.suites.grid import Grid
 
@@ -188,7 +196,11 @@ def _check(args: argparse.Namespace) -> int:
 
         return run_grid(args, model, grid, options)
     choice = parse_choice(args, bound)
-    questions = parse_questions(args.why, bound)
+    questions = []
+    if args.why:
+        from conclave.command.ask_why import answer_questions, parse_questions
+
+        questions = parse_questions(args.why, bound)
     debugger = None
     if args.debug:
         from conclave.semantics.traces.replayer import Replayer
@@ -240,7 +252,7 @@ def _check(args: argparse.Namespace) -> int:
     try:
         with supervisor.supervising():
             printed = display.standing(result)
-            replies = answer_questions(questions, _asked(result, printed)) if questions else Replies()
+            replies = answer_questions(questions, _asked(result, printed)) if questions else None
             result = _print_with_advice(args, request, result, printed, replies)
     finally:  # write the files even if the reader of the output has left
         write_run(args, result)
@@ -385,7 +397,7 @@ def _suggest_every_n(request: Request, result: Run) -> Run:
 
 @activity("output and advice")
 def _print_with_advice(
-    args: argparse.Namespace, request: Request, result: Run, printed: Collection[str], replies: Replies
+    args: argparse.Namespace, request: Request, result: Run, printed: Collection[str], replies: "Replies | None"
 ) -> Run:
     """Return the result with its advice as notes. A reader gets the verdicts before the advice is tried."""
     if not args.json:
@@ -403,7 +415,9 @@ def _print_with_advice(
         from conclave.command.terminal import labeled
 
         print(labeled("advice", *advice))
-    if not args.json:
+    if replies is not None and not args.json:
+        from conclave.command.ask_why import print_replies
+
         print_replies(replies, args.verbose or args.all)
     return result
 
@@ -415,11 +429,16 @@ def _with_advice(request: Request, result: Run) -> Run:
 
 
 @deferring_first_ctrl_c()
-def _print(args: argparse.Namespace, result: Run, printed: Collection[str], replies: Replies) -> None:
+def _print(args: argparse.Namespace, result: Run, printed: Collection[str], replies: "Replies | None") -> None:
     if args.json:
         from conclave.command.as_json import run_as_dict
 
-        json.dump(run_as_dict(result) | replies_as_dict(replies), sys.stdout, indent=2)
+        data = run_as_dict(result)
+        if replies is not None:
+            from conclave.command.ask_why import replies_as_dict
+
+            data |= replies_as_dict(replies)
+        json.dump(data, sys.stdout, indent=2)
         print()
     else:
         from conclave.command.show import show_run

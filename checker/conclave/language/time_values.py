@@ -15,7 +15,6 @@ from typing import Any
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import as_fraction, exact, exact_text
 from conclave.language.classes.bytecode import is_user_class
-from conclave.language.classes.time_inference import is_time_parameter, own_times
 from conclave.language.diagnostics.source_positions import is_environment_file
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.params import TIME_UNIT, Parameter, PerNodeParameter, exact_number
@@ -103,6 +102,8 @@ def _in_model_unit(cls: Any, name: str, text: str) -> Fraction | None:
     unit = time_unit_of(cls)
     position = cls.declared_parameters[name].position
     is_inherited = position is None or is_environment_file(position.file)
+    from conclave.language.classes.time_inference import is_time_parameter
+
     if (is_inherited or name == "n") and not is_time_parameter(cls, name):
         raise UsageError(f"{assignment} has a unit, but {name} is no time: give a number without a unit")
     if unit is None:
@@ -132,7 +133,11 @@ def _lack_of_unit(cls: Any) -> str:
 
 def _reject_unknown_unit(cls: Any, name: str, value: Any) -> None:
     has_word = isinstance(value, str) and re.fullmatch(r"-?[\d.]+ ?(?![eE][+-]?\d)[^\W\d_][\w. ]*", value.strip())
-    if has_word and time_unit_of(cls) and is_time_parameter(cls, name):
+    if not has_word or not time_unit_of(cls):
+        return
+    from conclave.language.classes.time_inference import is_time_parameter
+
+    if is_time_parameter(cls, name):
         remedy = f"write a number of 0 or more with {UNIT_NAMES}, as in {name}=1.5s or {name}=1m30s"
         raise UsageError(f"{name}={value} is no time: {remedy}")
 
@@ -155,7 +160,11 @@ def _likely_unit(cls: Any, name: str, value: Any) -> str:
     is_short = value * _TOO_SHORT <= parameter.default
     is_long = 0 < parameter.default * _TOO_LONG <= value
     unit = time_unit_of(cls) if is_short or is_long else None
-    if unit is None or name not in own_times(cls):
+    if unit is None:
+        return ""
+    from conclave.language.classes.time_inference import own_times
+
+    if name not in own_times(cls):
         return ""
     if is_short and SECONDS[unit] < 1 <= parameter.default * SECONDS[unit]:
         return "s"

@@ -7,7 +7,6 @@ import re
 from fractions import Fraction
 from typing import Any
 
-from conclave.language.classes.time_inference import own_times
 from conclave.language.params import TIME_UNIT, Parameter
 
 SECONDS = {
@@ -45,6 +44,8 @@ def rescaled_time(cls: Any) -> str | None:
     declarer = next((base for base in cls.__mro__ if TIME_UNIT in vars(base)), cls)
     if declarer is cls:
         return None
+    from conclave.language.classes.time_inference import own_times
+
     for name in sorted(own_times(declarer)):
         defaults = [_default(owner, name) for owner in (cls, declarer)]
         if all(defaults) and max(defaults) >= _OTHER_SCALE * min(defaults):

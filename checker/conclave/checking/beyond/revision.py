@@ -24,7 +24,6 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EVERY_N, SIMULATE
 from conclave.semantics.results.limits import LimitKind, chosen_among
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
-from conclave.semantics.traces.widened_model import has_bound
 
 if TYPE_CHECKING:
     from conclave.checking.beyond.sample import Sample, WalkReport
@@ -56,6 +55,8 @@ def start_first_walks(check: Check) -> None:
         return
     if not model.counting and not is_user_class(type(model)):  # most bounds of shipped models belong to options
         return
+    from conclave.semantics.traces.widened_model import has_bound
+
     # For LTL the unbounded copy comes first, and may leave nothing to sample.
     if has_bound(model) and all(is_ctl(formula) for _, formula in request.selection.temporal):
         # The guess is that every property will hold up to the horizon.
@@ -129,6 +130,8 @@ def _sample(request: Request, result: Run, names: Collection[str], unbounded: Un
     from conclave.checking.beyond.sample import Sample
 
     tested = tuple(name for name in _testable(request) if name in names or name in result.left_out)
+    from conclave.semantics.traces.widened_model import has_bound
+
     is_bounded = has_bound(result.model) or any(chosen_among(verdict.limits) for verdict in result.verdicts)
     return Sample(tested, unbounded.ranges, is_brief=is_covered or result.is_unbounded or not is_bounded)
 

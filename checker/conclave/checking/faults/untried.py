@@ -11,7 +11,6 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.checking.faults.clock_reads import MONOTONIC, WALL, clocks_read
 from conclave.checking.faults.faults import (
     CLOCK_RATE,
     CLOCK_SKEW,
@@ -25,7 +24,7 @@ from conclave.checking.faults.faults import (
 )
 from conclave.checking.hints.idle_parameters import idle_in_model, idle_parameters
 from conclave.checking.questions import default_timing
-from conclave.checking.timing.common_start import assumed_start
+from conclave.language.faults.clocks import Clocks
 from conclave.language.faults.party_cuts import PARTY_CUTS
 from conclave.language.faults.skew import CLOCK_STEPS, SKEW
 from conclave.language.faults.survived import survived_faults
@@ -35,11 +34,15 @@ from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.timeouts.parameters import SLOW_LINKS, START_WITHIN, has_start_parameter
 from conclave.language.timeouts.rates import DRIFT_RATE
 from conclave.language.timeouts.waits import has_phases
+from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.assumptions import DEFAULT_START
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.verdict import Run
+
+WALL = Clocks.now.__name__
+MONOTONIC = Clocks.monotonic.__name__
 
 NOTHING_TRIED = "no fault was tried"
 _ONLY_TIMING = {SLOW_LINKS: "only a slow link was tried", EARLY_TIMEOUTS: "only early timeouts were tried"}
@@ -160,6 +163,10 @@ class _Configuration:
 
     @cached_property
     def _clocks(self) -> set[str]:
+        if not has_instants(self._model):
+            return set()
+        from conclave.checking.faults.clock_reads import clocks_read
+
         return clocks_read(self._model)
 
     @cached_property
@@ -231,6 +238,8 @@ def _start_window(model: Model) -> dict[str, str]:
         return {}
     nodes = range(model.parameters["n"])
     are_linked = any(links.has_link(i, j) for links in model.networks.values() for i in nodes for j in nodes)
+    from conclave.checking.timing.common_start import assumed_start
+
     return {} if are_linked or DEFAULT_START not in assumed_start(model) else _shown(model, STAGGERED_START)
 
 

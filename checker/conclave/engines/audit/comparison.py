@@ -6,7 +6,6 @@ from conclave.base.errors import Beyond, ModelFault
 from conclave.language.model import State
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
-from conclave.semantics.transitions.evaluate_expr import evaluate
 from conclave.semantics.transitions.system import CellState, Predicate, TransitionSystem
 
 
@@ -57,6 +56,8 @@ class StateComparison:
         from conclave.engines.audit.discrepancy import horizon_discrepancy
 
         if not any(isinstance(self.interpreter.obstacle(state, step), Beyond) for step in steps):
+            from conclave.semantics.transitions.evaluate_expr import evaluate
+
             cut_off = next(beyond for beyond in self.system.cut_off if evaluate([beyond.condition], cells)[0])
             raise horizon_discrepancy(self.system.model, state, self.system.rules[cut_off.block.rule])
 
@@ -85,5 +86,7 @@ class StateComparison:
 
 def value_of(predicate: Predicate, cells: CellState) -> bool | None:
     """Return the compiled value of a predicate, or None on a model error."""
+    from conclave.semantics.transitions.evaluate_expr import evaluate
+
     value, is_error = evaluate([predicate.value, predicate.error], cells)
     return None if is_error else bool(value)

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from conclave.engines.search.source_info import SourceInfo
 from conclave.language.data.variant import Variant
+from conclave.semantics.requests.request import CHECKPOINT_SECONDS
 
 if TYPE_CHECKING:
     from conclave.engines.search.cluster.fault_tolerant_search import FaultTolerantSearch
@@ -20,9 +21,6 @@ if TYPE_CHECKING:
     from conclave.language.properties import Property
     from conclave.semantics.native.compiled import NativeSystem
     from conclave.semantics.requests.request import Request
-
-CHECKPOINT_SECONDS = 60.0
-"""Default interval between checkpoints."""
 
 
 @dataclass(frozen=True)

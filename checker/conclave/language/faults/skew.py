@@ -15,7 +15,6 @@ from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.data.domains import Anything, Bool, Map
 from conclave.language.data.types import IntType, MapType, Plain
 from conclave.language.data.variant import copy_model, variant_of
-from conclave.language.instants import instant_leaves, is_reading
 from conclave.language.params import UNLIMITED, Parameter
 from conclave.language.rules import Fairness, RuleKind, when
 from conclave.language.timeouts.clock import HiddenVariable
@@ -113,6 +112,8 @@ def may_read_wall_clock(cls: Any) -> bool:
 def may_use_start(model: Any) -> bool:
     """Return whether the model's code names ``START``, or one of its variables begins with it."""
     declared = (model.initial_values[name] for name in model.declared_variables)
+    from conclave.language.instants import instant_leaves, is_reading
+
     return "START" in names_read(type(model), SKEW) or any(
         is_reading(values.type.split(value)[leaf])
         for values in declared

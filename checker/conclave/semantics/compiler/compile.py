@@ -56,7 +56,6 @@ from conclave.semantics.compiler.dead_counters import DeadCounterRead, DeadCount
 from conclave.semantics.compiler.environment import is_stalled, is_up
 from conclave.semantics.compiler.execute import execute_function
 from conclave.semantics.compiler.kinds import describe, is_none
-from conclave.semantics.compiler.known_bits import KnownBitsTerms
 from conclave.semantics.compiler.meter import Meter
 from conclave.semantics.compiler.normal_form import build_normalizer, check_initial_counters, normalize_counters
 from conclave.semantics.compiler.packing import unpack
@@ -182,7 +181,11 @@ class Compiler:
         self.constants = initial_constants(model, places)
         if fixed is not None:
             self.constants = {cell: value for cell, value in self.constants.items() if fixed.get(cell) == value}
-        self.terms = terms or (KnownBitsTerms() if sparse_cells else Terms())
+        if terms is None and sparse_cells:
+            from conclave.semantics.compiler.known_bits import KnownBitsTerms
+
+            terms = KnownBitsTerms()
+        self.terms = terms or Terms()
         self.cells = Cells(cells, places, self.constants, self.terms, absent_link_cells(model, places))
         self.cells.meter = meter or Meter()
         self.cells.possible_bits = {cell: self.constants[cell] for cell in sparse_cells if cell in self.constants}
@@ -375,6 +378,8 @@ class Compiler:
         refuted = instance.updates.keys() & self.constants.keys()
         possible = self.cells.possible_bits
         for number in instance.updates.keys() & possible.keys():
+            from conclave.semantics.compiler.known_bits import KnownBitsTerms
+
             assert isinstance(self.terms, KnownBitsTerms)
             if new_bits := self.terms.possible_bits(instance.updates[number]) & ~possible[number]:
                 refuted.add(number)

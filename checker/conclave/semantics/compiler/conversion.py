@@ -30,7 +30,6 @@ from conclave.semantics.compiler.kinds import (
     is_set_literal,
     without_optional,
 )
-from conclave.semantics.compiler.known_bits import known_bits
 from conclave.semantics.compiler.packing import bag_add, pack, packed_elements, queue_elements, queue_of, unpack
 from conclave.semantics.compiler.symbolic_values import (
     LIST,
@@ -337,6 +336,8 @@ def elements_of(terms: Terms, value: Value) -> list[tuple[Any, Expr]]:
 
     presence: Iterable[Expr] = value.leaves
     if not isinstance(value_type, WideSetType):
+        from conclave.semantics.compiler.known_bits import known_bits
+
         ones, zeros = known_bits(value.leaf, {}) if isinstance(value_type, LocalSetType) else (0, 0)
         bits = (1 << k for k in range(element_type.size))
         presence = (
@@ -409,6 +410,8 @@ def _convert_set(terms: Terms, value: Value, to_type: types.SetType, check: Chec
     _join_types(old, new)  # raises if the types are incompatible
 
     moved = [terms.false] * new.size
+    from conclave.semantics.compiler.known_bits import known_bits
+
     zeros = known_bits(value.leaf, {}).zeros if isinstance(value.type, LocalSetType) else 0
     for ordinal, element in enumerate(old.values()):
         is_in = terms.false if zeros >> ordinal & 1 else terms.truth(terms.extract(value.leaf, ordinal, 1))

@@ -12,7 +12,6 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake
 from conclave.semantics.frontend.core import Node
-from conclave.semantics.transitions.evaluate_expr import value_of
 from conclave.semantics.transitions.expr import Expr, Op, Terms, cell_of
 
 MAX_NESTED_ITERATIONS = 2_000_000
@@ -102,6 +101,8 @@ class RunningStates:
         # Expressions are numbered as they are created, so this order has arguments first.
         order = sorted(self._needed, key=lambda expr: expr.number)
         numbers = list(map(cell_of, self._cells))
+        from conclave.semantics.transitions.evaluate_expr import value_of
+
         for values in product(*self._cells.values()):
             cells: Any = dict(zip(numbers, values, strict=True))
             results: dict[Expr, Any] = {}

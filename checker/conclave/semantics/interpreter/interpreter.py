@@ -31,7 +31,6 @@ from conclave.language.timeouts.parameters import start_window
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers, has_phases, is_wait, ticks_of, wait
 from conclave.language.timers import has_instants, skip_ticks
-from conclave.semantics.interpreter import partial_sends
 from conclave.semantics.interpreter.instrumented import Instrumentation, function_that_failed, instrumentation
 
 LIVE_STEPS: WeakKeyDictionary[Model, Mapping[State, Sequence[Step]]] = WeakKeyDictionary()
@@ -341,6 +340,8 @@ class Interpreter:
     def _execute(self, rule: Rule, step: Step) -> None:
         model = self.model
         if self._has_partial_sends:
+            from conclave.semantics.interpreter import partial_sends
+
             partial_sends.begin_step(model, rule, step)
         arguments = [argument.value for argument in step.arguments]
         if rule.at_head is not None:

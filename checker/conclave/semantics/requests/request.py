@@ -34,6 +34,9 @@ from conclave.semantics.results.verdict import Run
 
 T = TypeVar("T")
 
+CHECKPOINT_SECONDS = 60.0
+"""Default interval between checkpoints."""
+
 
 @dataclass(frozen=True)
 class Option(Generic[T]):

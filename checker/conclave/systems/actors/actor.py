@@ -14,7 +14,6 @@ from conclave.language.election import Claims
 from conclave.language.faults.survived import SURVIVED_FAULTS, SURVIVES
 from conclave.language.params import Parameter
 from conclave.language.party import Parties
-from conclave.systems.actors.predicates import truth_of
 
 T = TypeVar("T")
 HANDLERS = ("on_start", "on_restart", "on_message", "on_timeout", "on_request", "run")
@@ -267,8 +266,11 @@ def has_local_is_rightful(cls: type[Actor]) -> bool:
 def election_view(actor: Any) -> tuple[Any, Any, bool]:
     """Return what the election properties read: the leader, the term, and the local ``is_rightful``."""
     leader = actor.leader
-    must_check = leader == actor.me and has_local_is_rightful(type(actor))
-    return leader, actor.term, not must_check or truth_of(actor.is_rightful(), actor.is_rightful)
+    if leader != actor.me or not has_local_is_rightful(type(actor)):
+        return leader, actor.term, True
+    from conclave.systems.actors.predicates import truth_of
+
+    return leader, actor.term, truth_of(actor.is_rightful(), actor.is_rightful)
 
 
 def state_of(actor: Actor) -> Any:

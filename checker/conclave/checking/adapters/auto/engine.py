@@ -28,7 +28,6 @@ from conclave.semantics.compiler.size_limits import TOO_MANY_INITIAL, too_many_i
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.verdict import Run
-from conclave.semantics.traces.widened_model import has_within
 
 SOLVER_SECONDS = 60.0
 """The default time limit of the solvers if the model has too many initial states for the explorer.
@@ -63,7 +62,11 @@ def _search(request: Request) -> Run:
     # Counters rarely get to their spread unless a node is cut off for a while.
     counts_in_zones = model.counting and time_method(request).is_by_zones
     drifts_apart = counts_in_zones and (active_repairs(model) or model.parameters.get(SLOW_LINKS))
-    has_unbounded_copy = timing_of(model).has_durations and (drifts_apart or has_within(model))
+    has_unbounded_copy = False
+    if timing_of(model).has_durations:
+        from conclave.semantics.traces.widened_model import has_within
+
+        has_unbounded_copy = bool(drifts_apart or has_within(model))
     if not request.question.is_single or request.policy.is_bounded or not has_unbounded_copy:
         return check_with_open_sizes(request, EXPLORER)
     from conclave.checking.adapters.auto.unbounded_first import UnboundedFirst

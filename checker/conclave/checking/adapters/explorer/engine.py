@@ -22,21 +22,19 @@ from conclave.checking.asking.findings import report_finding
 from conclave.checking.asking.unknown import SMALLER, all_unknown, compilation_stopped, stop_with_remedy
 from conclave.checking.engine import Engine
 from conclave.checking.time_method import time_method
-from conclave.engines.search.persistence import CHECKPOINT_SECONDS, Persistence
-from conclave.engines.search.source_info import SourceInfo
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.variant import variant_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.memory_limit import SEARCH_FACTOR, fit_address_space
-from conclave.semantics.requests.request import Option, Request
+from conclave.semantics.requests.request import CHECKPOINT_SECONDS, Option, Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run
 
 if TYPE_CHECKING:
     from conclave.engines.liveness.run_graph import RunGraph
     from conclave.engines.search.exploration import Exploration
-    from conclave.engines.search.persistence import OnCluster
+    from conclave.engines.search.persistence import OnCluster, Persistence
     from conclave.engines.search.tabled import TabledSystem
     from conclave.semantics.compiler.meter import Meter
     from conclave.semantics.results.probabilistic_results import Chances
@@ -301,6 +299,11 @@ def _persistence(request: Request) -> Persistence | OnCluster | None:
     disk = request.option(DISK)
     checkpoint = request.option(CHECKPOINT)
     every = request.option(CHECKPOINT_EVERY)
+    if disk is None and checkpoint is None and not request.option(CLUSTER):
+        return None
+    from conclave.engines.search.persistence import OnCluster, Persistence
+    from conclave.engines.search.source_info import SourceInfo
+
     source = SourceInfo()
     if checkpoint is not None:
         from conclave.checking.loading.dependencies import source_fingerprint
@@ -310,12 +313,8 @@ def _persistence(request: Request) -> Persistence | OnCluster | None:
     if request.option(CLUSTER):
         if disk is not None:
             raise UsageError("a cluster keeps states in memory: leave --disk out")
-        from conclave.engines.search.persistence import OnCluster
-
         return OnCluster(request.option(CLUSTER), checkpoint, OnCluster.every if every is None else every, source)
 
-    if disk is None and checkpoint is None:
-        return None
     if disk is not None and checkpoint is not None:
         raise UsageError("a checkpoint holds all files itself: give --checkpoint or --disk, not both")
     return Persistence(disk, checkpoint, CHECKPOINT_SECONDS if every is None else every, source)
