@@ -78,7 +78,7 @@ def _sample_pictures(result: SampledSettings) -> Markup:
     table = element(
         "details", element("summary", "All samples"), element("table", element("tbody", *rows), class_="facts")
     )
-    own = element("span", element("b", "● ", class_="own-dot"), "your own setting; each line is a sample")
+    own = element("span", element("b", "● ", class_="own-dot"), "your own setting; each thick line is a sample")
     return join([element("div", own, class_="chips"), element("div", *figures, class_="regions"), table])
 
 
