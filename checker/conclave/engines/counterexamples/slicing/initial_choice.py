@@ -28,7 +28,8 @@ def chosen_variables(model: Model) -> list[str]:
 
 def needed_choice(trials: Counterfactual) -> list[Entry]:
     """Return an entry for the cells of which another initial value prevents the violation, if there are any."""
-    model, initial = trials.trace.model, trials.trace.initial
+    model = trials.trace.model
+    initial = trials.trace.initial
     if trials.is_prevented_by(Intervention(initial=initial)):  # Then a trial says nothing about another choice.
         return []
     witnesses: dict[_Cells, State] = {}

@@ -151,7 +151,8 @@ class Obstacles:
             recording = self._history.recording(step.number)
             if self._is_spent() or recording.sends:
                 continue
-            source, target = step.received.target, step.received.source
+            source = step.received.target
+            target = step.received.source
             for line in self._lines:
                 is_send = line.kind is EffectKind.SEND and line.rule.method == step.rule.method
                 branch = line.stopped_by(recording) if is_send else None
