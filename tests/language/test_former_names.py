@@ -129,3 +129,9 @@ def test_with_a_party_they_are_two_faults() -> None:
     assert Both(party_cuts=1).cuts == 0
     assert "cut_from_party" in [rule.name for rule in Both(party_cuts=1).rules]
     assert "cut_from_party" not in [rule.name for rule in Both(cuts=1).rules]
+
+
+@pytest.mark.parametrize("changed", ["cuts", "party_cuts"])
+def test_either_name_changes_a_copy_of_the_parameters(changed: str) -> None:
+    copy = Lock(**{**Lock(n=2, cuts=2).parameters, changed: 1})
+    assert copy.cuts == copy.parameters["party_cuts"] == 1

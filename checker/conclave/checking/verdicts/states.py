@@ -46,7 +46,6 @@ from conclave.semantics.results.verdict import (
     VerdictBuilder,
     never_enabled_rules,
 )
-from conclave.semantics.traces.replay import ReplayError, trace_step
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.transitions.system import LabeledSystem
 
@@ -292,6 +291,8 @@ def _model_error_verdict(exploration: Exploration, builder: VerdictBuilder, stop
         trace = _replay_in_time(exploration, exploration.search.error_state)
     except OutOfTime as problem:
         return builder.unknown(NO_MODEL_ERROR, stop_with_remedy(Cause.TIME, problem))
+    from conclave.semantics.traces.replay import ReplayError, trace_step
+
     for outcome in Interpreter(trace.model).outcomes(trace.states[-1]):
         if outcome.fault is not None:
             rule = next(rule for rule in trace.model.rules if rule.name == outcome.step.rule)

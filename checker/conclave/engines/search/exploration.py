@@ -35,7 +35,6 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.forecast import Forecast
 from conclave.semantics.requests.progress import Progress, RateMeter
 from conclave.semantics.requests.request import Request
-from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.transitions.system import CellState, LabeledSystem, TransitionSystem
 
@@ -174,6 +173,8 @@ class Exploration:
     def trace(self, number: int) -> Trace:
         """Replay a shortest run to a state."""
         initial, steps = self.path(number)
+        from conclave.semantics.traces.replay import replay
+
         return replay(self.model, initial, steps)
 
     def path(self, number: int) -> tuple[State, list[Step]]:

@@ -25,6 +25,12 @@ class _Renamed(str):
     former: str
 
 
+class _Twin(str):
+    """The former name among the ``parameters`` of a model. It tells which of the two values a caller has changed."""
+
+    value: Any
+
+
 class ParameterTable(dict[str, Parameter]):
     """The parameters of a class. It lists them by their present names, and finds them by a former one, too."""
 
@@ -58,13 +64,21 @@ class ParameterTable(dict[str, Parameter]):
 
     def with_former_name(self, values: Mapping[str, T]) -> dict[str, T]:
         """Return the values as the model's code reads them."""
-        return {**values, self.former: values[PARTY_CUTS]} if self.former else dict(values)
+        if not self.former:
+            return dict(values)
+        twin = _Twin(self.former)
+        twin.value = values[PARTY_CUTS]
+        return {**values, twin: twin.value}
 
     def without_former_name(self, values: Mapping[str, T]) -> dict[str, T]:
         """Like ``renamed``, but it also takes the ``parameters`` of a model, which have one value under both names."""
-        if self.former in values and values[self.former] == values.get(PARTY_CUTS):
+        if self.former not in values or PARTY_CUTS not in values:
+            return self.renamed(values)
+        bound = [name.value for name in values if isinstance(name, _Twin)]
+        if values[self.former] in (values[PARTY_CUTS], *bound):
             return {name: value for name, value in values.items() if name != self.former}
-        return self.renamed(values)
+        is_unchanged = values[PARTY_CUTS] in bound
+        return self.renamed({name: value for name, value in values.items() if name != PARTY_CUTS or not is_unchanged})
 
 
 def parameter_table(cls: Any, parameters: Mapping[str, Parameter]) -> ParameterTable:

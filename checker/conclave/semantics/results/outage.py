@@ -8,7 +8,6 @@ from typing import Any
 
 from conclave.base.exact import exact_text, marked_text
 from conclave.base.text import Context, Phrase, Text, join_clauses
-from conclave.semantics.traces.timeline import format_seconds
 from conclave.semantics.traces.trace import Trace
 
 NO_LIVE_LEADER = "no node leads in any live run"
@@ -48,6 +47,8 @@ class Outage:
     def __str__(self) -> str:
         if self.is_stalled:
             return "no end seen"
+        from conclave.semantics.traces.timeline import format_seconds
+
         length = format_seconds(self.milliseconds)
         return length if self.is_swept and not self.is_open else f"{length} or more"
 
@@ -55,6 +56,8 @@ class Outage:
     def symptom(self) -> str:
         if not self.milliseconds:
             return "a run ends without a leader"
+        from conclave.semantics.traces.timeline import format_seconds
+
         return f"a run still has no leader after {format_seconds(self.milliseconds)} without a fault"
 
     @property

@@ -24,7 +24,6 @@ from conclave.language.model import Model, State, did_you_mean
 from conclave.language.properties import Abstraction, Property, Scope, abstractions_of
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter, as_model_error
-from conclave.semantics.traces.replay import ReplayError, replay
 from conclave.semantics.traces.trace import Trace, changes_between
 
 
@@ -58,6 +57,8 @@ class EveryStep:
         model = trace.model
         if not self.may_start(model, trace.initial):
             return replace(trace, steps=())
+
+        from conclave.semantics.traces.replay import ReplayError, replay
 
         for k, state in enumerate(trace.states):
             step = self._forbidden_step(model, state)
