@@ -185,7 +185,8 @@ def test_a_mistake_needs_each_fault_that_is_shown(name: str) -> None:
         assert len(shown.trace) == len(original.trace)
     assert shown.why
 
-    used = Counter(BUDGETS.get(rule, f"{rule}s") for rule in faults_of(shown) if rule != "restart_store")
+    budgets = (BUDGETS.get(rule, f"{rule}s") for rule in faults_of(shown) if rule != "restart_store")
+    used = Counter(map(mistake.declared_parameters.present_name, budgets))
     outcomes = []
     for budget, number in used.items():
         fewer = mistake(**{**parameters, **used, budget: number - 1})
