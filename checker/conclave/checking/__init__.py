@@ -34,7 +34,7 @@ With a time limit, a slow machine may say *unknown* where a fast one has a verdi
 
 * It decides which easier scopes have an answer when the check ends, and whether the check settles for them.
 * It decides how many runs and races an *unknown* reports, and whether these have found a violation by then.
-* It decides which verdicts a check has when it stops after a violation, and how much *Why* says of a large model.
+* It decides which verdicts a check has when it stops after a violation.
 * It decides whether ``conclave settings`` finds a formula for the failover, and which samples are too slow.
 * If Z3 does not confirm a proof of ``bdd`` in time, the verdict is *holds*, "not wholly confirmed".
 * It decides which engine answers first, and how far proofs are tested in small instances
