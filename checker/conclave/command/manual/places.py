@@ -54,7 +54,11 @@ _REMEDIES = {
 
 PLACES = _FORMER_PAGES | _ENGINES | _REMEDIES
 
-_CONTINUED_ON = {"services": "time-reference", "time": "time-reference"}
+_CONTINUED_ON = {
+    "services": "time-reference",
+    "suites": "suite-reference",
+    "time": "time-reference",
+}
 """Where to look for a heading that a page lacks, so that a released topic such as "services timers" stays one."""
 
 
