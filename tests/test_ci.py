@@ -21,7 +21,6 @@ COMMANDS = re.findall(r"^ *run: (conclave .*)$", PAGE, re.M)
 @pytest.fixture
 def repository(tmp_path: Path) -> Path:
     """A project with an election that a branch is to change."""
-    (tmp_path / "pyproject.toml").write_text('[tool.conclave]\nsuites = ["my_election.toml"]\n')
     (tmp_path / ".gitignore").write_text("summary.md\n")
     for command in (
         "conclave new my_election",

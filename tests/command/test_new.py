@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import json
 import subprocess
 import sys
+import tomllib
 from pathlib import Path
 
 import pytest
@@ -20,7 +22,7 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 def test_all_that_is_written_passes(folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["new", "Loudest Voice"]) == 0
-    names = {"loudest_voice.py", "loudest_voice.toml", "test_loudest_voice.py"}
+    names = {"loudest_voice.py", "loudest_voice.toml", "test_loudest_voice.py", "pyproject.toml"}
     assert {path.name for path in folder.iterdir()} == names
     assert "class LoudestVoice(Election):" in (folder / "loudest_voice.py").read_text()
     assert main(["check", "loudest_voice.toml", "--processes", "1"]) == 0
@@ -66,3 +68,88 @@ def test_nothing_is_overwritten(folder: Path, capsys: pytest.CaptureFixture[str]
     assert "my_ring.toml is there already" in capsys.readouterr().err
     assert [path.name for path in folder.iterdir()] == ["my_ring.toml"]
     assert (folder / "my_ring.toml").read_text() == "mine"
+
+
+def test_a_bare_check_runs_the_new_suites(folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["new", "routers"]) == 0
+    assert main(["new", "switches"]) == 0
+    output = capsys.readouterr().out
+    assert "pyproject.toml    extended" in output and output.count("  conclave check\n") == 2
+    assert main(["check", "--only", "one lost message, with more time", "--processes", "1", "--json"]) == 0
+    assert [result["suite"] for result in json.loads(capsys.readouterr().out)] == ["routers", "switches"]
+
+    (folder / "routers.toml").unlink()
+    assert main(["check"]) == 2
+    assert "pyproject.toml: there is no suite file routers.toml" in capsys.readouterr().err
+    for name in ("routers.py", "test_routers.py"):
+        (folder / name).unlink()
+    assert main(["new", "routers"]) == 0
+    assert (folder / "pyproject.toml").read_text() == '[tool.conclave]\nsuites = ["routers.toml", "switches.toml"]\n'
+
+
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [
+        ('[project]\nname = "x" # é', '[project]\nname = "x" # é\n\n[tool.conclave]\nsuites = ["mine.toml"]\n'),
+        ("\ufeff[tool.a]\r\n", '\ufeff[tool.a]\r\n\r\n[tool.conclave]\r\nsuites = ["mine.toml"]\r\n'),
+        (
+            "[tool.conclave]\nseconds = 5  # enough\n\n[tool.b]\n",
+            '[tool.conclave]\nseconds = 5  # enough\nsuites = ["mine.toml"]\n\n[tool.b]\n',
+        ),
+        (
+            '[tool.conclave]\nsuites = [\n    "bully",  # theirs\n]\n',
+            '[tool.conclave]\nsuites = [\n    "bully",  # theirs\n    "mine.toml",\n]\n',
+        ),
+        ('tool.conclave.suites = ["bully"]\n', 'tool.conclave.suites = ["bully", "mine.toml"]\n'),
+    ],
+)
+def test_a_project_keeps_its_text(folder: Path, before: str, after: str) -> None:
+    (folder / "pyproject.toml").write_bytes(before.encode())
+    assert main(["new", "mine"]) == 0
+    assert (folder / "pyproject.toml").read_bytes() == after.encode()
+
+
+@pytest.mark.parametrize("text", [b"[project", b"tool = 3", b"tool = { a = 1 }", b"# \xff"])
+def test_a_file_that_cannot_be_extended_stays(folder: Path, capsys: pytest.CaptureFixture[str], text: bytes) -> None:
+    (folder / "pyproject.toml").write_bytes(text)
+    assert main(["new", "mine"]) == 0
+    output = capsys.readouterr().out
+    assert "add the suite to suites in [tool.conclave]" in output and "  conclave check mine.toml\n" in output
+    assert (folder / "pyproject.toml").read_bytes() == text
+
+
+@pytest.fixture
+def below(folder: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """The working directory, in a folder of ``folder``."""
+    (folder / "specs").mkdir()
+    monkeypatch.chdir(folder / "specs")
+    return folder / "specs"
+
+
+def defaults_in(folder: Path) -> object:
+    return tomllib.loads((folder / "pyproject.toml").read_text())["tool"]["conclave"]
+
+
+def test_a_project_above_is_not_hidden(folder: Path, below: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    (folder / "pyproject.toml").write_text('[project]\nname = "x"\n')
+    assert main(["new", "mine"]) == 0
+    assert "../pyproject.toml  extended" in capsys.readouterr().out
+    assert not (below / "pyproject.toml").exists()
+
+    (below / "pyproject.toml").write_text('[project]\nname = "y"\n')
+    assert main(["new", "yours"]) == 0
+    assert defaults_in(folder) == {"suites": ["specs/mine.toml", "specs/yours.toml"]}
+
+
+@pytest.mark.parametrize("above", ["another repository", "the home folder", "conclave"])
+def test_a_file_of_others_stays(folder: Path, below: Path, monkeypatch: pytest.MonkeyPatch, above: str) -> None:
+    text = f'[project]\nname = "{above}"\n[tool.conclave]\nmemory = "1G"\nsuites = ["bully"]\n'
+    (folder / "pyproject.toml").write_text(text)
+    if above == "another repository":
+        (below / ".git").mkdir()
+    if above == "the home folder":
+        monkeypatch.setenv("HOME", str(folder))
+
+    assert main(["new", "mine"]) == 0
+    assert (folder / "pyproject.toml").read_text() == text
+    assert defaults_in(below) == {"memory": "1G", "suites": ["mine.toml"]}

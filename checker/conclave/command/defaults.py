@@ -16,6 +16,8 @@ from typing import Any
 
 from conclave.base.errors import UsageError
 
+PROJECT_FILE = "pyproject.toml"
+
 _KEYS: dict[str, tuple[tuple[type, ...], str]] = {
     "seconds": ((int, float), "a number, such as 60"),
     "memory": ((str,), 'a text, such as "4G"'),
@@ -26,25 +28,28 @@ _KEYS: dict[str, tuple[tuple[type, ...], str]] = {
 
 def with_defaults(args: argparse.Namespace) -> argparse.Namespace:
     """Fill unset arguments from ``pyproject.toml``. Raise ``UsageError`` if its table is invalid."""
-    for key, value in _read_defaults(Path.cwd()).items():
+    path, table = find_defaults(Path.cwd())
+    for key, value in table.items():
         if getattr(args, key, value) in (None, []):
-            setattr(args, key, value)
+            setattr(args, key, [_relative_suite(path, name) for name in value] if key == "suites" else value)
     return args
 
 
-def _read_defaults(folder: Path) -> dict[str, Any]:
-    for path in (place / "pyproject.toml" for place in (folder, *folder.parents)):
+def find_defaults(folder: Path) -> tuple[Path, dict[str, Any]]:
+    """Return the file whose table applies in ``folder``, and that table. Without one, the path is ``Path()``."""
+    for path in (place / PROJECT_FILE for place in (folder, *folder.parents)):
         # Most projects do not mention Conclave, and then no parser of TOML has to be imported.
         if path.is_file() and b"conclave" in path.read_bytes():
             from conclave.regression.suites.toml_values import read_toml
 
             table = read_toml(path).get("tool", {}).get("conclave")
             if table is not None:
-                return _validate(table, path)
-    return {}
+                _validate(table, path)
+                return path, table
+    return Path(), {}
 
 
-def _validate(table: Any, path: Path) -> dict[str, Any]:
+def _validate(table: Any, path: Path) -> None:
     if not isinstance(table, dict):
         raise UsageError(f"{path}: conclave is a table: [tool.conclave]")
 
@@ -57,12 +62,11 @@ def _validate(table: Any, path: Path) -> dict[str, Any]:
         if not has_type or has_bad_entry:
             raise UsageError(f"{path}: [tool.conclave] {key} = {value!r}; it is {expected}")
 
-    suites = [_relative_suite(path.parent, name) for name in table.get("suites", [])]
-    return {**table, "suites": suites}
 
-
-def _relative_suite(folder: Path, suite: str) -> str:
+def _relative_suite(project: Path, suite: str) -> str:
     """Make the path of a suite relative to the working directory. Shipped names are unchanged."""
-    if suite.endswith(".toml"):
-        return os.path.relpath(folder / suite)
-    return suite
+    if not suite.endswith(".toml"):
+        return suite
+    if not os.path.exists(project.parent / suite):
+        raise UsageError(f"{project}: there is no suite file {suite}; correct suites in [tool.conclave]")
+    return os.path.relpath(project.parent / suite)

@@ -1,6 +1,7 @@
 """``conclave new NAME``: create a starter model with a suite and a test."""
 
 import argparse
+import os
 import re
 from importlib.util import find_spec
 from keyword import iskeyword
@@ -23,7 +24,8 @@ def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
         "new",
         help="write a model, a suite and a test to start from",
-        description="Write an election that works, its suite and its test into the working directory.",
+        description="Write an election that works, its suite and its test into the working directory, and list the "
+        "suite in the project's pyproject.toml for conclave check.",
         epilog="Example: conclave new my_election",
     )
     command.add_argument("name", nargs="?", metavar="NAME", help="the name of the algorithm, such as my_election")
@@ -46,11 +48,32 @@ def run(args: argparse.Namespace) -> int:
         with open(file.format(module), "x", encoding="utf-8") as target:
             target.write(text.replace("my_election", module).replace("MyElection", class_name))
 
-    width = max(len(file.format(module)) for file in _FILES)
-    print("\n".join(f"{file.format(module):<{width}}  {purpose}" for file, purpose in _FILES.items()))
+    written = {file.format(module): purpose for file, purpose in _FILES.items()}
+    check = "conclave check"
+    note = ""
+    try:
+        written |= _list_in_project(f"{module}.toml")
+    except UsageError as problem:
+        check += f" {module}.toml"
+        note = f"\n\nnote: {problem}\nFor conclave check without arguments, add the suite to suites in [tool.conclave]."
+
+    width = max(map(len, written))
+    print("\n".join(f"{file:<{width}}  {purpose}" for file, purpose in written.items()) + note)
     print(f"\nTry:\n  conclave run {module}.py n=3 crashes=1 --watch")
-    print(f"  conclave check {module}.toml\n  pytest test_{module}.py")
+    print(f"  {check}\n  pytest test_{module}.py")
     return EXIT_OK
+
+
+def _list_in_project(suite: str) -> dict[str, str]:
+    """Make a suite one of the project's defaults. Return the project's file, with its purpose."""
+    from conclave.command.default_suites import add_suite, project_file
+
+    path = project_file(Path.cwd())
+    purpose = "lists the suite for conclave check"
+    if path.exists():
+        purpose = f"extended: [tool.conclave] {purpose}"
+    add_suite(path, Path.cwd() / suite)
+    return {os.path.relpath(path): purpose}
 
 
 def _write_examples(folder: Path) -> int:
