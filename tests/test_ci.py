@@ -7,6 +7,7 @@ import re
 import shutil
 import subprocess
 import sys
+import tomllib
 from pathlib import Path
 
 import pytest
@@ -95,3 +96,21 @@ def test_the_diff_also_runs_after_a_failed_check() -> None:
     """GitHub adds ``success() &&`` to a condition without a status function."""
     (condition,) = re.findall(r"- if: (.*)\n *run: conclave diff", PAGE)
     assert condition.startswith("${{ !cancelled() && ")
+
+
+def test_the_script_builds_and_tests_the_whole_site_after_the_readmes_command() -> None:
+    lines = (TOP / ".ci" / "run").read_text().splitlines()
+    steps = [
+        """bash -euo pipefail -c "$command"' "$@"' bash "$@\"""",
+        ".venv/bin/pip install --quiet -e '.[site]'",
+        ".venv/bin/python -m website",
+        ".venv/bin/pytest tests/website",
+    ]
+    assert [line for line in lines if line in steps] == steps
+
+
+def test_only_the_extra_site_installs_the_generator() -> None:
+    project = tomllib.loads((TOP / "pyproject.toml").read_text())["project"]
+    groups = {"always": project["dependencies"], **project["optional-dependencies"]}
+    generator = re.compile(r"sphinx|myst|furo|\bsite\b")
+    assert [name for name, needs in groups.items() if any(map(generator.search, needs))] == ["site"]

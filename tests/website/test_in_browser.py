@@ -1,0 +1,101 @@
+"""Conclave's own site in Chromium, opened from its files. ``CONCLAVE_SITE`` may name a site that is already built."""
+
+import os
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+pytest.importorskip("sphinx", reason="Sphinx is not installed: pip install -e '.[site]'")
+
+from selenium.webdriver.common.keys import Keys
+
+from tests.command.reports.browser import Browser, browser
+from website.__main__ import main
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    if built := os.environ.get("CONCLAVE_SITE"):
+        return Path(built).resolve()
+    folder = tmp_path_factory.mktemp("site")
+    assert main([str(folder), "--no-pictures"]) == 0
+    return folder
+
+
+@pytest.fixture(scope="module")
+def chromium(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Browser]:
+    with browser(tmp_path_factory.mktemp("profile")) as opened:
+        yield opened
+
+
+def visit(chromium: Browser, file: Path, width: int = 1300) -> None:
+    chromium.size(width, 800)
+    chromium.errors()
+    chromium.requests()
+    chromium.driver.get(file.as_uri())
+
+
+def search(chromium: Browser, site: Path, query: str) -> list[list[str]]:
+    """Type a query on the front page. Return the link of each result, and what its excerpt marks."""
+    visit(chromium, site / "index.html")
+    chromium.driver.find_element("name", "q").send_keys(query, Keys.ENTER)
+    chromium.wait().until(lambda _: chromium.text(".search-summary"))
+    return chromium.js(
+        "return [...document.querySelectorAll('ul.search li:not([hidden])')]"
+        ".map(item => [item.firstChild.getAttribute('href'), item.querySelector('mark')?.innerText])"
+    )
+
+
+def test_search_finds_a_word_without_a_host(chromium: Browser, site: Path) -> None:
+    assert ["contributing.html#mutation-testing", "survivor"] in search(chromium, site, "survivor")
+    assert chromium.errors() == []
+    assert [address for address in chromium.requests() if not address.startswith(("file:", "data:"))] == []
+
+
+def test_no_page_is_wider_than_a_phone(chromium: Browser, site: Path) -> None:
+    pages = [*site.glob("*.html"), *site.glob("source/examples/raft*"), *sorted(site.glob("gallery/*.html"))[::8]]
+    assert len(pages) > 30
+    too_wide = {}
+    for page in pages:
+        visit(chromium, page, 375)
+        # The theme hides what overflows the page, so the width of the document alone would not tell.
+        width = chromium.js(
+            "const article = document.querySelector('article');"
+            "const right = article ? article.offsetLeft + article.scrollWidth : 0;"
+            "return Math.max(right, document.documentElement.scrollWidth)"
+        )
+        if width > 375:
+            too_wide[page.name] = width
+    assert too_wide == {}
+
+
+def test_the_terminals_characters_are_equally_wide_in_any_font(chromium: Browser, site: Path) -> None:
+    visit(chromium, site / "tutorial.html")
+    widths = chromium.js("""
+        document.body.style.setProperty('--font-stack--monospace', '"Liberation Mono", serif');  // it lacks many signs
+        const widths = {};
+        for (const block of document.querySelectorAll('.highlight-console pre')) {
+            const texts = document.createTreeWalker(block, NodeFilter.SHOW_TEXT);
+            while (texts.nextNode()) {
+                const text = texts.currentNode;
+                for (const match of text.data.matchAll(/[n─│▶✓✗★]/g)) {
+                    const range = new Range();
+                    range.setStart(text, match.index);
+                    range.setEnd(text, match.index + 1);
+                    const box = text.length === 1 ? text.parentNode : range;
+                    widths[match[0]] ??= box.getBoundingClientRect().width;
+                }
+            }
+        }
+        return widths""")
+    assert {"n", "✓", "✗"} <= widths.keys()
+    assert widths == pytest.approx(dict.fromkeys(widths, widths["n"]), abs=0.05)
+
+
+def test_the_button_copies_a_command_without_its_prompt_and_output(chromium: Browser, site: Path) -> None:
+    visit(chromium, site / "index.html")
+    chromium.js("document.addEventListener('copy', () => { window.copied = document.activeElement.value })")
+    chromium.js("document.querySelector('.highlight-console .copybtn').click()")
+    first_command = chromium.text(".highlight-console pre").splitlines()[0]
+    assert f"$ {chromium.js('return window.copied')}" == first_command

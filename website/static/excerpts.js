@@ -1,0 +1,55 @@
+// Points each result of a search to the section that fits best, and adds an excerpt. See excerpts.py.
+"use strict";
+
+document.addEventListener("DOMContentLoaded", () => {
+  const BEFORE = 70;
+  const LENGTH = 220;
+  const query = (new URLSearchParams(location.search).get("q") ?? "").trim().toLowerCase();
+  const stemmer = new Stemmer();
+  const words = splitQuery(query).filter((word) => !stopwords.has(word));
+  // What to look for, the best first: the whole query, its words, and their stems.
+  const terms = [...new Set([query, ...words, ...words.map((word) => stemmer.stemWord(word))])];
+
+  function score([, heading, text]) {
+    const inHeading = terms.filter((term) => heading.toLowerCase().includes(term));
+    const counts = terms.map((term) => text.toLowerCase().split(term).length - 1);
+    return 20 * inHeading.length + counts.reduce((sum, count) => sum + (count && 10 + Math.min(count, 9)), 0);
+  }
+
+  function excerpt(text) {
+    const paragraph = document.createElement("p");
+    const lower = text.toLowerCase();
+    const term = terms.find((term) => lower.includes(term)) ?? "";
+    const at = lower.indexOf(term);
+    const start = at > BEFORE ? text.lastIndexOf(" ", at - BEFORE) + 1 : 0;
+    const space = text.indexOf(" ", Math.max(start + LENGTH, at + term.length));
+    const mark = document.createElement("mark");
+    mark.textContent = text.slice(at, at + term.length);
+    const rest = space < 0 ? text.slice(at + term.length) : `${text.slice(at + term.length, space)} …`;
+    paragraph.append(start ? "… " : "", text.slice(start, at), mark, rest);
+    return paragraph;
+  }
+
+  function complete(item) {
+    const link = item.querySelector("a");
+    const [page, anchor] = link.getAttribute("href").split("#");
+    const sections = SECTIONS[page] ?? [];
+    let section = sections.find(([id]) => id === anchor);
+    if (!section && sections.length) {
+      section = sections.reduce((best, other) => (score(other) > score(best) ? other : best));
+      if (section !== sections[0]) {
+        link.href = `${page}#${section[0]}`;
+        link.append(` > ${section[1]}`);
+      }
+    }
+    const isRepeated = [...item.parentNode.querySelectorAll("li.complete > a")].some((other) => other.href === link.href);
+    item.hidden = isRepeated;
+    item.classList.add("complete");
+    if (section) item.append(excerpt(section[2]));
+  }
+
+  const results = document.getElementById("search-results");
+  const completeAll = () => results.querySelectorAll("li:not(.complete)").forEach(complete);
+  new MutationObserver(completeAll).observe(results, { childList: true, subtree: true });
+  completeAll();
+});
