@@ -7,6 +7,11 @@ and ``identities.py`` are mixins that several models share.
 To add a model, put a file here; ``conclave list`` finds it, and shows the first paragraph of its class docstring. Its
 expected results are a suite in ``specs/``, and a long proof for every n goes into ``specs/proofs/``.
 
+``conclave help MODEL`` and the gallery show the docstrings of the module and of the class, so write them for a reader
+who sees no code. The class has, or inherits, one paragraph that begins with "Leaves out:". Each parameter has a
+description, and a duration has the class's ``time_unit``, or a description that says "ticks". A checkpoint identifies
+a model by its code, which includes these descriptions but no docstring.
+
 If a step reads other nodes or links, ``__assumes__`` says what that means, and names the methods that do it. An
 entry with "" in place of methods is printed with every proof: it names what the model leaves out of the real system.
 

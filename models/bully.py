@@ -2,9 +2,10 @@
 
 Sources: H. Garcia-Molina, *Elections in a distributed computing system*, IEEE Trans. Computers C-31(1), 1982, as
 simplified in A. Tanenbaum and M. van Steen, *Distributed Systems*, and G. Coulouris et al., *Distributed Systems:
-Concepts and Design*. ``garcia_molina.py`` has the original form, which halts the other nodes first.
+Concepts and Design*. ``garcia-molina`` has the original form, which halts the other nodes first.
 
-A wrong suspicion makes a timeout expire early, and lasts until the node sends a new request or hears from the suspect.
+The algorithm assumes *synchrony*: a timeout expires only if the awaited message can no longer arrive. A wrong suspicion
+makes a timeout expire early, and lasts until the node sends a new request or hears from the suspect.
 
 Properties, and the assumptions they need:
 

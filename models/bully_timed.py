@@ -1,6 +1,7 @@
 """The Bully algorithm as it is deployed: with heartbeats, and the two timeouts of the textbooks.
 
-Source: H. Garcia-Molina, "Elections in a Distributed Computing System", 1982. Durations are in milliseconds.
+Source: H. Garcia-Molina, *Elections in a distributed computing system*, IEEE Trans. Computers C-31(1), 1982. Durations
+are in milliseconds.
 
 A node that misses the leader's heartbeats asks all higher nodes. If none answers in time, it leads. If one does, it
 waits for a new leader, and else asks again. A node knows only its own variables and the messages that reach it.
@@ -31,7 +32,11 @@ class Kind(Enum):
 
 
 class BullyTimed(Election, survives="crashes=1"):
-    """Bully with heartbeats and durations: a node leads if no higher one answers in time."""
+    """Bully with heartbeats and durations: a node leads if no higher one answers in time.
+
+    Leaves out: changes of the membership, and the time that a node needs to handle a message. By default, no message
+    takes longer than ``latency``, and all nodes start in the same instant.
+    """
 
     time_unit = "ms"
 

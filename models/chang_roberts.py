@@ -1,7 +1,7 @@
 """Chang and Roberts' election with options, bounds and proofs. Read ``plain/chang_roberts.py`` first.
 
-E. Chang, R. Roberts, *An improved algorithm for decentralized extrema-finding in circular configurations of processes*,
-CACM 22(5), 1979.
+Source: E. Chang, R. Roberts, *An improved algorithm for decentralized extrema-finding in circular configurations of
+processes*, CACM 22(5), 1979.
 
 The paper ends when a node receives its own identity. With ``announcement``, the leader then sends its identity around
 again to inform the others.
@@ -37,7 +37,11 @@ def need_room(m: ChangRoberts, i: int) -> None:
 
 
 class ChangRoberts(Identities, PlainChangRoberts, survives=""):
-    """Each node forwards larger identities only; the largest returns to its node, which then leads."""
+    """Each node forwards larger identities only; the largest returns to its node, which then leads.
+
+    Leaves out: timeouts and failure detection, which ``chang-roberts-tolerant`` has. No message is sent again, and a
+    node sends to its successor even if that is down.
+    """
 
     announcement = Param(False, "whether the leader tells the others")
 

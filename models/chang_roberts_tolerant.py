@@ -1,4 +1,10 @@
-"""The election of ``plain/chang_roberts.py``, in a form that survives crashes.
+"""Chang and Roberts' election on a ring, in a form that survives crashes.
+
+As in ``chang-roberts``, a candidate sends its identity around the ring, and nodes forward larger identities and discard
+smaller ones. The node that receives its own identity leads.
+
+Source: E. Chang, R. Roberts, *An improved algorithm for decentralized extrema-finding in circular configurations of
+processes*, CACM 22(5), 1979, for the election without crashes.
 
 A node sends to its first live successor, and knows the identities of those that it skips. It discards a message that
 carries one of these, which would otherwise circle forever. The leader announces itself, so that the others notice its
@@ -26,7 +32,11 @@ class Kind(Enum):
 
 
 class ChangRobertsTolerant(Identities, Election, survives="crashes=1"):
-    """Chang and Roberts' election, which skips crashed nodes, announces the leader, and starts again on a timeout."""
+    """Chang and Roberts' election, which skips crashed nodes, announces the leader, and starts again on a timeout.
+
+    Leaves out: heartbeats and durations. A failure detector tells every node which others are down, and a timeout waits
+    for the messages in transit, unless it is one of the ``early_timeouts``.
+    """
 
     Message = Record(kind=Kind, identity=Identities.Identity)
 

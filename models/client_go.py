@@ -17,9 +17,6 @@ Properties, and the assumptions they need:
   the tolerated drift. The wall clocks may differ, but one that jumps back can repeat a timestamp. Also needs leaders
   that are never paused, since a leader has to notice its deadline.
 * After a crash, another node leads in less than the rounded lease plus ``4.4 * retry``.
-
-Not modeled: slow responses, ``ReleaseOnCancel``, and coordinated elections. The first renewal, which follows the
-acquisition at once, never fails. The library's ``Run`` returns when the lease is lost; here it is called again at once.
 """
 
 from __future__ import annotations
@@ -31,7 +28,12 @@ SECOND = 1000
 
 
 class ClientGo(Election, survives="party_cuts=1 drift_rate=1%"):
-    """The leader renews a timestamp; a candidate counts the lease from when it saw that timestamp change."""
+    """The leader renews a timestamp; a candidate counts the lease from when it saw that timestamp change.
+
+    Leaves out: slow responses, ``ReleaseOnCancel``, and coordinated elections. The first renewal, which follows the
+    acquisition at once, never fails. The library's ``Run`` returns when the lease is lost; here it is called again at
+    once.
+    """
 
     __assumes__ = {
         "a call of the API server succeeds or fails at once": "renew poll",

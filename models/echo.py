@@ -30,7 +30,11 @@ from conclave.models.identities import Identities
 
 
 class Echo(Identities, Election, survives=""):
-    """Every node floods the network with its identity; only the wave of the largest returns from everywhere."""
+    """Every node floods the network with its identity; only the wave of the largest returns from everywhere.
+
+    Leaves out: timeouts and failure detection. No message is sent again, and a node waits for every neighbor, even for
+    one that is down.
+    """
 
     edges: tuple[int, ...] = Param((), "neighbors, pair by pair, such as 0,1,1,2 for a line; left out: a ring")
 

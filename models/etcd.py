@@ -1,22 +1,19 @@
 """etcd's election with its own settings: ``--heartbeat-interval``, ``--election-timeout`` and ``--pre-vote``.
 
 Sources: etcd 3.7.1 (``embed/config.go``, ``etcdserver/bootstrap.go``), and its package ``raft`` 3.7.0 (``raft.go``).
-Durations are in milliseconds.
+Durations are in milliseconds. The model refuses the settings that etcd refuses.
 
-A member counts *ticks* of one heartbeat interval, so the election timeout is rounded down to T ticks, 10 by default. A
-member campaigns after T to 2T - 1 ticks without a leader. Its ticker runs freely, so the first of them may come at
-once: by default it waits 900 to 1 900. For T ticks after a heartbeat, it ignores vote requests. A leader checks every T
-ticks that a majority has answered, and else steps down.
+The election is Raft's: a member that misses the leader's heartbeats starts a new term, and leads it if a majority votes
+for it. A member counts *ticks* of one heartbeat interval, so the election timeout is rounded down to T ticks, 10 by
+default. A member campaigns after T to 2T - 1 ticks without a leader. Its ticker runs freely, so the first of them may
+come at once: by default it waits 900 to 1 900. For T ticks after a heartbeat, it ignores vote requests. A leader checks
+every T ticks that a majority has answered, and else steps down.
 
 Properties, and the assumptions they need:
 
 * There is at most one leader in a term, under any timing.
 * One member eventually leads permanently. Needs a majority, and a round trip of less than T - 1 ticks. After a
   partition, unlucky timeouts may depose one leader after another, so this is claimed only with probability 1.
-
-Not modeled: logs, which are equally long here; rejections within a term, which restart the timer of a candidate that
-has lost; and the T - 2 ticks that a member skips when it starts. The ranges include their lower ends, and every wait is
-drawn anew, although etcd draws only if the term or the role changes.
 """
 
 from enum import Enum
@@ -46,7 +43,13 @@ MAX_ELECTION_TIMEOUT = 50_000
 
 
 class Etcd(Election, survives="crashes=1"):
-    """Raft's election as etcd runs it: it counts heartbeat intervals, and has PreVote and CheckQuorum."""
+    """Raft's election as etcd runs it: it counts heartbeat intervals, and has PreVote and CheckQuorum.
+
+    Leaves out: logs, which are equally long here; the time of writes to disk; rejections within a term, which restart
+    the timer of a candidate that has lost; and the ticks that a member skips when it starts, all but two of its
+    election timeout. The ranges include their lower ends, and every wait is drawn anew, although etcd draws only if the
+    term or the role changes.
+    """
 
     __assumes__ = {
         "writes to disk take no time: add their longest time to the latency": "",

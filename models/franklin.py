@@ -1,7 +1,7 @@
 """Franklin's election on a bidirectional ring.
 
-W. R. Franklin, *On an improved algorithm for decentralized extrema finding in circular configurations of processors*,
-CACM 25(5), 1982.
+Source: W. R. Franklin, *On an improved algorithm for decentralized extrema finding in circular configurations of
+processors*, CACM 25(5), 1982.
 
 Every node has a unique identity and sends to both neighbors. All nodes start out active. An active node sends its
 identity both ways and waits for the identities of the nearest active node on each side. If either is larger, the node
@@ -36,7 +36,11 @@ class Status(Enum):
 
 
 class Franklin(BothWays, Election, survives=""):
-    """A node whose identity is larger than those of the next active nodes on both sides enters the next round."""
+    """A node whose identity is larger than those of the next active nodes on both sides enters the next round.
+
+    Leaves out: timeouts and failure detection, so no message is sent again, and the ring is never repaired. A message
+    does not wake an idle node: it waits until that node takes part.
+    """
 
     status = Map(Election.Node, Status)
     heard = Map(Election.Node, Optional(Election.Node))  # the neighbor that an active node has heard from in this round

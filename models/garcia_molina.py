@@ -2,7 +2,7 @@
 
 Source: H. Garcia-Molina, *Elections in a distributed computing system*, IEEE Trans. Computers C-31(1), 1982: the
 environment with assumptions 8 and 9 (bounded delay, prompt replies), and the procedures Election, Halt,
-New_coordinator, Ready, Recovery, Check and Timeout. ``bully.py`` has the textbook form.
+New_coordinator, Ready, Recovery, Check and Timeout. ``bully`` has the textbook form.
 
 A node is down (or just restarted), in an election, in a reorganization, or normal. A candidate probes the higher nodes
 one by one, and yields to the first that replies. If none does, it *halts* all lower nodes: each stops its work,
@@ -12,12 +12,7 @@ normal. If one of them does not reply, the candidate starts over. The coordinato
 normal, and holds an election if not. The others hold one when they hear from no coordinator.
 
 A remote call is two messages, a request and DONE. As in the paper, a node makes one call at a time. A call also waits
-for any earlier call to the same node to finish, so that replies cannot be confused. The model simplifies three things:
-
-* Are_you_normal, and Are_you_there to a node's own coordinator, are atomic and occur only if the reply is not yes,
-  which would change nothing. Likewise, an election begins only if the next higher node is suspected.
-* Dead variables are reset.
-* The task that Ready distributes is omitted.
+for any earlier call to the same node to finish, so that replies cannot be confused.
 
 The algorithm assumes no loss, duplication or reordering, bounded delay and immediate replies, so timeouts are never
 wrong. Here a timeout may expire only when neither request nor reply is in transit, or early on a wrong suspicion.
@@ -80,7 +75,13 @@ class Kind(Enum):
 
 
 class GarciaMolina(Election, survives="crashes=1"):
-    """The highest live node halts all others before it leads them."""
+    """The highest live node halts all others before it leads them.
+
+    Leaves out: durations, the task that Ready distributes, and calls that change nothing. So Are_you_normal, and
+    Are_you_there to a node's own coordinator, are one step each, and occur only if the reply is not yes. Likewise, an
+    election begins only if the next higher node is suspected, unless ``asks_in_vain`` is set. Variables whose values no
+    longer matter are reset.
+    """
 
     __assumes__ = {
         "synchronous: a call times out only if no reply can arrive": "is_calling",
@@ -197,6 +198,7 @@ class GarciaMolina(Election, survives="crashes=1"):
     # The order of nodes.
 
     def is_above(self, j: int, i: int) -> bool:
+        """Return whether ``j`` is a higher node than ``i``."""
         return j > i
 
     def is_next(self, j: int, i: int) -> bool:

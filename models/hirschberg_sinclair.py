@@ -1,7 +1,7 @@
 """Hirschberg and Sinclair's election on a bidirectional ring.
 
-D. S. Hirschberg, J. B. Sinclair, *Decentralized extrema-finding in circular configurations of processors*, CACM 23(11),
-1980.
+Source: D. S. Hirschberg, J. B. Sinclair, *Decentralized extrema-finding in circular configurations of processors*, CACM
+23(11), 1980.
 
 Every node has a unique identity and sends to both neighbors. A candidate probes whether its identity is the largest
 within one hop on both sides, then within two, four, and so on. Nodes with smaller identities forward the probe and
@@ -48,7 +48,11 @@ class Kind(Enum):
 
 
 class HirschbergSinclair(BothWays, Election, survives=""):
-    """A node with the largest identity within 1, 2, 4... hops on both sides probes twice as far."""
+    """A node with the largest identity within 1, 2, 4... hops on both sides probes twice as far.
+
+    Leaves out: timeouts and failure detection, so no message is sent again, and the ring is never repaired. The range
+    of a probe stops doubling at n hops.
+    """
 
     Reach = Range(1, Election.n + 1)
     Message = Record(kind=Kind, identity=BothWays.Identity, steps=Reach)  # steps: hops left for a probe, else 1

@@ -2,16 +2,13 @@
 
 Source: H. Garcia-Molina, *Elections in a distributed computing system*, IEEE Trans. Computers C-31(1), 1982: the
 election for slow or lossy networks, with the procedures Check, Timeout, Merge, Ready, Invitation, Accept and Recovery.
-``garcia_molina.py`` has the paper's other election, for accurate timeouts.
+``garcia-molina`` has the paper's other election, for accurate timeouts.
 
 Without reliable failure detection, a single coordinator cannot be guaranteed at every instant. Instead, each node
 belongs to a group with its own coordinator, and starts as a group of one. A coordinator periodically looks for other
 coordinators and invites them, and its own members, to a new group. They forward the invitation to their members, and
 accept. After waiting for replies, the coordinator sends READY to all that accepted. A member whose coordinator is down
 or does not list it forms a group of one again, as does a coordinator that cannot reach a member.
-
-Read-only queries are atomic, and the task that Ready distributes is omitted. A coordinator waits until no reply can
-arrive; a wrong suspicion ends the wait early.
 
 Properties, and the assumptions they need:
 
@@ -70,7 +67,11 @@ class Kind(Enum):
 
 
 class Invitation(Election, survives="crashes=1 restarts=1 partitions=1"):
-    """Every node begins as a group of its own; coordinators invite other groups into theirs."""
+    """Every node begins as a group of its own; coordinators invite other groups into theirs.
+
+    Leaves out: durations, the task that Ready distributes, and the messages of read-only queries, which are one step
+    each. A coordinator waits until no reply can arrive; a wrong suspicion ends the wait early.
+    """
 
     __assumes__ = {
         "synchronous: a timeout waits for the messages in transit": "speaks_of waits_in_vain",

@@ -1,8 +1,9 @@
 """Itai and Rodeh's election on an anonymous unidirectional ring, in the form without round numbers.
 
-A. Itai, M. Rodeh, *Symmetry breaking in distributed networks*, FOCS 1981, and Information and Computation 88(1), 1990.
-The finite-state form without round numbers is the first algorithm of W. Fokkink, J. Pang, *Variations on Itai-Rodeh
-leader election for anonymous rings and their analysis in PRISM*, Journal of Universal Computer Science 12(8), 2006.
+Sources: A. Itai, M. Rodeh, *Symmetry breaking in distributed networks*, FOCS 1981, and Information and Computation
+88(1), 1990. The finite-state form without round numbers is the first algorithm of W. Fokkink, J. Pang, *Variations on
+Itai-Rodeh leader election for anonymous rings and their analysis in PRISM*, Journal of Universal Computer Science
+12(8), 2006.
 
 Nodes have no identities. Each knows the ring size n and sends to its successor. Initially every node is active: it
 chooses a random number and sends it around with a hop count and a *unique* bit. An active node that receives
@@ -64,7 +65,11 @@ def need_room(m: ItaiRodeh, i: int) -> None:
 
 
 class ItaiRodeh(Election, survives=""):
-    """Random numbers go round; the highest returns to its node, which leads if no other node has chosen it."""
+    """Random numbers go round; the highest returns to its node, which leads if no other node has chosen it.
+
+    Leaves out: the round numbers of the original, and an announcement of the leader. There are no timeouts and no
+    failure detection, so no message is sent again, and the ring is never repaired.
+    """
 
     numbers = Param(2, "numbers to draw from", least=1)
 

@@ -5,7 +5,7 @@ Source: the package ``tools/leaderelection`` of Kubernetes' library client-go, a
 A record at the API server names the leader, which renews it every ``retry_period``. If renewal fails, the leader
 retries for ``renew_deadline`` and then steps down. Nodes do not trust the timestamps in the record: each notes on its
 own clock when the record changes, and takes over after ``lease_duration`` without a change. The defaults are 2, 10 and
-15 seconds; a tick stands for about 4.
+15 seconds; here a tick stands for about 4. To check your own times, use ``client-go``.
 
 Properties, and the assumptions they need:
 
@@ -15,9 +15,9 @@ Properties, and the assumptions they need:
   resumes. client-go documents that it has no fencing tokens.
 * Some node leads, until it crashes or cannot reach the API server. Needs nothing else.
 
-Not modeled: slow responses (client-go counts from the response, so they extend its deadline), leaders that release the
-lease on exit, and the rounding of the lease and the timestamps to whole seconds, which ``client_go.py`` has. The
-library's ``Run`` returns when the leader steps down; here it becomes a candidate again at once.
+Two leaders without a bug:
+``conclave run kubernetes n=2 party_cuts=1 lease_duration=4 renew_deadline=3 retry_period=2``. client-go accepts these
+times, but counts its deadline only from when the next renewal is due.
 """
 
 from __future__ import annotations
@@ -27,7 +27,12 @@ from conclave.errors import UsageError
 
 
 class Kubernetes(Election, survives="crashes=1 party_cuts=1"):
-    """The node that renews a record in time leads; a node that sees no renewal for long takes it over."""
+    """The node that renews a record in time leads; a node that sees no renewal for long takes it over.
+
+    Leaves out: slow responses (client-go counts from the response, so they extend its deadline), leaders that release
+    the lease on exit, and the rounding of the lease and the timestamps to whole seconds, which ``client-go`` has. The
+    library's ``Run`` returns when the leader steps down; here it becomes a candidate again at once.
+    """
 
     __assumes__ = {
         "a write to the API server is one step, and outdates what all nodes have seen": "update",

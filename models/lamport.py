@@ -5,7 +5,7 @@ clock advances on every send, and past every timestamp received. The election is
 a node that notices that there is no leader broadcasts its timestamp; the others reply if theirs is higher; the highest
 timestamp wins.
 
-``LamportLiteral`` implements exactly that. It fails even without faults, because the sentence leaves open
+``lamport-literal`` implements exactly that. It fails even without faults, because the sentence leaves open
 
 * how to break ties: with equal timestamps no node replies, and both candidates win;
 * which timestamp to compare: clocks advance while messages travel, so each of two candidates may have the higher clock
@@ -13,7 +13,7 @@ timestamp wins.
 * what a node does after letting a candidate pass: it becomes a candidate with a higher timestamp, and wins too;
 * what happens if the node that replied crashes: the candidate waits for it forever.
 
-``Lamport`` closes these gaps. Claims are totally ordered by timestamp, then node, and a candidate's timestamp is frozen
+``lamport`` closes these gaps. Claims are totally ordered by timestamp, then node, and a candidate's timestamp is frozen
 for its candidacy. Every node supports the highest claim it knows, becomes a candidate only if it supports no live node,
 and ignores messages for lower claims as stale. A leader replies to a candidate; if the candidate's timestamp is higher,
 the leader renews its own and announces itself again. A restarted node becomes a candidate at once, so that no node
@@ -106,7 +106,20 @@ class _WithOptions(PlainLamport, _Ticking):
 
 
 class LamportLiteral(_WithOptions):
-    """Taken literally: a node compares clocks when a message arrives, and objects if its own is higher."""
+    """Taken literally: a node compares clocks when a message arrives, and objects if its own is higher.
+
+    The election by logical clocks is usually given in one sentence: a node that notices that there is no leader
+    broadcasts its timestamp, the others reply if theirs is higher, and the highest timestamp wins. This model does
+    exactly that, and fails even without faults: with equal timestamps, for example, no node replies, and both
+    candidates win. ``lamport`` lists the gaps, and closes them.
+
+    Source: L. Lamport, *Time, clocks, and the ordering of events in a distributed system*, CACM 21(7), 1978, for the
+    clocks. The election is folklore.
+
+    Leaves out: heartbeats and durations, which ``lamport-timed`` has. A failure detector tells a node that the leader
+    is down, and a candidate waits until no reply can arrive. Clocks survive a crash, and advance without a message only
+    ``idle_ticks`` times in a run.
+    """
 
     stamp: Any = None
 

@@ -5,6 +5,9 @@ ordered by timestamp, then node. A candidate with a better claim objects, and a 
 candidate that hears neither in time leads. Only a candidacy is an event that advances a clock, and a message raises its
 receiver's clock to the sender's. So the clock of a candidate is the timestamp of its claim.
 
+Source: L. Lamport, *Time, clocks, and the ordering of events in a distributed system*, CACM 21(7), 1978, for the
+clocks. The election is folklore.
+
 Properties, and the assumptions they need:
 
 * There are never two leaders. Needs ``answer > 2 * latency``, and no late or lost message.
@@ -29,7 +32,11 @@ class Kind(Enum):
 
 
 class LamportTimed(Election, survives="crashes=1"):
-    """Election by logical clocks, with heartbeats and durations: the highest claim wins if no node objects in time."""
+    """Election by logical clocks, with heartbeats and durations: the highest claim wins if no node objects in time.
+
+    Leaves out: local events that advance a clock, and the loss of a clock in a crash. By default, no message takes
+    longer than ``latency``, and all nodes start in the same instant.
+    """
 
     time_unit = "ms"
 

@@ -3,17 +3,15 @@
 Sources: the recipe *leader election* in the documentation of ZooKeeper 3.8.4; ``Election`` in the package
 ``client/v3/concurrency`` of etcd 3.7.1, where a key's creation revision is its number.
 
-Every client creates an ephemeral file, which is deleted with its session. The client with the lowest number leads.
-Every other client watches the file just before its own, so only one client wakes up when a leader leaves.
+Every client creates an ephemeral file (a *znode*), which the service numbers, and deletes with the client's session.
+The client with the lowest number leads. Every other client watches the file just before its own, so only one client
+wakes up when a leader leaves.
+
+Properties, and the assumptions they need:
 
 * There are never two leaders: a leader steps down when its session may have expired by its own clock. Needs clocks that
   run at the same rate, or a ``margin`` as large as their ``drift`` during a session.
 * Eventually some client leads: one request both sets a watch and checks that the file exists, so no deletion is missed.
-
-Not modeled: failures of the service, which is itself replicated, and clients that resign. Client and service begin to
-count a session in the same instant. A real client counts from the last response, which comes later. ZooKeeper's reports
-a lost connection after two thirds of the session. etcd's tests once a second whether the whole session has passed
-(``client/v3/lease.go``), so it may lead beside its successor.
 """
 
 from __future__ import annotations
@@ -36,7 +34,13 @@ class Phase(Enum):
 
 
 class Latch(Coordination, survives="party_cuts=1"):
-    """The client whose file has the lowest number leads, and each other one watches the file before its own."""
+    """The client whose file has the lowest number leads, and each other one watches the file before its own.
+
+    Leaves out: failures of the service, which is itself replicated, and clients that resign. Client and service begin
+    to count a session in the same instant. A real client counts from the last response, which comes later. ZooKeeper's
+    client reports a lost connection after two thirds of the session. etcd's client tests once a second whether the
+    whole session has passed (``client/v3/lease.go``), so it may lead beside its successor.
+    """
 
     __assumes__ = {
         "a leader steps down by its own clock; etcd's Session.Done may come over 1 s after the session has ended": "",

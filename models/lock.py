@@ -6,11 +6,11 @@ session acquires a key; read at commit 0b742a0. In etcd, a key with a lease and 
 A client that reads an empty record writes its name into it, unless another client was faster. It leads until it resigns
 or its session may have expired. The service clears the record when the session expires.
 
+Properties, and the assumptions they need:
+
 * There are never two leaders. As in ``latch``, this needs clocks that run at the same rate, or a ``margin``. Without a
   margin, ``lock_delay`` helps: it blocks the lock for a while after a session has expired.
 * Eventually some client leads.
-
-Not modeled: failures of the service, which is itself replicated, and writes of a paused leader (see ``lease``).
 """
 
 from __future__ import annotations
@@ -19,7 +19,12 @@ from conclave import Bool, Coordination, Election, Map, lemma, rule, when
 
 
 class Lock(Coordination, survives="crashes=1 party_cuts=1"):
-    """The client whose name is in the record leads."""
+    """The client whose name is in the record leads.
+
+    Leaves out: failures of the service, which is itself replicated, and writes of a paused leader (see ``lease``). Only
+    its timeout ends a session; Consul's default health check may end it sooner. Client and service begin to count a
+    session in the same instant.
+    """
 
     __assumes__ = {
         "only its timeout ends a session; Consul's default health check may end it sooner": "",

@@ -1,7 +1,12 @@
 """An example of refinement: a lease implements a lock.
 
-Clients of a lease rely on a simple abstraction, ``_Lock``: a node acquires a free lock, holds it, and releases it.
-``LockingLease`` states that ``Lease`` (lease.py), with its messages, timers and crashes, refines that abstraction.
+In ``lease``, a node requests a row of a database, and leads until its lease expires by its own clock. Clients rely on a
+simpler abstraction, a lock: a node acquires it while it is free, holds it, and releases it. This model states that
+``lease``, with its messages, timers and crashes, *refines* the lock: each of its steps is a step of the lock, or
+changes nothing there.
+
+Source: C. Gray, D. Cheriton, *Leases: an efficient fault-tolerant mechanism for distributed file cache consistency*,
+SOSP 1989, for the lease.
 
 The refinement holds if clocks drift apart by at most ``margin``. With more drift, two nodes hold the lock at once.
 """

@@ -12,8 +12,8 @@ Properties, and the assumptions they need:
   lock, and its database accepts writes beside the new primary until the agent resumes. A watchdog can prevent that.
 * Eventually one database accepts writes, and all members follow it.
 
-Not modeled: replication lag, and the lock's duration: it may expire as soon as its owner stops renewing it. etcd itself
-does not fail; an outage means that one member cannot reach it. ``patroni_timed.py`` has the timeouts and the watchdog.
+Two leaders without a bug: ``conclave run patroni hangs=1``. The agent hangs and loses the lock, but its database stays
+primary.
 """
 
 from __future__ import annotations
@@ -22,7 +22,12 @@ from conclave import Bool, Election, Map, Optional, Param, Var, fault, lemma, ov
 
 
 class Patroni(Election, survives="crashes=1 restarts=1 party_cuts=1"):
-    """The member that holds the lock in etcd is the primary."""
+    """The member that holds the lock in etcd is the primary.
+
+    Leaves out: replication lag, and all durations: the lock may expire as soon as its owner stops renewing it. etcd
+    itself does not fail; with ``party_cuts=1``, one member cannot reach it. ``patroni-timed`` has the timeouts and the
+    watchdog.
+    """
 
     __assumes__ = {
         "the lock expires only if its holder is down, hangs or is cut off": "renews",

@@ -2,9 +2,11 @@
 
 Source: Patroni 4.1.4 with etcd (``ha.py``, ``__main__.py``, ``config.py``, ``dcs/etcd.py``, ``watchdog/base.py``).
 
-The primary's agent begins a loop every ``loop_wait``, or at once if the last loop took longer. It reads the cluster,
-renews the lock for ``ttl``, feeds the watchdog, and updates its member key. The read and the renewal each keep trying
-for ``retry_timeout``. If one of them fails, the agent demotes its database. With ``party_cuts=1``, a member loses etcd.
+Each member is an agent and a PostgreSQL database. The member that holds a lock in etcd is the primary, and a *watchdog*
+resets its host unless the agent feeds it in time. The primary's agent begins a loop every ``loop_wait``, or at once if
+the last loop took longer. It reads the cluster, renews the lock for ``ttl``, feeds the watchdog, and updates its member
+key. The read and the renewal each keep trying for ``retry_timeout``. If one of them fails, the agent demotes its
+database. With ``party_cuts=1``, a member loses etcd.
 
 Properties, and the assumptions they need:
 
@@ -13,12 +15,6 @@ Properties, and the assumptions they need:
   ``loop_wait``. Neither leaves time for ``demotion``. If the agent is killed, only a watchdog helps. If it hangs, it
   may feed the watchdog late, so the watchdog must expire within half of ``ttl``, as with ``safety_margin=-1``.
 * After a crash, another member leads within ``ttl + 2 * retry_timeout + promotion``.
-
-Not modeled: ``failsafe_mode``, the paused mode, replication lag, and stores other than etcd. A real replica also
-refrains from taking the lock if the old primary's agent tells it that its database still accepts writes. Here it never
-gets that answer, as if a member that loses etcd lost the other members, too. If etcd accepts connections but is silent,
-the real client spends a second ``retry_timeout`` on the list of etcd's members: count that in ``demotion``. A request
-gets a third of ``retry_timeout`` only if etcd has three members; with two it gets half, and with one all of it.
 """
 
 from __future__ import annotations
@@ -52,7 +48,15 @@ class Phase(Enum):
 
 
 class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
-    """The primary renews a lock in etcd in every loop, and demotes its database if that fails."""
+    """The primary renews a lock in etcd in every loop, and demotes its database if that fails.
+
+    Leaves out: ``failsafe_mode``, the paused mode, replication lag, and stores other than etcd. A real replica also
+    refrains from taking the lock if the old primary's agent tells it that its database still accepts writes. Here it
+    never gets that answer, as if a member that loses etcd lost the other members, too. If etcd accepts connections but
+    is silent, the real client spends a second ``retry_timeout`` on the list of etcd's members: count that in
+    ``demotion``. A request gets a third of ``retry_timeout`` only if etcd has three members; with two it gets half, and
+    with one all of it.
+    """
 
     __assumes__ = {
         "a member that loses etcd cannot tell the others that it is still primary": "acquire answer last_try",

@@ -78,7 +78,12 @@ class Kind(Enum):
 
 
 class Paxos(Election, survives="crashes=1 restarts=1 losses=1"):
-    """A proposer adopts the value that may have been chosen in an earlier ballot."""
+    """A proposer adopts the value that may have been chosen in an earlier ballot.
+
+    Leaves out: sequences of values (Multi-Paxos), changes of the membership, rejections and durations. Only a proposer
+    learns the chosen value. The election of ``elected=true`` has no messages: a failure detector decides it. A message
+    to a full link is dropped, and a node keeps its highest round in a crash, even with ``disk=false``.
+    """
 
     __rivals__ = {"wrong_suspicions": 1}  # safety needs no timing, so the default check tries this too
     __assumes__ = {

@@ -1,8 +1,8 @@
 """Elections with O(n log n) messages on a unidirectional ring, by Peterson and by Dolev, Klawe and Rodeh.
 
-G. L. Peterson, *An O(n log n) unidirectional algorithm for the circular extrema problem*, ACM TOPLAS 4(4), 1982 (the
-first of its two algorithms). D. Dolev, M. Klawe, M. Rodeh, *An O(n log n) unidirectional distributed algorithm for
-extrema finding in a circle*, Journal of Algorithms 3(3), 1982 (algorithm A): ``form=dolev_klawe_rodeh``.
+Sources: G. L. Peterson, *An O(n log n) unidirectional algorithm for the circular extrema problem*, ACM TOPLAS 4(4),
+1982 (the first of its two algorithms). D. Dolev, M. Klawe, M. Rodeh, *An O(n log n) unidirectional distributed
+algorithm for extrema finding in a circle*, Journal of Algorithms 3(3), 1982 (algorithm A): ``form=dolev_klawe_rodeh``.
 
 Every node has a unique identity and sends only to its successor. All nodes start out active, with their identity as
 their number. In each phase an active node receives the numbers of its two nearest active predecessors. If the nearer
@@ -52,7 +52,11 @@ class Status(Enum):
 
 
 class Peterson(Identities, Election, survives=""):
-    """Active nodes forward their numbers; a number stays if it is larger than those before and after."""
+    """Active nodes forward their numbers; a number stays if it is larger than those before and after.
+
+    Leaves out: timeouts and failure detection, so no message is sent again, and the ring is never repaired. A message
+    does not wake an idle node: it waits until that node takes part. Peterson's second algorithm is not modeled.
+    """
 
     form = Param(Form.PETERSON, "which algorithm")
 

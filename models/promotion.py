@@ -14,9 +14,6 @@ Properties, and the assumptions they need:
 * No acknowledged write is lost. Needs ``replication=quorum``: a write is acknowledged once a majority has it, so the
   controller sees a node with that write. A write acknowledged earlier is lost with the primary, even with fencing.
 * While a majority is up, all nodes eventually follow one primary.
-
-Not modeled: failures of the controller (in practice a Raft cluster), and the time that followers of a new primary need
-to copy its data.
 """
 
 from __future__ import annotations
@@ -37,7 +34,12 @@ class Replication(Enum):
 
 
 class Promotion(Election, survives="crashes=1 restarts=1 partitions=1"):
-    """A controller promotes a replica to primary when the old primary is down."""
+    """A controller promotes a replica to primary when the old primary is down.
+
+    Leaves out: failures of the controller (in practice a Raft cluster), fencing that fails, and the time that followers
+    of a new primary need to copy its data. There are no messages in transit: the controller reads and changes all nodes
+    that it reaches in one step.
+    """
 
     __assumes__ = {
         "a replica copies and confirms the data of its primary in one step": "replicate acknowledge rejoin",

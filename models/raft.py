@@ -24,10 +24,6 @@ Properties, and the assumptions they need:
 * Eventually one node leads a majority permanently. Needs all three options if some nodes never reach each other:
   without ``lease`` and ``prevote`` leaders keep changing, and without ``check_quorum`` a leader that cannot commit may
   stay.
-
-Not modeled: log replication (logs may differ initially, and never change), membership changes, and heartbeats or
-rejections that have no effect. A message to a full link is dropped, as in etcd. A leader of an older term is always
-notified, as in the paper; etcd does that only with CheckQuorum or PreVote, which its servers use.
 """
 
 from __future__ import annotations
@@ -92,7 +88,13 @@ class Kind(Enum):
 
 
 class Raft(Election, survives="crashes=1 restarts=1 partitions=1"):
-    """A node with the votes of a majority leads for one term."""
+    """A node with the votes of a majority leads for one term.
+
+    Leaves out: durations (see ``raft-timed``), log replication (``raft-log``), membership changes (``raft-members``),
+    and heartbeats or rejections that have no effect. Logs may differ initially, and never change. A message to a full
+    link is dropped, as in etcd. A leader of an older term is always notified, as in the paper; etcd does that only with
+    CheckQuorum or PreVote, which its servers use.
+    """
 
     __rivals__ = {"early_timeouts": 2}  # safety needs no timing, so the default check tries this too
     __assumes__ = {

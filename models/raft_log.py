@@ -16,9 +16,6 @@ A request and its reply are one step, and a leader may send or resend any entry 
 duplicated requests; a delayed reply only makes a leader commit later. Since a term has one leader, term and index
 identify an entry, and a log is a list of terms. Once all nodes have the oldest committed entry, it is dropped from all
 logs, so unbounded logs and terms need only finitely many states.
-
-Not modeled: snapshots, the followers' commit index, and leaders that step down when they lose their majority.
-Membership changes are in ``raft_members``.
 """
 
 from __future__ import annotations
@@ -62,7 +59,12 @@ class Role(Enum):
 
 
 class RaftLog(Election, survives="crashes=1 restarts=1"):
-    """The node with the votes of a majority leads for one term, and replicates its log."""
+    """The node with the votes of a majority leads for one term, and replicates its log.
+
+    Leaves out: durations, snapshots, the followers' commit index, and leaders that step down when they lose their
+    majority. There are no messages in transit: a request and its reply are one step. Membership changes are in
+    ``raft-members``.
+    """
 
     __assumes__ = {
         "a timeout that is not early waits until no leader is heard, and no election is under way": "timeout",

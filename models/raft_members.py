@@ -4,13 +4,16 @@ Sources: D. Ongaro and J. Ousterhout, *In search of an understandable consensus 
 (joint consensus); D. Ongaro, *Consensus: bridging theory and practice*, Stanford 2014, in the revision of May
 2016, chapter 4 (single changes), with his correction of 2015 on the mailing list raft-dev.
 
+Elections and replication are those of ``raft-log``. A new member receives the log as a member, or beforehand as a
+learner.
+
 Every log entry carries a configuration, and a node uses its last one, committed or not. If a change adds or removes one
 member, every old majority intersects every new majority. So no two leaders commit different entries, provided that a
 leader changes the configuration only after it has committed the last change and an entry of its own term. Otherwise two
-leaders may make conflicting changes (``models/mistakes/raft_members.py``).
+leaders may make conflicting changes (``raft-members-changed-at-once``).
 
-Joint consensus allows any change. The leader first appends an entry with both configurations. Until that is committed
-and followed by an entry with only the new configuration, every decision needs a majority of each.
+Joint consensus (``raft-joint``) allows any change. The leader first appends an entry with both configurations. Until
+that is committed and followed by an entry with only the new configuration, every decision needs a majority of each.
 
 A leader is required if a majority of the committed members is up, even if some node has missed a committed change. No
 leader is required if an uncommitted change leaves no live majority, since the nodes that have the change obey it.
@@ -20,8 +23,6 @@ the longest log but cannot be a candidate, and it refuses its vote to the others
 This also happens under joint consensus, where only the new members become candidates. Runs beyond the horizon then
 violate *progress* and *lasting leader*, and *no dead end* is unknown. With ``removed_stand`` such a node becomes a
 candidate, as the dissertation demands, and they hold.
-
-The omissions are those of ``raft_log``. A new member receives the log as a member, or beforehand as a learner.
 """
 
 from __future__ import annotations
@@ -64,7 +65,12 @@ def is_informed(m: RaftLog, i: int) -> bool:
 
 
 class RaftMembers(RaftLog):
-    """A leader adds or removes one member at a time, by entries of the log."""
+    """A leader adds or removes one member at a time, by entries of the log.
+
+    Leaves out: durations, snapshots, the followers' commit index, and leaders that step down when they lose their
+    majority. There are no messages in transit: a request and its reply are one step. A change takes effect when it is
+    appended, not when it is applied as in etcd.
+    """
 
     __assumes__ = {"a change of members takes effect when it is appended, not when it is applied as in etcd": ""}
 
@@ -154,7 +160,15 @@ class RaftMembers(RaftLog):
 
 
 class RaftJoint(RaftMembers):
-    """A leader changes any two members at once, by an entry that needs a majority of both the old and the new ones."""
+    """A leader changes any two members at once, by an entry that needs a majority of both the old and the new ones.
+
+    This is *joint consensus*. The leader first appends an entry with both configurations. Until that is committed and
+    followed by an entry with only the new configuration, every election and every commit needs a majority of each. The
+    model changes one or two members at a time. All else is as in ``raft-members``, including ``removed_stand``.
+
+    Source: D. Ongaro and J. Ousterhout, *In search of an understandable consensus algorithm*, USENIX ATC 2014, section
+    6.
+    """
 
     from_clients = ("write", "begin_change")
 

@@ -1,8 +1,13 @@
 """Raft's election as it is deployed: with heartbeats and random timeouts. Durations are in milliseconds.
 
-Source: D. Ongaro, "Consensus: Bridging Theory and Practice", 2014, in the revision of May 2016. All logs are equally
-long here. A node refuses pre-votes until its own timeout expires, and not only for ``shortest``. For the settings of
+Source: D. Ongaro, *Consensus: bridging theory and practice*, 2014, in the revision of May 2016. For the settings of
 etcd, which counts ticks, see ``etcd``.
+
+The leader sends a heartbeat every ``period``. A node that hears none for a random time from ``shortest`` to ``longest``
+starts a new term, votes for itself, and requests votes. A node votes once per term. A candidate with a majority leads
+that term, and a node that sees a higher term becomes a follower in it.
+
+Properties, and the assumptions they need:
 
 * There is at most one leader in a term, under any timing.
 * One node eventually leads permanently. Needs a majority, and ``shortest > period + latency``.
@@ -32,7 +37,11 @@ Kind = Enum("Kind", "PRE_REQUEST PRE_VOTE REQUEST VOTE HEARTBEAT ACK NEWER_TERM"
 
 
 class RaftTimed(Election, survives="crashes=1"):
-    """Raft's election with heartbeats and durations; PreVote and CheckQuorum are parameters."""
+    """Raft's election with heartbeats and durations; PreVote and CheckQuorum are parameters.
+
+    Leaves out: logs, which are equally long here, membership changes, and rejections within a term. A node refuses
+    pre-votes until its own timeout expires, and not only for ``shortest``.
+    """
 
     time_unit = "ms"
 

@@ -1,14 +1,13 @@
 """Raft's randomized timeouts, in ticks: how often are votes split?
 
-D. Ongaro, J. Ousterhout, *In search of an understandable consensus algorithm*, USENIX ATC 2014, section 5.2. Every
-server chooses a random timeout. A server that has not voted when its timeout expires votes for itself and requests the
-votes of the others. A request takes 1 to ``latency`` ticks. If no candidate gets a majority, all choose again.
+Source: D. Ongaro, J. Ousterhout, *In search of an understandable consensus algorithm*, USENIX ATC 2014, section 5.2.
+Every server chooses a random timeout. A server that has not voted when its timeout expires votes for itself and
+requests the votes of the others. A request takes 1 to ``latency`` ticks. If no candidate gets a majority, all choose
+again.
 
 Only the ratio ``width`` / ``latency`` matters: timeouts of 150 to 300 ms with requests of at most 10 ms are ``width=15
 latency=1``, or more finely ``width=30 latency=2``. With three servers and the slowest network, votes are split if all
 timeouts expire within ``latency`` ticks, which has probability ((W - L) ((L + 1)³ - L³) + L³) / W³.
-
-The rest of Raft is in ``raft``. Here no server crashes, and all logs are up to date.
 """
 
 from __future__ import annotations
@@ -17,7 +16,11 @@ from conclave import Bool, Map, Model, Optional, Param, Range, Timer, Uniform, r
 
 
 class RaftTimeouts(Model):
-    """Nodes choose random timeouts, become candidates and vote; after a split vote they choose again."""
+    """Nodes choose random timeouts, become candidates and vote; after a split vote they choose again.
+
+    Leaves out: terms, heartbeats, logs and faults: no server crashes, and every request arrives. A vote counts as soon
+    as it is cast, and after a split vote all servers start again together. The rest of the election is in ``raft``.
+    """
 
     __assumes__ = {"no messages: a request reaches every server within the latency": "grant grant_at_last"}
 

@@ -1,4 +1,4 @@
-"""The election of ``plain/randomized.py``, in a form that survives crashes.
+"""The election by random numbers of ``randomized``, in a form that survives crashes.
 
 In each round, every node chooses a number at random and broadcasts it. A node waits only for the live nodes, and
 follows the one with the highest number. If it has no live leader when its timeout expires, it begins the next round,
@@ -6,6 +6,9 @@ and its number draws the others into that round. This one remedy serves for a ti
 
 A node leads only in a round for which it has the numbers of all live nodes. These have left all earlier rounds, so an
 earlier leader has stepped down. Termination and recovery hold with probability 1, since ties may repeat forever.
+
+Source: the algorithm is folklore; symmetry breaking by coin tosses goes back to A. Itai and M. Rodeh, *Symmetry
+breaking in distributed networks*, FOCS 1981.
 
 Assumptions, and what happens without them:
 
@@ -37,7 +40,11 @@ from conclave import (
 
 
 class RandomizedTolerant(Election, survives="crashes=1"):
-    """The live node with the highest random number leads; a node without a leader begins a new round on a timeout."""
+    """The live node with the highest random number leads; a node without a leader begins a new round on a timeout.
+
+    Leaves out: heartbeats and durations. A failure detector tells every node which others are down, and a timeout waits
+    for the messages in transit, unless it is one of the ``early_timeouts``. A node keeps its round in a crash.
+    """
 
     claims = with_probability_1("termination", "recovery")
     counted = {"draws": "draw"}

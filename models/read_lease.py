@@ -3,9 +3,10 @@
 Sources: the class ``LeaderLease`` of Apache Ratis, at commit 389cac59. The times are those of TiKV, in milliseconds:
 see its raftstore's ``Config`` at commit 9dc4b86f, and ``tick_election`` of raft-rs at commit e2de6d0a.
 
-Node 0 has been elected, and node 1 stands for the rest of the cluster. Each heartbeat carries the leader's monotonic
-clock, and the answer returns that reading. Ratis and TiKV keep the time of sending at the leader instead, which gives
-the same lease, and TiKV renews it with writes and reads.
+A follower that has answered a heartbeat elects no other leader for a while, so the leader may answer reads without
+asking it. Node 0 has been elected, and node 1 stands for the rest of the cluster. Each heartbeat carries the leader's
+monotonic clock, and the answer returns that reading. Ratis and TiKV keep the time of sending at the leader instead,
+which gives the same lease, and TiKV renews it with writes and reads.
 
 The follower takes over after at least ``silence`` without a heartbeat. In TiKV, it counts 10 to 19 ticks of 1 s. The
 first may follow the heartbeat at once, so ``silence`` is the election timeout less one tick.
@@ -16,8 +17,6 @@ Properties, and the assumptions they need:
   why. With a drift rate r, it needs ``lease / (1 - r) <= silence / (1 + r)``, so TiKV's defaults tolerate no drift.
   Messages may be late or lost, and the wall clocks may differ.
 * After the leader crashes, the follower leads within ``latency + silence * 19 / 9``.
-
-Not modeled: the election itself, a second change of the leader, and transfers of the leadership.
 """
 
 from __future__ import annotations
@@ -30,7 +29,11 @@ FOLLOWER = 1
 
 
 class ReadLease(Election, survives="partitions=1"):
-    """A leader counts its lease from the sending of the last heartbeat that was answered."""
+    """A leader counts its lease from the sending of the last heartbeat that was answered.
+
+    Leaves out: the election itself, a second change of the leader, and transfers of the leadership. There are no reads:
+    a node counts as the leader while it may serve them.
+    """
 
     __assumes__ = {
         "the leadership is never transferred, and a follower that restarts casts no vote for a whole silence": "",

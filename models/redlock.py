@@ -12,9 +12,6 @@ Properties, and the assumptions they need:
   store gives away a key that a leader relies on. Clocks may drift apart by up to ``margin`` while a lock is held.
 * Some node leads. This is not guaranteed: three nodes may each get one of three keys infinitely often, as may two nodes
   while a store is down. In practice, random retry delays make that unlikely.
-
-Not modeled: leaders that unlock or extend their lock. Each store replies within a tick, unless the node is paused.
-There are no fencing tokens; ``lease.py`` shows the consequences.
 """
 
 from __future__ import annotations
@@ -36,7 +33,11 @@ from conclave import (
 
 
 class Redlock(Election, survives="crashes=1 pauses=1"):
-    """A node that has locked a majority of the stores leads until the first of its locks may expire."""
+    """A node that has locked a majority of the stores leads until the first of its locks may expire.
+
+    Leaves out: leaders that unlock or extend their lock, and the writes that the lock protects. Each store replies
+    within a tick, unless the node is paused. There are no fencing tokens; ``lease-no-fencing`` shows the consequences.
+    """
 
     __assumes__ = {
         "a store keeps its keys in a crash, which needs appendonly yes and appendfsync always": "",

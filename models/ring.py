@@ -43,7 +43,11 @@ class Removal(Enum):
 
 
 class Ring(Beginnings, PlainRing, survives="crashes=1 time_outs=true"):
-    """ELECTION collects the live nodes on its way around the ring; COORDINATOR announces the highest."""
+    """ELECTION collects the live nodes on its way around the ring; COORDINATOR announces the highest.
+
+    Leaves out: durations, and the acknowledgements by which a node would find a live successor. A failure detector
+    tells it which nodes to skip, and that the leader is down.
+    """
 
     removal = Param(Removal.LISTED, "who takes a message off the ring")
     time_outs = Param(False, "whether a node that waits for a message that got lost starts again")

@@ -1,4 +1,9 @@
-"""The ring election of ``plain/ring.py``, in a form that survives crashes.
+"""The ring election with a list of nodes, in a form that survives crashes.
+
+As in ``ring``, ELECTION collects the live nodes on its way around the ring, and COORDINATOR announces the highest.
+
+Source: G. Le Lann, *Distributed systems: towards a formal approach*, IFIP Congress 1977, for elections on a ring; A.
+Tanenbaum and M. van Steen, *Distributed Systems*, for the form with a list.
 
 A message is lost if the node to which it is in transit crashes. So a node that has taken part in an election, and
 does not hear the result, holds another when its timeout expires. No node announces or follows one that is down.
@@ -19,7 +24,11 @@ from conclave.specs.proofs import ProofIn
 
 
 class RingTolerant(PlainRing, survives="crashes=1"):
-    """The ring election, in which a node that hears no result starts again."""
+    """The ring election, in which a node that hears no result starts again.
+
+    Leaves out: heartbeats and durations. A failure detector tells every node which others are down, and a timeout waits
+    for the messages in transit, unless it is one of the ``early_timeouts``.
+    """
 
     @timeout(i=Election.Node)
     def time_out(self, i: int) -> None:

@@ -12,8 +12,6 @@ Properties, and the assumptions they need:
 
 * There are never two leaders. Needs ``skew <= margin``. Nodes may pause or crash, and clocks may jump within the skew.
 * After a crash, another node leads in less than ``ttl + skew + period``.
-
-Not modeled: slow statements and fencing tokens, which ``lease.py`` has, and leaders that release the lease.
 """
 
 from __future__ import annotations
@@ -22,7 +20,11 @@ from conclave import Election, Instant, Map, Optional, Param, Var, timeout
 
 
 class RowLease(Election, survives="pauses=1 skew=500"):
-    """A node writes an expiry time into a row, and leads until its wall clock almost shows that time."""
+    """A node writes an expiry time into a row, and leads until its wall clock almost shows that time.
+
+    Leaves out: slow statements and fencing tokens, which ``lease`` has, failures of the database, and leaders that
+    release the lease. The row stores the expiry without rounding.
+    """
 
     __assumes__ = {
         "a leader stops when its clock says so: no pause or delay comes between that check and its work": "",

@@ -7,6 +7,9 @@ new epoch, votes for itself and requests votes. Each sentinel votes once per epo
 with a majority, and at least ``quorum`` votes, promotes a replica. The new primary's address spreads with the epoch as
 its version, and the highest version wins.
 
+The nodes are the sentinels, so ``n`` and ``crashes`` count those. Of the Redis ``servers``, one may also fail by
+default (``failures``). Epochs are unbounded counters.
+
 Properties, and the assumptions they need:
 
 * At most one sentinel is elected per epoch. Needs every failover to be voted on: a manual one takes no votes, so two
@@ -16,9 +19,8 @@ Properties, and the assumptions they need:
 * A failed primary is eventually replaced while a majority of the sentinels is up. Needs candidacies not to collide
   infinitely often, which is why their delays are random (``rivals``).
 
-Not modeled: the choice of a suitable replica, the delay between attempts, and the inactivity after a pause (TILT).
-Sentinels know at once whether others consider the primary down; a real one trusts a reply for 5 s. A real candidate
-votes for itself a moment later, and only if it knows of no vote for another. Epochs are unbounded counters.
+Two leaders without a bug: ``conclave run sentinel failures=0 naps=1``. The sentinels replace a paused primary, which
+resumes and accepts writes.
 """
 
 from __future__ import annotations
@@ -64,7 +66,12 @@ class Kind(Enum):
 
 
 class Sentinel(Election, survives="crashes=1 restarts=1"):
-    """The sentinel that a majority votes for promotes a replica."""
+    """The sentinel that a majority votes for promotes a replica.
+
+    Leaves out: the data, the choice of a suitable replica, the delay between attempts, and the inactivity after a pause
+    (TILT). Sentinels know at once whether others consider the primary down; a real one trusts a reply for 5 s. A real
+    candidate votes for itself a moment later, and only if it knows of no vote for another.
+    """
 
     __assumes__ = {
         "synchronous: a sentinel waits for the votes and the news of others": "try_failover ask_again give_up demote",

@@ -25,9 +25,6 @@ The newest notification to a crashed server is delivered after its restart, so i
 
 With ``detailed``, the model also shows behavior seen in real logs: a server counts its own vote only after receiving
 its own notification, and a reply sent during a change may report the old state, or a mix of old and new.
-
-Differences from ZooKeeper: a full link drops its contents in favor of the newest notification (a real sender queues
-only the newest); logs grow only by epochs; there are no observers, weights or membership changes.
 """
 
 from __future__ import annotations
@@ -67,7 +64,12 @@ class State(Enum):
 
 
 class Zookeeper(Election, survives="crashes=1 restarts=1"):
-    """Servers adopt the best vote that they hear of, and follow the server that a majority votes for."""
+    """Servers adopt the best vote that they hear of, and follow the server that a majority votes for.
+
+    Leaves out: observers, weights, membership changes, and durations such as tickTime, initLimit and syncLimit. Logs
+    grow only by epochs. A full link drops its contents in favor of the newest notification; a real sender queues only
+    the newest.
+    """
 
     __rivals__ = {"final_wait": False}  # safety needs no timing, so the default check tries this too
     __assumes__ = {

@@ -5,5 +5,5 @@ There is one file per algorithm; ``lock.py`` is a short example. The class ``Not
 
 To add a mistake, derive a class from the model and override what was done wrong. Set ``shows`` to the property that
 it violates, and ``where`` to the parameters with which it does. The first line of its docstring says what was done
-wrong, and the others who did it.
+wrong, and the others what follows from it and who did it, with the address of a public report.
 """

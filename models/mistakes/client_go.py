@@ -8,7 +8,8 @@ from conclave.models.client_go import ClientGo
 class TimestampTrusted(ClientGo):
     """A candidate counts the lease from the timestamp in the record, which another node's clock has written.
 
-    The documentation of client-go gives this as its reason to use only timestamps that a node has taken itself.
+    A candidate whose clock is ahead then takes the lease while the leader still leads. The documentation of Kubernetes'
+    library client-go gives this as its reason to use only timestamps that a node has taken itself.
     """
 
     shows = "uniqueness"

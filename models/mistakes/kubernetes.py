@@ -8,7 +8,8 @@ from conclave.models.kubernetes import Kubernetes
 class LongDeadline(Kubernetes):
     """A leader that cannot renew its lease tries for as long as the lease lasts, and others take over before.
 
-    client-go refuses such settings. Kubernetes' own validation let them pass until 2022 (pull request 111758).
+    A leader must step down before its lease expires, so client-go refuses such settings. Kubernetes' own validation let
+    them pass until 2022 (https://github.com/kubernetes/kubernetes/pull/111758).
     """
 
     shows = "uniqueness"

@@ -9,7 +9,8 @@ from conclave.models.latch import Latch, Phase
 class WatchedTooLate(Latch):
     """A client watches a file without asking whether it still exists, and waits forever if it is gone.
 
-    The recipe of ZooKeeper says to go back to the list in that case.
+    If the file is deleted between listing and watching, no event ever comes. ZooKeeper's recipe *leader election* says
+    to list the files again in that case.
     """
 
     shows = "termination"
@@ -22,7 +23,8 @@ class WatchedTooLate(Latch):
 class LeadsUntilTold(Latch):
     """A leader that has lost its connection leads until the service tells it that its session has ended.
 
-    The service cannot tell it while the connection is lost, and gives the lead to somebody else meanwhile.
+    The service cannot tell it while the connection is lost, and lets the next client lead meanwhile. In ``latch``, a
+    leader steps down by its own clock.
     """
 
     shows = "uniqueness"
@@ -37,7 +39,8 @@ class LeadsUntilTold(Latch):
 class Herd(Latch):
     """Every client watches the leader's file, so that all of them wake up at once.
 
-    The recipe of ZooKeeper calls this the herd effect.
+    Only one of them can lead next. ZooKeeper's recipe *leader election* calls this the herd effect, and has each client
+    watch the file just before its own.
     """
 
     shows = "one wakes up"
@@ -50,7 +53,8 @@ class Herd(Latch):
 class FileReplaced(Latch):
     """A client that misses the file before its own deletes its own, and creates another one; so does the next client.
 
-    Apache Curator (CURATOR-645, 2022), seen in Apache Flink.
+    The clients replace their files (znodes) in turn, and none ever leads. Apache Curator had this bug, which was seen
+    in Apache Flink: CURATOR-645, 2022 (https://github.com/apache/curator/issues/1161).
     """
 
     shows = "termination"
@@ -64,7 +68,8 @@ class FileReplaced(Latch):
 class OldFileCounts(Latch):
     """After a reconnect, one thread deletes the old file while another one takes it for the lowest.
 
-    Apache Curator (CURATOR-653, 2021).
+    The client then leads by a file (znode) that is gone, and the next client leads, too. Apache Curator had this bug:
+    CURATOR-653, 2021 (https://github.com/apache/curator/pull/398).
     """
 
     shows = "uniqueness"

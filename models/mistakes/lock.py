@@ -6,9 +6,10 @@ from conclave.models.lock import Lock
 
 
 class DeletesTheLockOfOthers(Lock):
-    """A client that has resigned empties the record when it is back, although somebody else holds the lock by then.
+    """A client that has resigned clears the record when it reconnects, although another client holds the lock by then.
 
-    ``Resign`` in the package ``concurrency`` of etcd 3.7.1 compares the creation revision of the key first.
+    The lock is then free while its holder still leads. ``Resign`` in the package ``concurrency`` of etcd 3.7.1 avoids
+    this: it compares the creation revision of the key first.
     """
 
     shows = "uniqueness"
@@ -21,7 +22,8 @@ class DeletesTheLockOfOthers(Lock):
 class NotCompared(Lock):
     """A client reads that nobody holds the lock, and then writes without comparing.
 
-    Consul's ``acquire`` succeeds only if no other session holds the key.
+    Two clients may both read the empty record, and both lead. Consul's ``acquire`` avoids this: it succeeds only if no
+    other session holds the key.
     """
 
     shows = "uniqueness"

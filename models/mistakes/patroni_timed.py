@@ -9,8 +9,9 @@ from conclave.models.patroni_timed import PatroniTimed, Phase
 class WatchdogDisabledEarly(PatroniTimed):
     """The agent disables the watchdog while its database is still stopping, and may take writes.
 
-    Patroni did so before 4.1.4, once primary_stop_timeout had passed (https://github.com/patroni/patroni/pull/3661).
-    Here that timeout is 0.
+    Nothing resets the host then, so the database may still be primary when the lock expires and a replica is promoted.
+    Patroni did so before 4.1.4, once ``primary_stop_timeout`` had passed
+    (https://github.com/patroni/patroni/pull/3661). Here that timeout is 0.
     """
 
     shows = "uniqueness"

@@ -9,8 +9,9 @@ from conclave.models.paxos import Paxos
 class PromiseNotOnDisk(Paxos):
     """A node forgets its promise in a crash, and votes in a lower ballot: two values are chosen.
 
-    *Paxos made simple* (2.2) has a node remember its promise and its last vote even if it fails and restarts. In
-    ScyllaDB both expired after a while (issue 6149, 2020).
+    Section 2.2 of L. Lamport's *Paxos made simple* has a node remember its promise and its last vote even if it fails
+    and restarts (https://lamport.azurewebsites.net/pubs/paxos-simple.pdf). In ScyllaDB both expired after a while
+    (issue 6149, 2020).
     """
 
     shows = "one value"
@@ -22,9 +23,10 @@ class PromiseNotOnDisk(Paxos):
 
 
 class AnyVoteTakenOver(Paxos):
-    """A proposer takes over the first vote that it hears of, not the latest: two values are chosen.
+    """A proposer adopts the first vote that it hears of, not the latest: two values are chosen.
 
-    *Paxos made simple* (2.2, condition P2c) has it propose the value of the highest ballot that the promises speak of.
+    An older vote may be for another value than the chosen one. L. Lamport's *Paxos made simple* (section 2.2, condition
+    P2c) has a proposer adopt the value of the highest ballot that the promises report.
     """
 
     shows = "one value"
@@ -37,7 +39,9 @@ class AnyVoteTakenOver(Paxos):
 class VoteIsNoPromise(Paxos):
     """A node that votes in a ballot without a promise before may still vote in a lower one: two values are chosen.
 
-    M. Brooker, *The bug in Paxos made simple* (2021): one way to read the paper.
+    A vote must also count as a promise, since the request to vote may overtake the request to promise. M. Brooker
+    noticed that L. Lamport's *Paxos made simple* can be read without this rule: *The bug in Paxos made simple*, 2021
+    (https://brooker.co.za/blog/2021/11/16/paxos.html).
     """
 
     shows = "one value"
@@ -50,7 +54,8 @@ class VoteIsNoPromise(Paxos):
 class OldPromisesCounted(Paxos):
     """A proposer counts promises for its last ballot, which say nothing of later votes: two values are chosen.
 
-    MyPaxos (issue 18, 2026).
+    The proposer has begun a new ballot, and takes a late promise for the previous one as an answer. MyPaxos had this
+    bug, reported in 2026 (https://github.com/luohaha/MyPaxos/issues/18).
     """
 
     shows = "one value"

@@ -9,7 +9,8 @@ from conclave.models.raft import Kind, Raft, Role
 class VoteNotOnDisk(Raft):
     """A node forgets in a crash whom it has voted for, and votes again in the same term.
 
-    The paper has terms and votes on stable storage before any answer is sent (figure 2).
+    Two candidates can then each get a majority. The Raft paper (D. Ongaro and J. Ousterhout, 2014) has terms and votes
+    on stable storage before any answer is sent (figure 2).
     """
 
     shows = "uniqueness"
@@ -23,7 +24,9 @@ class VoteNotOnDisk(Raft):
 class VoteForgotten(Raft):
     """A node forgets whom it has voted for when it hears from the leader, and votes again in the same term.
 
-    Zeebe (camunda issue 5356, 2020). Hazelcast forgot it when a leader stepped down (pull request 16643, 2020).
+    A late request then gets the node's second vote, and two nodes lead in one term. Zeebe had this bug in 2020
+    (https://github.com/camunda/camunda/issues/5356). Hazelcast forgot the vote when a leader stepped down (pull request
+    16643, 2020).
     """
 
     shows = "uniqueness"
@@ -41,7 +44,8 @@ class VoteForgotten(Raft):
 class OldVotesCounted(Raft):
     """A candidate counts votes that it was given in an older term.
 
-    akka-raft (issue 46, 2015), found by random tests.
+    The voter may have voted for another candidate in the new term, so two nodes lead in it. Random tests found this bug
+    in akka-raft in 2015 (https://github.com/ktoso/akka-raft/issues/46).
     """
 
     shows = "uniqueness"
@@ -54,7 +58,8 @@ class OldVotesCounted(Raft):
 class VoteCountedTwice(Raft):
     """A candidate counts answers, not voters, so that an answer that arrives twice makes two votes.
 
-    xraft (issue 27, 2022).
+    A candidate can then win without a majority, beside another leader of the same term. xraft had this bug in 2022
+    (https://github.com/xnnyygn/xraft/issues/27).
     """
 
     shows = "uniqueness"
@@ -72,9 +77,10 @@ class VoteCountedTwice(Raft):
 
 
 class LogsNotCompared(Raft):
-    """A node votes for whoever asks first, however old its log is, and what is committed is lost.
+    """A node votes for the first candidate that asks, however old its log is, and committed entries are lost.
 
-    The paper has voters refuse candidates whose logs are behind their own (5.4.1).
+    The Raft paper (D. Ongaro and J. Ousterhout, 2014) has voters refuse a candidate whose log is behind their own
+    (section 5.4.1). A majority has each committed entry, so the winner then has it, too.
     """
 
     shows = "leader completeness"
@@ -87,7 +93,9 @@ class LogsNotCompared(Raft):
 class PreVoteInOldTerm(Raft):
     """A node that is behind answers pre-votes in its own term, and the other one ignores that: nobody can be elected.
 
-    etcd (issue 8243, 2017). Pre-votes of older terms were ignored, too, so that who was behind never heard of it.
+    With PreVote, a node starts a new term only if a majority says that it would vote for it. etcd had this bug in 2017
+    (https://github.com/etcd-io/etcd/issues/8243). Pre-votes of older terms were ignored, too, so a node that was behind
+    never learned of the newer term.
     """
 
     shows = "recovery"
@@ -101,8 +109,8 @@ class PreVoteInOldTerm(Raft):
 class VotesDespiteLeader(Raft):
     """A node that hears from the leader votes for another, so two nodes that are cut off replace each other forever.
 
-    One link of three is broken. The paper has a node ignore vote requests while it hears from a leader (section 6).
-    PreVote alone does not help.
+    One link of three is broken. The Raft paper (D. Ongaro and J. Ousterhout, 2014) has a node ignore vote requests
+    while it hears from a leader (section 6). PreVote alone does not help.
     """
 
     shows = "lasting leader"
@@ -115,7 +123,9 @@ class VotesDespiteLeader(Raft):
 class LeaderWithoutQuorum(Raft):
     """A leader without a majority stays, and its heartbeats keep the only electable node from becoming a candidate.
 
-    H. Howard and I. Abraham, *Raft does not guarantee liveness in the face of network faults* (2020): no CheckQuorum.
+    With CheckQuorum, a leader that does not hear from a majority steps down; here it never does. H. Howard and I.
+    Abraham describe this in *Raft does not guarantee liveness in the face of network faults*, 2020
+    (https://decentralizedthoughts.github.io/2020-12-12-raft-liveness-full-omission/).
     """
 
     shows = "lasting leader"

@@ -9,7 +9,8 @@ from conclave.models.raft_log import RaftLog, Role
 class OldTermsCounted(RaftLog):
     """A leader commits an entry of an older term once a majority has it, and another leader overwrites it.
 
-    Figure 8 of the paper, which is why leaders count only entries of their own term.
+    A node without the entry can still be elected, if its last entry has a later term. Figure 8 of the Raft paper (D.
+    Ongaro and J. Ousterhout, 2014) shows this, and is the reason why leaders count only entries of their own term.
     """
 
     shows = "state machine safety"
@@ -22,7 +23,8 @@ class OldTermsCounted(RaftLog):
 class EntryBeforeNotChecked(RaftLog):
     """A node takes an entry without the consistency check, which compares the entry before it.
 
-    Step 2 of AppendEntries in figure 2 of the paper.
+    Two logs can then agree in one entry and differ in an earlier one, so leaders commit different entries at the same
+    index. The check is step 2 of AppendEntries in figure 2 of the Raft paper (D. Ongaro and J. Ousterhout, 2014).
     """
 
     shows = "state machine safety"
@@ -35,8 +37,8 @@ class EntryBeforeNotChecked(RaftLog):
 class CutByLateMessage(RaftLog):
     """A node drops all entries after the one that it gets, although it has that one already.
 
-    The paper has it drop entries only after a conflict (step 3 of AppendEntries): a late or repeated message would
-    otherwise take away entries that the node has confirmed.
+    A late or repeated message then removes entries that the node has confirmed. The Raft paper (D. Ongaro and J.
+    Ousterhout, 2014) has a node drop entries only after a conflict (figure 2, step 3 of AppendEntries).
     """
 
     shows = "leader completeness"
@@ -49,7 +51,8 @@ class CutByLateMessage(RaftLog):
 class LongestLogWins(RaftLog):
     """Voters compare how long logs are, and not the terms of their last entries.
 
-    Section 5.4.1 of the paper compares the terms first.
+    A long log of uncommitted entries can then beat a shorter one that has a committed entry. Section 5.4.1 of the Raft
+    paper (D. Ongaro and J. Ousterhout, 2014) compares the terms first.
     """
 
     shows = "leader completeness"
@@ -62,7 +65,8 @@ class LongestLogWins(RaftLog):
 class ReadsAtOnce(RaftLog):
     """A new leader answers reads before it has committed an entry, and does not know the latest writes.
 
-    Section 8 of the paper has a leader commit an empty entry first.
+    A new leader has all committed entries, but does not know which of its entries those are. Section 8 of the Raft
+    paper (D. Ongaro and J. Ousterhout, 2014) has it commit an empty entry first.
     """
 
     shows = "no stale read"
@@ -75,7 +79,8 @@ class ReadsAtOnce(RaftLog):
 class NoEmptyEntry(RaftLog):
     """A new leader appends nothing of its own, so that entries of older terms stay uncommitted until a client writes.
 
-    Section 8 of the paper has a leader commit an empty entry first.
+    A leader commits entries of older terms only together with one of its own. Section 8 of the Raft paper (D. Ongaro
+    and J. Ousterhout, 2014) has it commit an empty entry first.
     """
 
     shows = "progress"
@@ -87,7 +92,8 @@ class NoEmptyEntry(RaftLog):
 class LogNotOnDisk(RaftLog):
     """A node confirms an entry before it is on stable storage, and loses it in a crash.
 
-    Figure 2 of the paper has the log on stable storage before any answer is sent.
+    A committed entry is then left on a minority, and a node without it can be elected. Figure 2 of the Raft paper (D.
+    Ongaro and J. Ousterhout, 2014) has the log on stable storage before any answer is sent.
     """
 
     shows = "leader completeness"
@@ -102,7 +108,8 @@ class LogNotOnDisk(RaftLog):
 class LogReadTooEarly(RaftLog):
     """A node reads how long its log is, then gets an entry, and then votes by the length that it has read.
 
-    SOFAJRaft (issue 882, 2022), seen in braft, too.
+    The node thus votes for a candidate that lacks a committed entry. SOFAJRaft had this bug (issue 882, 2022), which
+    was seen in braft, too.
     """
 
     shows = "leader completeness"
@@ -122,7 +129,8 @@ class LogReadTooEarly(RaftLog):
 class LeadsAfterRestart(RaftLog):
     """A leader that restarts goes on leading in its term, without its last entry, which was not on stable storage.
 
-    Apache Kafka (KAFKA-10527, 2020).
+    The leader then lacks an entry that it has committed. In ``raft-log``, a node restarts as a follower. Apache Kafka
+    had this bug (KAFKA-10527, 2020).
     """
 
     shows = "leader completeness"

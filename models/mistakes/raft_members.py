@@ -10,7 +10,9 @@ from conclave.models.raft_members import RaftJoint, RaftMembers
 class ChangedAtOnce(RaftMembers):
     """A new leader changes the members before it has committed an entry of its own term.
 
-    The algorithm as Ongaro's thesis has it (section 4.1, 2014); he corrected it on raft-dev in 2015.
+    Two leaders can then make different changes whose majorities do not intersect, and a committed entry is lost. D.
+    Ongaro's thesis *Consensus: bridging theory and practice* had the algorithm in this form (section 4.1, 2014). He
+    corrected it in 2015 (https://groups.google.com/g/raft-dev/c/t4xj6dJTP6E).
     """
 
     shows = "leader completeness"
@@ -21,9 +23,10 @@ class ChangedAtOnce(RaftMembers):
 
 
 class TwoAtOnce(RaftMembers):
-    """A leader changes two members in one step, so that a majority of the old ones and one of the new are apart.
+    """A leader changes two members in one step, so that an old majority and a new one need not intersect.
 
-    Figure 10 of the paper, which is why there is joint consensus.
+    One majority can then commit an entry while the other elects a leader without it. Figure 10 of the Raft paper (D.
+    Ongaro and J. Ousterhout, 2014) shows two such majorities, and is the reason for joint consensus (``raft-joint``).
     """
 
     shows = "leader completeness"
@@ -38,7 +41,9 @@ class TwoAtOnce(RaftMembers):
 class LearnersCounted(RaftMembers):
     """A leader commits an entry because learners have it, which do not vote.
 
-    Section 4.2.1 of Ongaro's thesis: a new server gets the log without being counted.
+    A *learner* gets the log before it becomes a member. If it counts, a majority of the members may lack a committed
+    entry, and elect a leader without it. In section 4.2.1 of D. Ongaro's thesis *Consensus: bridging theory and
+    practice* (2014), a new server is not counted.
     """
 
     shows = "leader completeness"
@@ -51,7 +56,9 @@ class LearnersCounted(RaftMembers):
 class JointTooShort(RaftJoint):
     """A leader goes over to the new members before the joint entry is committed.
 
-    Section 6 of the paper has it wait for that.
+    The joint entry needs a majority of both the old and the new members. Until it is committed, the old members can
+    still elect a leader alone. Section 6 of the Raft paper (D. Ongaro and J. Ousterhout, 2014) has the leader wait for
+    that.
     """
 
     shows = "leader completeness"
@@ -64,7 +71,8 @@ class JointTooShort(RaftJoint):
 class RemovedDisturbs(RaftMembers):
     """A node that was removed does not know it, times out forever, and its vote requests depose every leader.
 
-    Section 6 of the paper, which has nodes ignore vote requests while they hear from a leader.
+    The removed node gets no heartbeats, and each of its requests has a higher term. Section 6 of the Raft paper (D.
+    Ongaro and J. Ousterhout, 2014) therefore has nodes ignore vote requests while they hear from a leader.
     """
 
     shows = "lasting leader"

@@ -8,7 +8,8 @@ from conclave.models.read_lease import ReadLease
 class CountedFromAnswer(ReadLease):
     """The leader counts its lease from the arrival of an answer, which may have taken any time.
 
-    d-engine counted its read lease in this way until 2026 (pull request 401).
+    The follower counts from the arrival of the heartbeat, so after a slow answer it takes over before the lease ends.
+    d-engine counted its read lease in this way until 2026 (https://github.com/deventlab/d-engine/pull/401).
     """
 
     shows = "uniqueness"

@@ -9,7 +9,9 @@ from conclave.models.redlock import Redlock
 class ClockJumps(Redlock):
     """Keys expire by the time of day. Somebody sets the clock of a store, and two nodes have the lock.
 
-    Redis, as M. Kleppmann tells in *How to do distributed locking* (2016).
+    The store's clock jumps forward, so its key expires while the leader still counts on it, and another node gets a
+    majority. This is described for Redis in M. Kleppmann, *How to do distributed locking*, 2016
+    (https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html).
     """
 
     shows = "uniqueness"
@@ -21,7 +23,8 @@ class ClockJumps(Redlock):
 class KeysNotOnDisk(Redlock):
     """A store crashes, comes back without its key, and gives it to the next node.
 
-    Redis, unless it is told to write to disk at once: see *Distributed locks with Redis* in its documentation.
+    That node gets a majority while the leader still counts on the key. By default, Redis answers before it writes to
+    disk: see *Distributed locks with Redis* (https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/).
     """
 
     shows = "uniqueness"

@@ -8,7 +8,8 @@ from conclave.models.row_lease import RowLease
 class NoMargin(RowLease):
     """The holder leads until the expiry, which a node whose clock is ahead sees sooner.
 
-    In Occurrent, one node's wall clock wrote the end of a lease, and another's judged it (issue 662).
+    That node takes the lease while the holder still leads. In Occurrent, one node's wall clock wrote the end of a
+    lease, and another's judged it (https://github.com/johanhaleby/occurrent/issues/662).
     """
 
     shows = "uniqueness"

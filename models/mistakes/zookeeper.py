@@ -7,10 +7,10 @@ from conclave.models.zookeeper import Zookeeper
 
 
 class RoundsCompared(Zookeeper):
-    """A server that comes back joins only if all followers name the same round: if they do not, it asks for ever.
+    """A server that restarts joins only if all followers name the same round: if they do not, it asks forever.
 
-    ZooKeeper up to 3.4.5 (issue ZOOKEEPER-1732, 2013). Followers may come from different rounds; now only their leader
-    and its epoch have to be the same.
+    Followers of one leader may come from different election rounds, so only their leader and its epoch have to be the
+    same. ZooKeeper had this bug up to 3.4.5, reported in 2013 (https://issues.apache.org/jira/browse/ZOOKEEPER-1732).
     """
 
     shows = "recovery"

@@ -4,7 +4,7 @@ A node that finds the leader down sends ELECTION to all higher nodes, which ANSW
 an ANSWER in time, the node leads and sends COORDINATOR to all lower nodes.
 
 The algorithm assumes that crashed nodes stay down, and *synchrony*: a timeout expires only if the awaited message can
-no longer arrive. ``../bully.py`` adds the sources, further parameters and the proofs.
+no longer arrive. The model ``bully`` adds the sources, further parameters and the proofs.
 """
 
 from enum import Enum
@@ -25,7 +25,11 @@ class Kind(Enum):
 
 
 class PlainBully(Election):
-    """The highest live node bullies all others into following it. This is ``bully`` without its options."""
+    """The highest live node bullies all others into following it. This is ``bully`` without its options.
+
+    Leaves out: heartbeats and durations, which ``bully-timed`` has. A failure detector tells a node that the leader is
+    down. Every node knows all others, and the membership never changes.
+    """
 
     __assumes__ = {
         "synchronous: a timeout waits until the awaited message cannot arrive": "is_gone is_overdue is_silent tell"
@@ -85,6 +89,7 @@ class PlainBully(Election):
                 self.suspected[i][j] = False
 
     def lead(self, i: int) -> None:
+        """Become the leader, and send COORDINATOR to all lower nodes."""
         self.phase[i] = Phase.IDLE
         self.leader[i] = i
         for j in self.Node:
@@ -92,6 +97,7 @@ class PlainBully(Election):
                 self.tell(i, j, Kind.COORDINATOR)
 
     def is_above(self, j: int, i: int) -> bool:
+        """Return whether ``j`` is a higher node than ``i``."""
         return j > i
 
     def tell(self, i: int, j: int, kind: Kind) -> None:
@@ -100,13 +106,16 @@ class PlainBully(Election):
     # Synchrony: i gives up on j only by a wrong suspicion, or if the awaited message cannot arrive.
 
     def is_gone(self, i: int, j: int) -> bool:
+        """Return whether ``i`` gives up on its leader ``j``: ``i`` suspects it, and awaits no message from it."""
         return self.suspects(i, j) and (self.suspected[i][j] or self.net.count(j, i) == 0)
 
     def is_overdue(self, i: int, j: int) -> bool:
+        """Return whether ``i`` gives up on an ANSWER from ``j``: none can arrive, or it wrongly suspects ``j``."""
         may_answer = Kind.ELECTION in self.net.between(i, j) or Kind.ANSWER in self.net.between(j, i)
         return self.suspected[i][j] or not may_answer
 
     def is_silent(self, i: int, j: int) -> bool:
+        """Return whether ``i`` gives up on COORDINATOR from ``j``: none can come, or it wrongly suspects ``j``."""
         may_win = self.phase[j] != Phase.IDLE or Kind.ELECTION in self.net.between(i, j)
         return self.suspected[i][j] or not (may_win or Kind.COORDINATOR in self.net.between(j, i))
 

@@ -3,8 +3,8 @@
 A node that notices that there is no leader sends its identity to its successor. Nodes forward larger identities and
 discard smaller ones. A node that receives its own identity leads, because all others have forwarded it.
 
-The algorithm assumes no crashes and no lost messages; ``../chang_roberts_tolerant.py`` recovers from both.
-``../chang_roberts.py`` adds the source, the announcement of the leader and the proofs.
+The algorithm assumes no crashes and no lost messages; ``chang-roberts-tolerant`` recovers from both. The model
+``chang-roberts`` adds the source, the announcement of the leader and the proofs.
 """
 
 from enum import Enum
@@ -19,7 +19,11 @@ class Status(Enum):
 
 
 class PlainChangRoberts(Election):
-    """Only the largest identity returns to its node, which leads. This is ``chang-roberts`` without its options."""
+    """Only the largest identity returns to its node, which leads. This is ``chang-roberts`` without its options.
+
+    Leaves out: the announcement of the leader, timeouts and failure detection. No message is sent again, and a node
+    sends to its successor even if that is down.
+    """
 
     Identity = Range(1, Election.n + 1)
 

@@ -4,7 +4,7 @@ A node that notices that there is no leader broadcasts its timestamp as a *claim
 node. Every node supports the highest claim that it knows, and a candidate to which no node objects leads.
 
 The algorithm assumes no lost messages, clocks on stable storage, and accurate timeouts: a candidate waits until no
-reply can arrive. ``../lamport.py`` adds the source, clocks that advance without messages, and the proofs.
+reply can arrive. The model ``lamport`` adds the source, clocks that advance without messages, and the proofs.
 """
 
 from enum import Enum
@@ -28,7 +28,11 @@ class Kind(Enum):
 
 
 class PlainLamport(Election):
-    """Every node supports the highest claim that it knows of. This is ``lamport`` without its options."""
+    """Every node supports the highest claim that it knows of. This is ``lamport`` without its options.
+
+    Leaves out: heartbeats and durations, which ``lamport-timed`` has, and local events that advance a clock. A failure
+    detector tells a node that the leader is down.
+    """
 
     __assumes__ = {"synchronous: a candidate waits until no reply can arrive": "is_silent"}
     Time = Counter(spread=9)

@@ -4,8 +4,8 @@ In each round, every node chooses a number at random and broadcasts it. A node t
 the holder of the highest number leads, or after a tie all choose again. A node is at most one round ahead of another,
 so rounds are counted modulo 2.
 
-The election ends with probability 1. It assumes no crashes and no lost or duplicated messages;
-``../randomized_tolerant.py`` recovers from these. ``../randomized.py`` adds the source and the proofs.
+The election ends with probability 1. It assumes no crashes and no lost or duplicated messages; ``randomized-tolerant``
+recovers from these. The model ``randomized`` adds the source and the proofs.
 """
 
 from enum import Enum
@@ -21,7 +21,11 @@ class Status(Enum):
 
 
 class PlainRandomized(Election):
-    """The highest random number leads; after a tie all choose again. This is ``randomized`` without its proofs."""
+    """The highest random number leads; after a tie all choose again. This is ``randomized`` without its proofs.
+
+    Leaves out: timeouts and failure detection. A node waits for the number of every other node, even of one that is
+    down, and no message is sent again.
+    """
 
     counted = {"rounds": "draw(i=0)"}
 

@@ -5,7 +5,7 @@ itself to the list and forwards the message. A node that is already listed knows
 ring, and announces the highest listed node with COORDINATOR, which goes around once.
 
 The algorithm assumes that no live node is skipped, and that no message is lost, not even with a node that crashes.
-``../ring_tolerant.py`` recovers from such a loss. ``../ring.py`` adds the sources, further parameters and the proofs.
+``ring-tolerant`` recovers from such a loss. The model ``ring`` adds the sources, further parameters and the proofs.
 """
 
 from enum import Enum
@@ -19,7 +19,11 @@ class Kind(Enum):
 
 
 class PlainRing(Election):
-    """ELECTION collects the live nodes; COORDINATOR announces the highest. This is ``ring`` without its options."""
+    """ELECTION collects the live nodes; COORDINATOR announces the highest. This is ``ring`` without its options.
+
+    Leaves out: timeouts, and the acknowledgements by which a node would find a live successor. A failure detector tells
+    it which nodes to skip, and that the leader is down.
+    """
 
     Message = Record(
         kind=Kind,
