@@ -132,7 +132,7 @@ def test_a_number_is_called_a_message():
 
 
 def test_shipped_files_of_one_name_are_told_apart():
-    assert "plain/bully.py:49" in brief("bully", "uniqueness", n=3, crashes=1, restarts=1)
+    assert "plain/bully.py:53" in brief("bully", "uniqueness", n=3, crashes=1, restarts=1)
 
 
 def test_a_restart_that_makes_a_leader_is_told_once():

@@ -7,8 +7,9 @@ from conclave.command.reports.excerpts import source_excerpts
 from conclave.command.reports.markup import EMPTY, Markup, element, join
 from conclave.command.reports.why_text import sentences_of
 from conclave.semantics.results.deciding_lines import DecidingLine, Finding
-from conclave.semantics.results.finding_rows import facts_of, result_text, short_place, without_details
+from conclave.semantics.results.finding_rows import facts_of, result_text, without_details
 from conclave.semantics.results.verdict import Verdict
+from conclave.semantics.traces.trace_text import short_place
 
 _STEPS = re.compile(r"(\b[Ss]teps? \d+(?:(?:, | and | to )\d+)*)")
 _NUMBER = re.compile(r"((?:[Ss]teps? )?\d+)")

@@ -2,13 +2,10 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from pathlib import Path
 from textwrap import wrap
 
-from conclave.base.errors import Position
-from conclave.language.diagnostics.source_positions import SHIPPED_DIRS
 from conclave.semantics.results.deciding_lines import DecidingLine, Finding
-from conclave.semantics.traces.trace_text import printable
+from conclave.semantics.traces.trace_text import printable, short_place
 
 _MIN_CODE_WIDTH = 50
 """With less room beside the file name, values are not aligned with the code."""
@@ -24,13 +21,6 @@ def _brief_lines(finding: Finding) -> Iterator[DecidingLine]:
     for line in finding.lines:
         if not line.is_detail:
             yield replace(line, readings=tuple(reading for reading in line.readings if not reading.is_detail))
-
-
-def short_place(position: Position) -> str:
-    """Return text such as ``vote.py:22``. A shipped file keeps its subfolder, since its base may have the same name."""
-    path = Path(position.file)
-    folder = next(filter(position.file.startswith, SHIPPED_DIRS), path.parent)
-    return f"{path.relative_to(folder)}:{position.line}"
 
 
 def result_text(line: DecidingLine) -> str:

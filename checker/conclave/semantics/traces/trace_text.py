@@ -17,6 +17,7 @@ from conclave.base.numerals import plural
 from conclave.language.coordination import Coordination
 from conclave.language.data.data_types import ClassType, UnionType
 from conclave.language.data.types import EnumType, MapType, OptionalType, Plain, RecordType, Type
+from conclave.language.diagnostics.source_positions import SHIPPED_DIRS
 from conclave.language.model import InitialKind, Model, Rule, RuleAction, State
 from conclave.language.partitions import Partitions, side_of
 from conclave.language.party import PartyType
@@ -69,13 +70,19 @@ def doc_summary(doc: str) -> str:
     return printable(" ".join(doc.split("\n\n")[0].split()).replace("``", ""))
 
 
-def format_position(position: Position) -> str:
-    """Format as ``models/bully.py:31``, or with the bare file name outside the working directory."""
+def short_place(position: Position) -> str:
+    """Return text such as ``vote.py:22``. A shipped file keeps its subfolder, since its base may have the same name."""
     path = Path(position.file)
+    folder = next(filter(position.file.startswith, SHIPPED_DIRS), path.parent)
+    return f"{path.relative_to(folder)}:{position.line}"
+
+
+def format_position(position: Position) -> str:
+    """Format as ``models/bully.py:31``, or as ``short_place`` does outside the working directory."""
     try:
-        return f"{path.resolve().relative_to(Path.cwd())}:{position.line}"
+        return f"{Path(position.file).resolve().relative_to(Path.cwd())}:{position.line}"
     except ValueError:
-        return f"{path.name}:{position.line}"
+        return short_place(position)
 
 
 def node_name(model: Model, node: Plain) -> str:

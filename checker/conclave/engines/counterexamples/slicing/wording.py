@@ -29,7 +29,7 @@ from conclave.language.model import Model
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Message
 from conclave.semantics.results.deciding_lines import DecidingLine, Reading
-from conclave.semantics.results.finding_rows import short_place
+from conclave.semantics.traces.trace_text import short_place
 
 _TRUTH_VALUES = ("True", "False")
 
