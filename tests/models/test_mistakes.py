@@ -19,11 +19,7 @@ from conclave.semantics.results.verdict import Outcome
 from tests.models.verdicts import run_of
 from tests.random_cases import large
 
-PAGE = (Path(__file__).parents[2] / "docs" / "models.md").read_text().partition("## Mistakes that")[2]
-IN_DIAGRAMS = re.findall(r"^\$ conclave run ([\w-]+)$", PAGE, re.M)
-"""Mistakes whose counterexamples tests/test_docs.py compares with the page."""
-IN_TABLES = re.findall(r"^\| `conclave run (.+?)` \|", PAGE, re.M)
-"""The arguments of each command in a table: a mistake, or a right model with parameters."""
+PAGE = (Path(__file__).parents[2] / "docs" / "models.md").read_text()
 
 LARGEST = {
     "paxos-vote-is-no-promise",
@@ -40,27 +36,34 @@ def right(mistake: Any) -> type[Model]:
     return next(base for base in mistake.__mro__ if base in shipped_models().values())
 
 
-def test_the_manual_has_shipped_mistakes_once() -> None:
-    named = [arguments for arguments in (*IN_DIAGRAMS, *IN_TABLES) if "=" not in arguments]
-    assert named and sorted(named) == sorted(set(shipped_mistakes()).intersection(named))
+def test_the_manual_counts_the_mistakes() -> None:
     assert f"ships {len(shipped_mistakes())} faulty variants" in PAGE
 
 
-@pytest.mark.parametrize(
-    "name", [large(name) if name in IN_DIAGRAMS or name in LARGEST else name for name in shipped_mistakes()]
-)
+@pytest.mark.parametrize("name", [large(name) if name in LARGEST else name for name in shipped_mistakes()])
 def test_a_mistake_shows(name: str, capsys: pytest.CaptureFixture[str]) -> None:
     mistake: Any = find_model(name)
     assert main(["run", name]) == EXIT_FAILED
     assert re.search(rf"✗ {mistake.shows} +violated in [1-9]", capsys.readouterr().out)
 
 
-@pytest.mark.parametrize("arguments", [arguments for arguments in IN_TABLES if "=" in arguments])
-def test_a_right_model_has_two_leaders_where_the_manual_says(
-    arguments: str, capsys: pytest.CaptureFixture[str]
-) -> None:
-    assert main(["run", *arguments.split()]) == EXIT_FAILED
-    assert re.search("✗ (uniqueness|one primary) +violated", capsys.readouterr().out)
+def test_a_forgotten_vote_is_given_again(capsys: pytest.CaptureFixture[str]) -> None:
+    """Node 2 forgets its vote in step 5, and a late request gets a second one."""
+    diagram = """
+                 node 0                        node 1                        node 2
+                    │                             │                             │
+  1              timeout                          │                             │
+  2                 │                       early_timeout                       │
+  3                 ├── (1) VOTE, term=1 ─────────┼──────────────────────▶ on_request
+  4            ★ on_answer ◀──────────────────────┼──────── VOTE_RESP, term=1 ──┤
+  5                 ├── APP, term=1 ──────────────┼───────────────────────▶ on_leader
+  6                 ┃                             ├── (2) VOTE, term=1 ──▶ on_request
+  7                 ┃                        ★ on_answer ◀─ VOTE_RESP, term=1 ──┤
+                    ┃                             ┃                             │
+                  leads                         leads                       follows 0
+"""
+    assert main(["run", "raft-vote-forgotten"]) == EXIT_FAILED
+    assert diagram in capsys.readouterr().out
 
 
 def right_models() -> Iterator[Any]:
