@@ -10,7 +10,9 @@ GROUPS = {
     "Models": "language time services bounds faults choose-timeouts quantities models",
     "Results": "verdicts unknown engines proofs suites",
     "Code and logs": "programs program-reference stores actors conformance logs",
-    "Reference": "reference language-reference time-reference suite-reference output limits compatibility",
+    "Reference": (
+        "reference language-reference time-reference suite-reference output limits internals compatibility upgrading"
+    ),
 }
 """The pages in the order in which ``conclave help`` lists them."""
 

@@ -11,6 +11,8 @@ _FORMER_PAGES = {
     "ci": ["suites#continuous-integration"],
     "cluster": ["engines#more-than-one-machine"],
     "code": ["programs", "actors"],
+    "compatibility-from-011-to-0120": ["upgrading"],
+    "compatibility-from-earlier-versions": ["upgrading"],
     "diagrams": ["engines#proofs-with-decision-diagrams"],
     "files": ["program-reference#files-and-lock-files"],
     "glossary": ["verdicts"],
@@ -23,14 +25,14 @@ _FORMER_PAGES = {
     "play": ["models#elections-to-play-with"],
     "por": ["engines#partial-order-reduction"],
     "postgres": ["stores#postgresql"],
+    "proofs-with-durations": ["internals#proofs-with-durations"],
     "python": ["suites#conclave-in-python"],
     "real-systems": ["time", "services", "bounds"],
     "reductions": ["engines#partial-order-reduction"],
     "system-model": ["faults#the-system-model"],
     "time-and-services": ["time", "services"],
-    "timed-runs": ["time#the-definition-of-time"],
+    "timed-runs": ["time-reference#the-definition-of-time"],
     "timeouts": ["time#timeouts"],
-    "upgrading": ["compatibility#upgrading"],
 }
 """The name of a page that has been released stays a topic."""
 
@@ -55,9 +57,14 @@ _REMEDIES = {
 PLACES = _FORMER_PAGES | _ENGINES | _REMEDIES
 
 _CONTINUED_ON = {
+    "bounds": "internals",
+    "compatibility": "upgrading",
+    "engines": "internals",
     "services": "time-reference",
     "suites": "suite-reference",
     "time": "time-reference",
+    "time-reference": "internals",
+    "unknown": "internals",
 }
 """Where to look for a heading that a page lacks, so that a released topic such as "services timers" stays one."""
 
