@@ -33,6 +33,7 @@ _SETTINGS = {
     "myst_heading_anchors": 6,
     "myst_enable_extensions": ["gfm_autolink"],
     "myst_disable_syntax": ["myst_role", "myst_line_comment", "myst_block_break", "myst_target"],
+    "pygments_dark_style": "github-dark",  # the default underlines names, as if they were links
     "html_theme": "furo",
     "html_title": f"Conclave {VERSION}",
     "html_theme_options": {"light_css_variables": {"font-stack--monospace": _MONOSPACE}},
@@ -46,6 +47,9 @@ _SETTINGS = {
     "copybutton_prompt_is_regexp": True,
     "copybutton_line_continuation_character": "\\",
 }
+
+_SHORT_CELL = 60
+"""A column with more characters in a cell keeps a minimum width."""
 
 _BEFORE_SPHINX = 100
 """The priority of a hook that runs before Sphinx collects the pictures and headings of a page."""
@@ -71,7 +75,7 @@ class _Hooks:
         self.sections: dict[str, list[Section]] = {}
 
     def adapt_page(self, app: Sphinx, document: nodes.document) -> None:
-        """Translate the links and pictures of a page, and give its headings the anchors of GitHub alone."""
+        """Translate the links and pictures of a page, give its headings the anchors of GitHub, and note its text."""
         page = app.env.docname
         for reference in document.findall(nodes.reference):
             if "refuri" in reference:
@@ -82,6 +86,9 @@ class _Hooks:
         for section in document.findall(nodes.section):
             if "slug" in section:
                 section["ids"] = [section["slug"]]
+        for cell in document.findall(nodes.entry):
+            if len(cell.astext()) > _SHORT_CELL:
+                cell["classes"].append("prose")
         self.sections[f"{page}.html"] = list(sections_of(document))
 
     def further_pages(self, app: Sphinx) -> Iterator[tuple[str, dict[str, str], str]]:

@@ -53,6 +53,11 @@ def test_search_finds_a_word_without_a_host(chromium: Browser, site: Path) -> No
     assert [address for address in chromium.requests() if not address.startswith(("file:", "data:"))] == []
 
 
+def test_search_finds_a_mark(chromium: Browser, site: Path) -> None:
+    assert {marked for _, marked in search(chromium, site, "◐")} == {"◐"}
+    assert search(chromium, site, "(qqzzqq[") == []
+
+
 def test_no_page_is_wider_than_a_phone(chromium: Browser, site: Path) -> None:
     pages = [*site.glob("*.html"), *site.glob("source/examples/raft*"), *sorted(site.glob("gallery/*.html"))[::8]]
     assert len(pages) > 30

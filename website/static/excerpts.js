@@ -4,6 +4,7 @@
 document.addEventListener("DOMContentLoaded", () => {
   const BEFORE = 70;
   const LENGTH = 220;
+  const MAX_MATCHES = 30;
   const query = (new URLSearchParams(location.search).get("q") ?? "").trim().toLowerCase();
   const stemmer = new Stemmer();
   const words = splitQuery(query).filter((word) => !stopwords.has(word));
@@ -20,7 +21,8 @@ document.addEventListener("DOMContentLoaded", () => {
     const paragraph = document.createElement("p");
     const lower = text.toLowerCase();
     const term = terms.find((term) => lower.includes(term)) ?? "";
-    const at = lower.indexOf(term);
+    const atWordStart = ` ${lower}`.indexOf(` ${term}`);
+    const at = atWordStart < 0 ? lower.indexOf(term) : atWordStart;
     const start = at > BEFORE ? text.lastIndexOf(" ", at - BEFORE) + 1 : 0;
     const space = text.indexOf(" ", Math.max(start + LENGTH, at + term.length));
     const mark = document.createElement("mark");
@@ -48,8 +50,32 @@ document.addEventListener("DOMContentLoaded", () => {
     if (section) item.append(excerpt(section[2]));
   }
 
+  // The index has no marks such as ◐, and no small words such as "own", so these are looked up as they are.
+  function addLiteralMatches(list, summary) {
+    const literal = query.replace(/[^\w\s]/g, "\\$&");
+    const pattern = new RegExp(`(?<!\\w)${literal}(?!\\w)`, "i");
+    const matches = Object.entries(SECTIONS).flatMap(([page, sections]) =>
+      sections.filter(([, heading, text]) => pattern.test(`${heading} ${text}`)).map((section) => ({ page, section })),
+    );
+    const rank = ({ page, section }) => score(section) + (page === "glossary.html" ? 100 : 0);
+    for (const { page, section } of matches.sort((a, b) => rank(b) - rank(a)).slice(0, MAX_MATCHES)) {
+      const link = list.appendChild(document.createElement("li")).appendChild(document.createElement("a"));
+      const [first] = SECTIONS[page];
+      link.href = `${page}#${section[0]}`;
+      link.textContent = section === first ? first[1] : `${first[1]} > ${section[1]}`;
+    }
+    if (matches.length) summary.textContent = `Sections with this text: ${matches.length}.`;
+  }
+
   const results = document.getElementById("search-results");
-  const completeAll = () => results.querySelectorAll("li:not(.complete)").forEach(complete);
+
+  function completeAll() {
+    const list = results.querySelector("ul.search");
+    const summary = results.querySelector(".search-summary");
+    if (query && summary?.textContent && !list.children.length) addLiteralMatches(list, summary);
+    results.querySelectorAll("li:not(.complete)").forEach(complete);
+  }
+
   new MutationObserver(completeAll).observe(results, { childList: true, subtree: true });
   completeAll();
 });
