@@ -9,12 +9,11 @@ GROUPS = {
     "Start": "tutorial",
     "Models": "language time services bounds faults choose-timeouts quantities models",
     "Results": "verdicts unknown engines proofs suites",
-    "Code and logs": "programs program-reference stores actors conformance logs",
-    "Reference": (
-        "reference language-reference time-reference suite-reference output limits internals compatibility upgrading"
-    ),
+    "Code and logs": "programs stores actors conformance logs",
+    "Reference": "reference language-reference time-reference program-reference output limits",
+    "Background": "suite-reference internals compatibility upgrading",
 }
-"""The pages in the order in which ``conclave help`` lists them."""
+"""The pages in the order in which ``conclave help`` and the site's sidebar list them."""
 
 CODE_BLOCK = re.compile(r"^```.*?^```", re.S | re.M)
 
