@@ -161,7 +161,8 @@ def test_an_ordinary_timed_result_is_short_and_plain(stalls, capsys):
     assert len(beginnings) <= 3 + 4
     text = " ".join(" ".join(lines).split())
     assert "longest time without a leader" in text
-    assert not re.search(r"\b(vacuous|resolution|zones?|ties?|outages?|further checks)\b", text)
+    assert not re.search(r"\b(vacuous|resolution|symbolic|ties?|outages?|further checks)\b", text)
+    assert re.findall(r"\S+ zones?\b", text) == re.findall(r"\S*\d zones?\b", text), "zones are only counted"
 
 
 def test_a_proof_with_drift_names_its_resolution(capsys):

@@ -51,9 +51,9 @@ def test_the_users_own_words_are_not_reworded(tmp_path, capsys):
     file.write_text(
         "from conclave import Model, Param, rule\n"
         "class Own(Model):\n"
-        "    rounds = Param(1, 'rounds in outages without a tie')\n"
+        "    rounds = Param(1, 'rounds in periods without a tie')\n"
         "    @rule\n"
         "    def wait(self): pass\n"
     )
     main(["list", str(file)])
-    assert "rounds in outages without a tie" in capsys.readouterr().out
+    assert "rounds in periods without a tie" in capsys.readouterr().out

@@ -55,11 +55,13 @@ def test_a_suite_that_was_right_passes(suite: str, capsys: Capture) -> None:
         large("tallying", EXIT_OK, "a bound could hide a violation"),
         ("deserted", EXIT_FAILED, "did not count as deposed"),
         large("counting", EXIT_FAILED, "counts its timeouts"),
-        large("raft", EXIT_OK, "no tie during an outage"),
+        large("raft", EXIT_OK, "no tie in a leaderless period"),
         large("redundant", EXIT_FAILED, "only one of the networks"),
     ],
 )
-def test_a_difference_is_explained_only_to_an_earlier_suite(suite: str, expected: int, words: str, capsys: Capture) -> None:
+def test_a_difference_is_explained_only_to_an_earlier_suite(
+    suite: str, expected: int, words: str, capsys: Capture
+) -> None:
     status, output = checked(suite, capsys)
     assert status == expected and words in output, output
 

@@ -68,7 +68,7 @@ def plan_of(check: Check) -> Iterator[Question]:
         from conclave.checking.further.tied_outages import tied_outages
 
         # Does the limit on the time without a leader hold in the outages with a tie, too?
-        yield Question("outages with ties", tied_outages)
+        yield Question("failovers with ties", tied_outages)
 
     if timing_of(request.model).has_timeouts:
         from conclave.checking.further.more_early_timeouts import more_early_timeouts, start_any_timing

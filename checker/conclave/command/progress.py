@@ -53,7 +53,7 @@ def progress_line(progress: Progress) -> str:
     if progress.violated:
         parts.append(f"violated so far: {' + '.join(progress.violated)}")
 
-    pace = "making room" if progress.is_reclaiming else f"{progress.rate / 1e6:.1f} million/s"
+    pace = "freeing memory" if progress.is_reclaiming else f"{progress.rate / 1e6:.1f} million/s"
     parts += [
         f"{plural(progress.transitions, 'transition')} ({pace})",
         *([f"frontier {format_count(progress.frontier)}"] if progress.unit == "state" else []),

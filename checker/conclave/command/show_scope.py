@@ -28,7 +28,7 @@ def scope_text(result: Run, shown: Sequence[Verdict], verbose: bool = False) -> 
     unknown = [v for v in shown if v.outcome is Outcome.UNKNOWN and v.extent.method is not Method.NONE]
     assumed = _assumed(result, proofs, verbose)
     if not proofs and not unknown:  # a run needs no scope
-        return join_lines([labeled("searched", _effort(result, result.verdicts, verbose)), assumed])
+        return join_lines([labeled("searched", _effort(result, result.verdicts)), assumed])
 
     stated: set[str] = set()
     blocks = []
@@ -37,7 +37,7 @@ def scope_text(result: Run, shown: Sequence[Verdict], verbose: bool = False) -> 
         limits = _phrases(verdicts, lambda verdict: describe_limits(verdict, result.verdicts), stated)
         names = [verdict.property for verdict in (shown if stated else verdicts)]
         lines = [*named_lines(joined(runs), names), *named_lines(limits, names)]
-        if lines and not stated and (effort := _effort(result, verdicts, verbose)):
+        if lines and not stated and (effort := _effort(result, verdicts)):
             lines[0] += f" ({effort})"
         stated |= {*runs, *limits}
         blocks.append(labeled(label, *lines))
@@ -135,11 +135,9 @@ def _assumed(result: Run, proofs: Sequence[Verdict], verbose: bool) -> str:
     return labeled("assumed", *general, *named_lines(phrases, [v.property for v in proofs if v.is_proof]))
 
 
-def _effort(result: Run, verdicts: Sequence[Verdict], verbose: bool) -> str:
+def _effort(result: Run, verdicts: Sequence[Verdict]) -> str:
     """Return the size of the largest search behind the verdicts, and the time of the whole check."""
     states, unit = max(((verdict.extent.states or 0, verdict.extent.unit) for verdict in verdicts), default=(0, ""))
-    if unit == "zone" and not verbose:
-        unit = "symbolic state"
     parts = [plural(states, unit)] if states else []
     timed = next((note for note in result.notes if isinstance(note, TimeNote)), None)
     if timed is not None:

@@ -197,7 +197,7 @@ def _show_totals(results: Sequence[SuiteResult], seconds: float) -> None:
     suffix = f" ({cached} as before)" if cached else ""
     print(
         f"\n{plural(len(results), 'configuration')}{suffix}, "
-        f"{plural(len(verdicts), 'verdict')} ({plural(refuted, 'refutation')}), "
+        f"{plural(len(verdicts), 'verdict')} ({plural(refuted, 'violation')}), "
         f"{searched}, {seconds:.1f} s"
     )
 

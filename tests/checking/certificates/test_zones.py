@@ -323,5 +323,5 @@ def test_a_model_error_is_shown_in_place_of_a_proof(drift, tmp_path, capsys) -> 
 def test_an_outage_with_a_tie_is_left_out_and_named(tmp_path) -> None:
     proved = Certified(tmp_path, RACE, "n=2 slow_links=0 latency=7 leader_within=1000 --property leader_within")
     result = proved.verify()
-    assert result.accepted and "about outages without a tie" in result.reason
+    assert result.accepted and "about leaderless periods without a tie" in result.reason
     assert "refutes safety" in proved.refusal("leader_within=1000", "leader_within=300")

@@ -40,4 +40,4 @@ def test_the_depth_names_the_outages_that_it_leaves_out() -> None:
     model = OneBallot(n=2, latency=30, slow_links=0, leader_within=400)
     assert "leader within" in check(model, properties=["leader within"]).violated
     bounded = check(model, properties=["leader within"], engine="bmc", options={"depth": 8})
-    assert bounded.verdict("leader within").reason.endswith("8 steps; outages with a tie are not searched")
+    assert bounded.verdict("leader within").reason.endswith("8 steps; periods with a tie are not searched")

@@ -17,6 +17,7 @@ from conclave.regression.suites.check_suites import SuiteOptions, check_all, che
 from conclave.regression.suites.record import describe_changes, record, unexplained
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import Configuration, find_suite, read_suite, suite_files
+from conclave.semantics.results.outage import Failover
 from conclave.semantics.results.verdict import Outcome
 
 PLAN = SuiteOptions(memory=256 << 20)
@@ -67,6 +68,11 @@ def test_every_difference_is_named(tmp_path: Path, old: str, new: str, words: st
     (checked,) = check(write(tmp_path, CHANG_ROBERTS.replace(old, new)))
     assert not checked.as_expected
     assert words in [str(difference) for difference in checked.differences]
+
+
+def test_a_failover_time_in_the_words_of_0_12_is_the_same(tmp_path: Path) -> None:
+    suite = read_suite(write(tmp_path, f'{CHANG_ROBERTS}without_leader = "400 in outages without a tie"'))
+    assert suite.configurations[0].without_leader == Failover(400, excludes_ties=True).stored
 
 
 def test_refutations_are_expected_with_their_lengths(tmp_path: Path) -> None:

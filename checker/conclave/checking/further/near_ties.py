@@ -37,7 +37,7 @@ _PARTS_FOR_ZONES = 100
 _PARTS_FOR_TICKS = 4
 _MANY_STATES = 100_000
 _MANY_ZONES = 20_000
-_APPROACHED = "outages come as close to this time as timers can come to a tie"
+_APPROACHED = "leaderless periods come as close to this time as timers can come to a tie"
 
 
 def near_ties(check: Check) -> Iterator[Evidence]:
@@ -65,7 +65,7 @@ def near_ties(check: Check) -> Iterator[Evidence]:
 
     if has_limit and not _keeps_limit(coarse, finer, exact(model.parameters[LEADER_WITHIN])):
         cause = next((verdict.cause for verdict in verdicts if verdict.lacked_resources), None)
-        reason = "no violation in whole ticks, but an outage may last longer if timers miss a tie by less than a tick"
+        reason = "no violation in whole ticks, but an election may last longer if timers miss a tie by less than a tick"
         yield Doubt([TIME_LIMIT], Stop(cause or Cause.INCONCLUSIVE, reason, Safeguard.TIED_OUTAGES))
 
     answers = [*_answers(check, found, names)]

@@ -47,7 +47,7 @@ def _require_consistent_outage(check: Check) -> None:
     outages = [replace(proof, trace=proof.failover.trace) for proof in check.proofs if proof.failover is not None]
     endless = [outage for outage in outages if outage.trace is not None and outage.trace.loop_start is not None]
     for refuted in refutations(check.request, [proof.property for proof in check.proofs], endless):
-        raise InternalError(f"{refuted.property} is said to hold, but the run of the longest outage violates it")
+        raise InternalError(f"{refuted.property} is said to hold, but the slowest failover violates it")
 
 
 def _is_open(verdict: Verdict) -> bool:

@@ -21,7 +21,7 @@ from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Run, Stop
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 
-_NO_TIE = Assumption(AssumptionKind.UNTIED_OUTAGES, condition="no tie during an outage")
+_NO_TIE = Assumption(AssumptionKind.UNTIED_OUTAGES, condition="no tie in a leaderless period")
 
 
 def tied_outages(check: Check) -> Iterator[Evidence]:
@@ -65,7 +65,7 @@ def _qualified_depth(result: Run) -> Iterator[Weaker]:
     """Yield the reason of a bounded search, with what its depth leaves out."""
     for verdict in result.verdicts:
         if verdict.property == TIME_LIMIT and verdict.outcome is Outcome.UNKNOWN and verdict.depth:
-            yield Weaker(TIME_LIMIT, verdict.weaker, Text(verdict.reason, "; outages with a tie are not searched"))
+            yield Weaker(TIME_LIMIT, verdict.weaker, Text(verdict.reason, "; periods with a tie are not searched"))
 
 
 def known_figure(result: Run) -> Failover | None:
@@ -73,5 +73,5 @@ def known_figure(result: Run) -> Failover | None:
 
 
 def _doubt(reason: str, cause: Cause | None = None) -> Doubt:
-    text = Text("no violation", WITHOUT_TIES, ", but the others are open: ", reason)
+    text = Text("no violation", WITHOUT_TIES, ", but the others are undecided: ", reason)
     return Doubt([TIME_LIMIT], Stop(cause or Cause.INCONCLUSIVE, text, Safeguard.TIED_OUTAGES))

@@ -71,7 +71,7 @@ def _of_states(builder: VerdictBuilder, prop: Property, trace: Trace) -> Verdict
         prop.name == TIME_LIMIT
         and dict(zip(trace.model.variables, trace.states[-1], strict=True)).get(LEADERLESS_TICKS) == AFTER_TIE
     ):
-        raise Undecided("the outage has a tie, and only a search can tell whether the limit applies to it")
+        raise Undecided("the failover has a tie, and only a search can tell whether the limit applies to it")
     raise NoViolation(f"none violates {prop.name}")
 
 

@@ -71,7 +71,7 @@ def _before_0_11(configuration: Configuration, run: Run, entry: Entry) -> Iterat
         yield "only the first message of a link could be lost or duplicated"
     figure = known_figure(run) if run.figures is not None and run.figures.has_zones else None
     if figure is not None and figure.has_forced_ties and entry.about in ("recovery", "leader within"):
-        yield "zones overlooked the ties that an outage cannot avoid"
+        yield "zones overlooked the ties that a failover cannot avoid"
     verdict = run.violated.get(entry.about)
     if timing.latency and verdict is not None and verdict.trace is not None and _drops_in_loop(verdict.trace):
         yield "fairness delivered a message that is replaced before it is due"

@@ -59,6 +59,7 @@ from conclave.regression.suites.engine_keys import ENGINE_KEYS, OPTIONS, parse_e
 from conclave.regression.suites.toml_values import as_int, as_text, get_flag, get_names, get_table, read_toml
 from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.outage import WITHOUT_TIES
 from conclave.semantics.results.verdict import COST_KINDS, Outcome
 from conclave.semantics.traces.trace_text import printable
 
@@ -75,6 +76,7 @@ RULES_VERSION = "0.13.0"
 """The last version that changed what a suite records or expects. Later ones write this, so files stay as they are."""
 
 _MACHINE_OF_0_7 = 4
+_WITHOUT_TIES_OF_0_12 = " in outages without a tie"
 
 _TOP_KEYS = {"model", "configuration", "vacuous"}
 _KEYS = {
@@ -364,7 +366,7 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
         require_proof=get_flag(entry, "require_proof", place_of("require_proof")),
         unrefuted=tuple(name for name, text in by_property("expect", as_text).items() if text == NO_VIOLATION_FOUND),
         defaults={key: as_text(text, key, place) for key, text in get_table(entry, "defaults", place).items()},
-        without_leader=str(entry.get("without_leader", "")),
+        without_leader=str(entry.get("without_leader", "")).replace(_WITHOUT_TIES_OF_0_12, WITHOUT_TIES),
         durations={key: as_text(text, key, place) for key, text in get_table(entry, "durations", place).items()},
         recorded_with=_parse_version(entry, place_of),
         names=_parse_names(entry, place_of("names")),

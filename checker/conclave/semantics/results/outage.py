@@ -13,8 +13,8 @@ from conclave.semantics.traces.trace import Trace
 NO_LIVE_LEADER = "no node leads in any live run"
 """The beginning of a note on programs."""
 TIME_LIMIT = "leader within"
-WITHOUT_TIES = Phrase(" in outages without a tie", {Context.TERMINAL: ", unless nodes time out together"})
-_FORCED_TIES = Phrase("an outage cannot avoid ties", {Context.TERMINAL: "nodes cannot avoid timing out together"})
+WITHOUT_TIES = Phrase(" in periods without a tie", {Context.TERMINAL: ", unless nodes time out together"})
+_FORCED_TIES = Phrase("ties cannot be avoided", {Context.TERMINAL: "nodes cannot avoid timing out together"})
 
 
 @dataclass(frozen=True)

@@ -94,7 +94,7 @@ class ClosedZones:
         outages = Outages(self._zones, self._space.system.model)
         search = outages.search(outages.untied, limit + 1)
         if search.fields.longest_outage > limit:
-            raise Undecided("the zones have a longer outage")
+            raise Undecided("the zones have a longer leaderless period")
         return ZoneGraph(search)
 
     def invariant(self, encoding: TimedEncoding) -> ZoneInvariant:

@@ -197,7 +197,7 @@ def check_zone_certificate(text: str, request: Request, limits: Limits) -> Certi
     parts = [check.reason, *(cutoff.text for cutoff in stall_cutoffs(request.model))]
     has_ties = any(move.rule.is_clocked_tie for move in encoding.automaton.moves)
     if has_ties and any(prop.function is leader_within for prop in states):
-        parts.append("about outages without a tie")
+        parts.append("about leaderless periods without a tie")
     if has_instants(request.model) and request.model.parameters.get("skew"):
         parts.append(describe_offsets(tried_offsets(request.model)))
     parts += (cutoff.text for cutoff in length_cutoffs(request.model))

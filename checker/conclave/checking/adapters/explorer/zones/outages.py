@@ -75,7 +75,7 @@ class Outages:
         search, excludes_ties = self._deciding_search()
         longest = search.fields.longest_outage
         if longest == _MAX_OUTAGE:
-            raise Undecided(f"an outage lasts for more than {_MAX_OUTAGE} ticks", "count in a larger unit")
+            raise Undecided(f"a failover lasts for more than {_MAX_OUTAGE} ticks", "count in a larger unit")
         # A race that the graph lacks may avoid a tie.
         may_force_ties = excludes_ties and not zones.search.omits_races
         if may_force_ties and not variant_of(self._model).asks_only_untied and self.have_forced_ties(longest):
@@ -90,7 +90,7 @@ class Outages:
         if attained == longest:
             return Failover(time, is_exact, worst, excludes_ties)
         if self._ties.any():  # the questions about ties need the time of a run
-            raise Undecided("no run is known to attain the longest outage of the hulls")
+            raise Undecided("no run is known to attain the slowest failover of the hulls")
         return Failover(time, is_exact=False, is_upper_bound=True, attained=attained * timing.resolution)
 
     def _longest_known(self, search: ZoneSearch, excludes_ties: bool) -> tuple[int, Trace | None]:
@@ -201,7 +201,7 @@ class Outages:
                 break
             # Hulls may grow forever along a cycle that no run repeats, in memory that the exact search needs.
             if self._has_hulls and heap.free > halfway:
-                raise Undecided("the outages of the hulls keep growing")
+                raise Undecided("the leaderless periods of the hulls keep growing")
         return search
 
     def _longest_run(self, search: ZoneSearch) -> Trace:
@@ -209,5 +209,5 @@ class Outages:
         end = stay_in(self._space, search.fields.worst, search.fields.longest_outage)
         trace = run_of(self._space, self._model, schedule_to(search, end)).trace()
         if final_ticks(trace) < search.fields.longest_outage:  # in the zones, a stall of a refused message ends early
-            raise Undecided("the longest outage of the zones could not be made a run")
+            raise Undecided("the slowest failover of the zones could not be made a run")
         return with_waits(trace)
