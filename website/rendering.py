@@ -33,7 +33,6 @@ _SETTINGS = {
     "myst_heading_anchors": 6,
     "myst_enable_extensions": ["gfm_autolink"],
     "myst_disable_syntax": ["myst_role", "myst_line_comment", "myst_block_break", "myst_target"],
-    "pygments_dark_style": "github-dark",  # the default underlines names, as if they were links
     "html_theme": "furo",
     "html_title": f"Conclave {VERSION}",
     "html_theme_options": {"light_css_variables": {"font-stack--monospace": _MONOSPACE}},

@@ -101,6 +101,6 @@ def test_the_terminals_characters_are_equally_wide_in_any_font(chromium: Browser
 def test_the_button_copies_a_command_without_its_prompt_and_output(chromium: Browser, site: Path) -> None:
     visit(chromium, site / "index.html")
     chromium.js("document.addEventListener('copy', () => { window.copied = document.activeElement.value })")
-    chromium.js("document.querySelector('.highlight-console .copybtn').click()")
+    chromium.click(".highlight-console .copybtn")
     first_command = chromium.text(".highlight-console pre").splitlines()[0]
     assert f"$ {chromium.js('return window.copied')}" == first_command
