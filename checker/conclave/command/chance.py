@@ -6,7 +6,7 @@ from pathlib import Path
 
 from conclave.base.deadline import Deadline
 from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration
-from conclave.command.write_reports import add_outputs, announce_report, check_targets, write_run
+from conclave.command.write_reports import add_outputs, announce_report, check_targets, with_example, write_run
 
 
 def add_to(commands: Subcommands) -> None:
@@ -74,6 +74,7 @@ def run(args: argparse.Namespace) -> int:
         )
         result = run_engine(request)
 
+    result = with_example(args, request, result)
     write_run(args, result)
     if args.json:
         from conclave.command.as_json import run_as_dict
@@ -89,7 +90,7 @@ def run(args: argparse.Namespace) -> int:
         if not args.until and not result.chances.is_certain and "agreement" in unclaimed_properties(model):
             notes.append("the model does not claim agreement; --until elected asks only for a live leader")
         print("\n" + join_lines([scope_text(result, result.verdicts), labeled("note", *notes)]))
-    announce_report(args)
+    announce_report(args, result)
 
     if result.chances is not None and result.chances.is_certain:
         return EXIT_OK

@@ -37,7 +37,7 @@ from conclave.command.common import (
     options_to_repeat,
 )
 from conclave.command.since_last import PreviousCheck, add_watch, summarize
-from conclave.command.write_reports import add_outputs, announce_report, check_targets, write_file, write_run
+from conclave.command.write_reports import add_outputs, announce_report, check_targets, with_example, write_file, write_run
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.formulas.formula import is_ltl
 from conclave.language.lemmas import has_dedicated_lemma, lemmas_for
@@ -255,10 +255,11 @@ def _check(args: argparse.Namespace) -> int:
             replies = answer_questions(questions, _asked(result, printed)) if questions else None
             result = _print_with_advice(args, request, result, printed, replies)
     finally:  # write the files even if the reader of the output has left
+        result = with_example(args, request, result, choice)
         write_run(args, result)
         if args.save:
             _save(result, args.save)
-    announce_report(args)
+    announce_report(args, result)
     check_attributes(choice, result)
     if debugger is not None:
         _debug(result, debugger)

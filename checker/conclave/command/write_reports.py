@@ -12,11 +12,13 @@ from typing import TYPE_CHECKING
 
 from conclave.base.errors import Position, UsageError
 from conclave.command.reports.output import OutputFormat, output_formats
-from conclave.semantics.results.verdict import Run
+from conclave.semantics.results.verdict import Outcome, Run
+from conclave.semantics.traces.variable_choice import ALL_VARIABLES, VariableChoice
 
 if TYPE_CHECKING:
     from conclave.command.reports.output import SuiteRow
     from conclave.regression.suites.result import SuiteResult
+    from conclave.semantics.requests.request import Request
 
 
 def add_outputs(command: argparse.ArgumentParser, kind: str) -> None:
@@ -55,6 +57,26 @@ def is_writable(path: Path) -> bool:
     return os.access(path if path.exists() else path.parent, os.W_OK)
 
 
+def with_example(args: argparse.Namespace, request: Request, result: Run, choice: VariableChoice = ALL_VARIABLES) -> Run:
+    """Add an example run, if a picture or a report is wanted and nothing has failed. A witness serves as well."""
+    has_failed = any(one.outcome is not Outcome.HOLDS for one in result.with_traces) or result.violated
+    if not (args.picture or args.report) or has_failed or result.interrupted:
+        return result
+    if result.with_traces and not result.costs:
+        return result
+    from conclave.checking.asking.follow_up import with_grace
+    from conclave.checking.example_runs import find_example
+
+    try:
+        example = find_example(request.model, result, with_grace(request.deadline))
+    except KeyboardInterrupt:
+        return replace(result, interrupted=True)
+    if example is None:
+        print("conclave: no example run was found in time; give more with --seconds", file=sys.stderr)
+        return result
+    return replace(result, example=replace(example, trace=replace(example.trace, choice=choice)))
+
+
 def write_run(args: argparse.Namespace, result: Run) -> None:
     for output in output_formats():
         if output.of_run is not None and getattr(args, output.name, None):
@@ -79,9 +101,13 @@ def _write(output: OutputFormat, args: argparse.Namespace, text: str | None) -> 
         write_file(getattr(args, output.name), text)
 
 
-def announce_report(args: argparse.Namespace) -> None:
-    """Say that the page has been written, below all other output. Standard output may be JSON."""
-    if args.report:
+def announce_report(args: argparse.Namespace, result: Run | None = None) -> None:
+    """Say that the page or an example has been written, below all other output. Standard output may be JSON."""
+    if result is not None and result.example is not None:
+        sys.stdout.flush()
+        files = " and ".join(filter(None, [args.picture, args.report]))
+        print(f"wrote {files}\n{result.example.heading}", file=sys.stderr)
+    elif args.report:
         sys.stdout.flush()
         print(f"wrote {args.report}", file=sys.stderr)
 

@@ -5,6 +5,7 @@ import html
 import json
 import os
 import re
+import textwrap
 import zlib
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
@@ -17,6 +18,9 @@ from conclave.semantics.traces.trace_text import printable
 _FILE_SUFFIX = re.compile(r"\.(?:py|toml|smt2)\b")
 _PATH_START = re.compile(r"(?<![\w./<])/")
 _MAX_PATH_LENGTH = 1024
+_TITLE_LINE_HEIGHT = 18.0
+_TITLE_CHAR_WIDTH = 7.2
+_BOLD_CHAR_WIDTH = 8.6
 
 
 class Markup(str):
@@ -81,12 +85,37 @@ def embedded_json(element_id: str, data: object) -> Markup:
     return element("script", Markup(text), type="application/json", id=element_id)
 
 
-def svg_image(width: float, height: float, class_: str, styles: Sequence[str], *shapes: Markup) -> Markup:
-    """Return an SVG that stands alone, with its own style sheets and background."""
+def svg_image(
+    width: float, height: float, class_: str, styles: Sequence[str], *shapes: Markup, title: Sequence[str] = ()
+) -> Markup:
+    """Return an SVG that stands alone, with its own style sheets and background.
+
+    title: the paragraphs above the shapes. The first is bold.
+    """
+    title = [without_absolute_paths(text) for text in title]
+    heading, top = _title_lines(title, width)
+    if title:
+        name = element("title", ". ".join(title))
+        shapes = (name, *heading, element("g", *shapes, transform=f"translate(0 {top:g})"))
+        height += top
+
     style = element("style", Markup(resource(*styles)))
     paper = element("rect", class_="paper", width=width, height=height)
     size = {"width": width, "height": height, "viewBox": f"0 0 {width:g} {height:g}"}
     return element("svg", style, paper, *shapes, xmlns="http://www.w3.org/2000/svg", class_=class_, **size)
+
+
+def _title_lines(title: Sequence[str], width: float) -> tuple[list[Markup], float]:
+    """Return the lines of a title, and the height that they take."""
+    lines = []
+    y = 4.0
+    for number, text in enumerate(title):
+        font = f"font: {400 if number else 700} 13px system-ui, 'DejaVu Sans', sans-serif"
+        char_width = _TITLE_CHAR_WIDTH if number else _BOLD_CHAR_WIDTH
+        for line in textwrap.wrap(text, max(int((width - 24) / char_width), 1), break_on_hyphens=False):
+            y += _TITLE_LINE_HEIGHT
+            lines.append(element("text", line, x=12.0, y=y, style=font))
+    return lines, y + 10
 
 
 @cache

@@ -45,7 +45,7 @@ function addExit(player, { page, initial, steps, command }) {
   if (page) {
     const button = make("button", "", "Go on from here");
     button.type = "button";
-    button.title = "take other steps than the counterexample";
+    button.title = "take other steps than this run";
     button.addEventListener("click", () => explore(page, `#${player.modelStep ?? player.step}/${initial}/${steps.map(encodeURIComponent).join("/")}`));
     place.append(button);
   } else place.append("To take other steps: ", make("code", "", command));

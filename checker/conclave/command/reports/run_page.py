@@ -20,11 +20,13 @@ from conclave.command.reports.evidence import (
     outcome_badge,
     probability_section,
     property_chip,
+    trace_player,
 )
 from conclave.command.reports.excerpts import source_excerpts
 from conclave.command.reports.markup import EMPTY, Markup, element, join
 from conclave.command.reports.output import SuiteRow, group_by_model, property_names, suite_summary, suite_warnings
 from conclave.command.reports.page import paragraph, slug, warning_boxes
+from conclave.command.reports.run_picture import example_caption
 from conclave.command.reports.sequence.svg import sequence_svg
 from conclave.command.reports.several_markup import numbered_runs
 from conclave.command.reports.standalone.standalone_page import EmbeddedExplorer, embedded_explorer, explorer_scripts
@@ -39,6 +41,9 @@ from conclave.semantics.traces.trace_text import doc_summary, format_position
 _MAX_EMBEDDED_MODELS = 10
 """Each embedded explorer adds about 50 KB."""
 
+_EXAMPLE_ID = "example_run"
+"""No slug of a property has an underscore."""
+
 _TITLE = "What is claimed, and what was found"
 
 
@@ -46,7 +51,9 @@ def run_report(run: Run) -> str:
     section_ids = evidence_ids(run)
     explorer = embedded_explorer(run)
     rows = map(_verdict_row, run.verdicts, section_ids)
-    chips = map(property_chip, run.verdicts, section_ids)
+    chips = list(map(property_chip, run.verdicts, section_ids))
+    if run.example is not None:
+        chips.append(element("a", "an example", class_="mark", href=f"#{_EXAMPLE_ID}", data_evidence=_EXAMPLE_ID))
     untried = untried_in(run)
     body = element(
         "main",
@@ -56,6 +63,7 @@ def run_report(run: Run) -> str:
         warning_boxes(run.warnings),
         EMPTY if untried is None else paragraph(f"Note: {untried.text}"),
         EMPTY if run.chances is None else probability_section(run.chances),
+        _example_section(run, explorer),
         _evidence_sections(run, section_ids, explorer),
         element("h2", "What was checked"),
         join(map(paragraph, _scopes(run))),
@@ -78,12 +86,20 @@ def evidence_ids(run: Run, prefix: str = "") -> list[str]:
     return ids
 
 
+def _example_section(run: Run, explorer: EmbeddedExplorer | None) -> Markup:
+    if run.example is None:
+        return EMPTY
+    player = trace_player(run.example.trace, f"{_EXAMPLE_ID}-data", example_caption(run.example), explorer)
+    heading = element("h2", run.example.heading)
+    return element("section", heading, player, class_="evidence", id=_EXAMPLE_ID, data_first=True)
+
+
 def _evidence_sections(run: Run, section_ids: list[str], explorer: EmbeddedExplorer | None) -> Markup:
     """Return the sections. The first with a trace is shown first, or else the first that fails."""
     ranks = [
         (not v.counterexamples, v.trace is None, v.outcome is Outcome.HOLDS, k) for k, v in enumerate(run.verdicts)
     ]
-    first = min(ranks)[-1] if ranks else 0
+    first = min(ranks)[-1] if ranks and run.example is None else None
 
     sections = []
     answers = PageAnswers()
@@ -146,7 +162,7 @@ def _cost_section(run: Run) -> Markup:
 
     longest = next((cost.most.trace for cost in run.costs if cost.what == "messages"), None)
     picture = EMPTY
-    if longest is not None:
+    if longest is not None and run.example is None:
         picture = element("details", element("summary", "A run with the most messages"), Markup(sequence_svg(longest)))
 
     return join([element("h3", "How many messages and steps"), element("table", *rows), picture])

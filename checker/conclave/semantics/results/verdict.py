@@ -45,6 +45,7 @@ from conclave.semantics.traces.trace import Trace, with_waits
 if TYPE_CHECKING:
     from conclave.semantics.results.condition import Condition
     from conclave.semantics.results.deciding_lines import Finding
+    from conclave.semantics.results.example import Example
     from conclave.semantics.results.failed_proof import FailedProof
     from conclave.semantics.results.outage import Failover, Outage
     from conclave.semantics.results.probabilistic_results import Chances
@@ -628,6 +629,8 @@ class Run:
     """For programs, whether uniqueness is unknown and no node leads in any live run."""
     durations: Mapping[str, str] = field(default_factory=dict)
     """The result of ``Checker.durations``, if a suite asks for it."""
+    example: Example | None = None
+    """The run that a picture or a report shows in place of a counterexample."""
 
     def with_assumptions(self, assumptions_of: Callable[[Verdict], Iterable[Assumption]]) -> Run:
         """Add assumptions to each proof, and have the reports show them."""

@@ -57,7 +57,8 @@ def small_graph_svg(graph: SmallGraph) -> str:
             shapes.append(element("text", text, class_="edge-words", x=x, y=y + 3))
 
     drawing = element("g", *shapes, transform=f"translate({_MARGIN:g} {_MARGIN:g})")
-    return svg_image(width, height, "state-graph", _STYLES, drawing, *_legend(shown, colors, bottom))
+    title = (graph.title, "The state graph")
+    return svg_image(width, height, "state-graph", _STYLES, drawing, *_legend(shown, colors, bottom), title=title)
 
 
 def _fold_key(vertex: GraphVertex) -> str:

@@ -9,10 +9,9 @@ from __future__ import annotations
 
 import re
 import time
-from collections import deque
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import lru_cache
 from itertools import islice
 from typing import Any
@@ -25,6 +24,7 @@ from conclave.language.model import InitialKind, Model, State
 from conclave.language.timeouts.rivals import present_timing
 from conclave.language.timeouts.waits import has_waits, tick_of, wait
 from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
+from conclave.semantics.interpreter.lookahead import LookaheadResult, nearest_goal
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.interpreter.waiting import prolonged
 from conclave.semantics.results.verdict import Verdict
@@ -199,46 +199,16 @@ class StepSimulator:
         }
 
 
-@dataclass(frozen=True)
-class LookaheadResult:
-    """The result of a lookahead.
-
-    steps: the step names of a shortest path to a goal state, or None if none was found.
-    explored: the number of states seen.
-    is_exhaustive: whether all reachable states were seen.
-    depth: the distance up to which all states were seen.
-    """
-
-    steps: list[str] | None
-    explored: int
-    is_exhaustive: bool
-    depth: int
-
-
 def look_ahead(
     simulator: StepSimulator, start: State, is_goal: Callable[[State], bool], seconds: float, max_states: int = 50_000
-) -> LookaheadResult:
-    """Search breadth-first for the nearest goal state other than ``start``."""
+) -> LookaheadResult[str]:
+    """Search breadth-first for the nearest goal state other than ``start``, and return the names of the steps."""
     deadline = time.monotonic() + seconds
-    seen = {start}
-    queue = deque([(start, list[str]())])
-    depth = 0
 
-    while queue:
-        state, path = queue.popleft()
-        depth = len(path)
-        if time.monotonic() > deadline or len(seen) > max_states:
-            return LookaheadResult(None, explored=len(seen), is_exhaustive=False, depth=depth)
+    def successors(state: State) -> list[tuple[str, State | None]]:
+        return [(str(enabled.step), enabled.state) for enabled in simulator.enabled_steps(state)]
 
-        for enabled in simulator.enabled_steps(state):
-            if enabled.state is not None and enabled.state not in seen:
-                seen.add(enabled.state)
-                longer = [*path, str(enabled.step)]
-                if is_goal(enabled.state):
-                    return LookaheadResult(longer, explored=len(seen), is_exhaustive=False, depth=depth)
-                queue.append((enabled.state, longer))
-
-    return LookaheadResult(None, explored=len(seen), is_exhaustive=True, depth=depth)
+    return nearest_goal(start, successors, is_goal, lambda seen: time.monotonic() > deadline or seen > max_states)
 
 
 def new_leader_goal(simulator: StepSimulator, start: State) -> Callable[[State], bool]:

@@ -1,4 +1,4 @@
-"""``--picture FILE``: the sequence diagram of the first counterexample, as an image."""
+"""``--picture FILE``: the sequence diagram of the first counterexample or of an example, as an image."""
 
 from conclave.command.reports.output import OutputFormat
 from conclave.semantics.results.verdict import Run
@@ -6,15 +6,11 @@ from conclave.semantics.results.verdict import Run
 
 def _render_run(run: Run) -> str | None:
     # Every start loads this module, so the slow imports wait until they are needed.
-    from conclave.command.reports.evidence import trace_caption
-    from conclave.command.reports.sequence.svg import sequence_svg
+    from conclave.command.reports.run_picture import result_picture
 
-    first = next(iter(run.with_traces), None)
-    if first is None or first.trace is None:
-        return None
-    return f"{sequence_svg(first.trace, trace_caption(first))}\n"
+    return result_picture(run)
 
 
 OUTPUT = OutputFormat(
-    "picture", "write the diagram of the first counterexample alone", "FILE.svg|png", _render_run, is_picture=True
+    "picture", "draw the first counterexample, or else an example run", "FILE.svg|png", _render_run, is_picture=True
 )

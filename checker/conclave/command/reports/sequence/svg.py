@@ -7,7 +7,7 @@ step and its messages. A page gets the lane names and the body as two SVGs, so t
 """
 
 import textwrap
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import pairwise
 
@@ -104,12 +104,12 @@ def draw_sequence(
     return Drawing(head, body, layout.width, height, layout)
 
 
-def sequence_svg(trace: Trace, caption: str = "", is_light: bool = False) -> str:
+def sequence_svg(trace: Trace, caption: str = "", is_light: bool = False, title: Sequence[str] = ()) -> str:
     """Return a standalone SVG that follows the viewer's dark mode setting, unless ``is_light``."""
     colors = ("colors.css",) if is_light else ("colors.css", "dark.css")
     styles = (*colors, "sequence/sequence.css")
     if timeline := Narrator.of(trace.model).timeline(trace):
-        return timeline_svg(timeline, caption, styles)
+        return timeline_svg(timeline, caption, styles, title)
 
     drawing = draw_sequence(message_flow(trace), caption)
     width = drawing.width
@@ -121,7 +121,7 @@ def sequence_svg(trace: Trace, caption: str = "", is_light: bool = False) -> str
             element("g", *_value_column(drawing.layout, expression, values), transform=f"translate({width:g})")
         )
         width += (min(max(map(cell_len, (expression, *values))), _VALUE_CHARS) + 3) * CHAR_WIDTH
-    return svg_image(width, height, "sequence", styles, drawing.head, body, *columns)
+    return svg_image(width, height, "sequence", styles, drawing.head, body, *columns, title=title)
 
 
 def _value_column(layout: SequenceLayout, expression: str, values: list[str]) -> Iterator[Markup]:

@@ -135,7 +135,7 @@ class EmbeddedExplorer:
 
 
 def embedded_explorer(run: Run, element_id: str = "explorer", embed_page: bool = True) -> EmbeddedExplorer | None:
-    if all(verdict.trace is None for verdict in run.verdicts):
+    if not run.with_traces and run.example is None:
         return None
 
     if not Traits.of(run.model).has_compiled_steps and not run.is_complete:

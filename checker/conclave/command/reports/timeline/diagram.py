@@ -1,7 +1,7 @@
 """A timeline as a sequence diagram: a lane for each process, and beside the lanes the words of each entry."""
 
 import textwrap
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from conclave.command.reports.markup import Markup, element, svg_image
 from conclave.command.reports.sequence.labels import CHAR_WIDTH
@@ -76,7 +76,7 @@ def timeline_diagram(timeline: Timeline, width: int) -> str:
     return "\n".join(line.rstrip() for line in [*lines, timeline.ending] if line)
 
 
-def timeline_svg(timeline: Timeline, caption: str, styles: tuple[str, ...]) -> str:
+def timeline_svg(timeline: Timeline, caption: str, styles: tuple[str, ...], title: Sequence[str]) -> str:
     grid = _Grid(timeline, _PICTURE_COLUMNS)
     lanes = [CHAR_WIDTH * (grid.column(lane) + 1) for lane in range(len(timeline.names))]
     left = CHAR_WIDTH * (grid.left + 1)
@@ -99,7 +99,7 @@ def timeline_svg(timeline: Timeline, caption: str, styles: tuple[str, ...]) -> s
 
     y += 1.5 * _LINE_HEIGHT
     shapes.append(element("text", timeline.ending or caption, x=left, y=y, font_weight="bold"))
-    return svg_image(round(left + CHAR_WIDTH * (longest + 2)), y + 12, "sequence", styles, *shapes)
+    return svg_image(round(left + CHAR_WIDTH * (longest + 2)), y + 12, "sequence", styles, *shapes, title=title)
 
 
 def _lane_shape(kind: str, x: float, y: float) -> Markup:

@@ -1,0 +1,226 @@
+"""Finds a run to draw if no verdict has one. Start with ``find_example``.
+
+A check may have such a run already: that with the most messages, or that of the worst failover. Otherwise the
+interpreter takes the model from goal to goal: a leader whom all know, its crash if nodes may crash, and the next
+leader. No other fault happens. The way to each goal is a shortest one, unless that search needs too much work.
+"""
+
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from itertools import islice
+from random import Random
+
+from conclave.base.deadline import Deadline, GaveUp, check_deadlines, time_limit
+from conclave.base.errors import ModelFault
+from conclave.base.text import Context, render
+from conclave.base.work import Allowance, spending
+from conclave.checking import budgets
+from conclave.checking.sizes.sizing import fit_sizes
+from conclave.engines.counterexamples.continuation import eager_schedule
+from conclave.engines.counterexamples.rerun import Rerun, RunPoint
+from conclave.language.election import Election, has_leaders
+from conclave.language.model import Model, State
+from conclave.language.rules import RuleKind
+from conclave.language.steps import Step
+from conclave.language.units import time_unit_of
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.lookahead import nearest_goal
+from conclave.semantics.interpreter.rebinder import Rebinder
+from conclave.semantics.interpreter.waiting import prolonged
+from conclave.semantics.results.example import Example
+from conclave.semantics.results.verdict import Run
+from conclave.semantics.traces.absolute_counters import with_absolute_counters
+from conclave.semantics.traces.replay import ReplayError, replay
+from conclave.semantics.traces.replayer import Replayer
+from conclave.semantics.traces.trace import Trace, with_waits
+from conclave.specs.election import agreed, elected, leads
+
+_INITIAL_STATES = 8
+"""The first may be one from which no leader can be elected, such as a network without links."""
+_FIRST_STEPS = 20
+"""The length of a run without a goal."""
+_RANDOM_STEPS = 400
+
+Goal = Callable[[State], bool]
+
+
+def find_example(model: Model, result: Run | None = None, deadline: Deadline | None = None) -> Example | None:
+    """Return a run that shows the model at work, or None if the time ends first, or a program is too costly.
+
+    result: a check of the model, if there is one.
+    """
+    if result is not None and (counted := _most_messages(result)):
+        return counted
+
+    found = None
+    with suppress(GaveUp), time_limit(deadline or Deadline()):
+        found = None if result is None else _worst_failover(result)
+        if found is None:
+            model = Rebinder.of(model).for_single_runs(fit_sizes)
+            with Replayer.of(model).speculation():
+                # The quick run remains if the time ends during the search for a shortest one.
+                found = _Walk(model, seeks_shortest=False).example()
+                found = _Walk(model, seeks_shortest=True).example()
+    return found
+
+
+def _most_messages(result: Run) -> Example | None:
+    for cost in result.costs:
+        if cost.what.endswith("messages") and cost.most.trace is not None:
+            count = "unbounded" if cost.most.unbounded else cost.most.value
+            return _example(cost.most.trace, f"a run with the most messages ({count}) until {cost.until}")
+    return None
+
+
+def _worst_failover(result: Run) -> Example | None:
+    """Return the run with the longest time without a leader, if a leader crashes in it, up to the next leader."""
+    failover = result.failover
+    if failover is None or failover.trace is None or failover.time is None or failover.trace.loop_start is not None:
+        return None
+    walk = _Walk(failover.trace.model, seeks_shortest=True)
+    crashes = (step for step in failover.trace if step.rule.name == "crash")
+    if not any(step.actor in walk.leaders(step.before) for step in crashes):
+        return None
+
+    trace = walk.until_leader(failover.trace)
+    length = render(failover.text_in(time_unit_of(type(result.model))), Context.TERMINAL)
+    return trace and _example(trace, f"the leader crashes; the longest time without a leader is {length}")
+
+
+def _example(trace: Trace, shows: str) -> Example:
+    return Example(with_absolute_counters(with_waits(trace)), shows)
+
+
+class _Walk:
+    """Extends runs of one model by steps that are no faults."""
+
+    def __init__(self, model: Model, seeks_shortest: bool) -> None:
+        self._model = model
+        self._interpreter = Interpreter(model)
+        self._rules = [rule for rule in model.rules if rule.kind is not RuleKind.FAULT]
+        self._seeks_shortest = seeks_shortest
+
+    def example(self) -> Example:
+        starts = [Trace(self._model, state, ()) for state in islice(self._model.initial_states(), _INITIAL_STATES)]
+        for start in starts if has_leaders(self._model) else ():
+            election = self.until_leader(start)
+            if election is None:
+                continue
+            first = self.leaders(election.states[-1])[0]
+            crashed = self._with_crash(election, first)
+            if crashed is not None and (failover := self.until_leader(crashed)) is not None:
+                second = self.leaders(failover.states[-1])[0]
+                return _example(failover, f"the leader, node {first}, crashes, and node {second} replaces it")
+            if len(election):
+                return _example(election, f"node {first} is elected")
+            break
+
+        return self._beginning(starts[0])
+
+    def _beginning(self, start: Trace) -> Example:
+        """Return the first steps of a run. If nothing happens by itself, a fault comes first."""
+        if steps := self._first_steps(start.initial):
+            return _example(self._extended(start, steps), "the beginning of a run without faults")
+
+        faults = self._interpreter.outcomes(start.initial)
+        runs = [[fault.step, *self._first_steps(fault.state)] for fault in faults if fault.state is not None]
+        if not runs:
+            return _example(start, "the initial state, in which no step is enabled")
+        steps = max(runs, key=len)
+        return _example(self._extended(start, steps), f"what follows the fault {steps[0]}")
+
+    def _first_steps(self, state: State) -> list[Step]:
+        steps = [step for step, _ in islice(self._eager_run(state), _FIRST_STEPS)]
+        return steps or [step for step, _ in islice(self._random_run(state), _FIRST_STEPS)]
+
+    def leaders(self, state: State) -> list[int]:
+        leaders: list[int] = self._interpreter.evaluate(_live_leaders, state)
+        return leaders
+
+    def until_leader(self, trace: Trace) -> Trace | None:
+        """Extend a run until all live nodes follow one leader or, if they never do, until a node leads."""
+        has_followers = getattr(type(self._model), "leader_of", None) is not Election.leader_of
+        for predicate in (agreed, elected) if has_followers else (elected,):
+            steps = self._path(trace.states[-1], self._as_goal(predicate))
+            if steps is not None:
+                return self._extended(trace, steps)
+        return None
+
+    def _as_goal(self, predicate: Callable[[Election], bool]) -> Goal:
+        def is_goal(state: State) -> bool:
+            with suppress(ModelFault):
+                return bool(self._interpreter.evaluate(predicate, state))
+            return False
+
+        return is_goal
+
+    def _with_crash(self, trace: Trace, node: int) -> Trace | None:
+        for outcome in self._interpreter.outcomes(trace.states[-1], {"crash"}):
+            if outcome.state is not None and node not in self.leaders(outcome.state):
+                return self._extended(trace, [outcome.step])
+        return None
+
+    def _extended(self, trace: Trace, steps: Sequence[Step]) -> Trace:
+        longer = replay(self._model, trace.initial, [*(step.step for step in trace), *steps])
+        return replace(longer, remark=trace.remark)
+
+    def _path(self, start: State, is_goal: Goal) -> list[Step] | None:
+        if is_goal(start):
+            return []
+        if self._seeks_shortest:
+            allowance = Allowance(budgets.EXAMPLE_WORK, "the search for an example")
+            with spending(allowance):
+                nearest = nearest_goal(start, self._successors, is_goal, lambda _: allowance.is_spent())
+            if nearest.steps is not None or nearest.is_exhaustive:
+                return nearest.steps
+
+        # The eager schedule always makes the same choice, and so repeats a tie forever.
+        for run in (self._eager_run(start), self._random_run(start)):
+            steps = []
+            allowance = Allowance(budgets.EXAMPLE_WORK, "the search for an example")
+            with spending(allowance):
+                for step, state in run:
+                    steps.append(step)
+                    if is_goal(state):
+                        return steps
+                    if allowance.is_spent():
+                        break
+        return None
+
+    def _successors(self, state: State, random: Random | None = None) -> Iterator[tuple[Step, State]]:
+        check_deadlines()
+        interpreter = self._interpreter
+        steps = list(interpreter.steps(state, self._rules))
+        if random is not None:
+            random.shuffle(steps)
+        for step in steps:
+            outcome = interpreter.perform(state, prolonged(interpreter, state, step))
+            if outcome is not None and outcome.state is not None:
+                yield outcome.step, outcome.state
+
+    def _eager_run(self, start: State) -> Iterator[tuple[Step, State]]:
+        run = Rerun(self._interpreter, [RunPoint(start)], lambda state: state)
+        take_round = eager_schedule(self._model)
+        seen = set()
+        with suppress(ReplayError):  # the run does not end
+            while run.state not in seen:
+                seen.add(run.state)
+                for _ in take_round(run):
+                    check_deadlines()
+                    step = run.points[-1].step
+                    assert step is not None
+                    yield step, run.state
+
+    def _random_run(self, state: State) -> Iterator[tuple[Step, State]]:
+        random = Random(0)
+        for _ in range(_RANDOM_STEPS):
+            successor = next(self._successors(state, random), None)
+            if successor is None:
+                return
+            yield successor
+            _, state = successor
+
+
+def _live_leaders(m: Election) -> list[int]:
+    return [int(i) for i in m.Node if leads(m, i)]

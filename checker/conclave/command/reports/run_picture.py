@@ -1,0 +1,58 @@
+"""A run as one image, whose title names the model, its configuration, and what the run shows."""
+
+from conclave.command.reports.evidence import trace_caption
+from conclave.command.reports.sequence.svg import sequence_svg
+from conclave.language.model import Model
+from conclave.language.parameter_text import title_of
+from conclave.semantics.results.example import Example
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.trace_text import describe_loop
+
+
+def model_picture(name: str, model: Model, result: Run | None = None) -> str | None:
+    """Return the SVG that ``--picture`` writes, for any bound model: a run of ``result``, or else an example.
+
+    result: a check of the model, after ``simplify_traces``. An example needs none.
+    Only a program may have no picture.
+    """
+    from conclave.checking.example_runs import find_example
+
+    if result is not None and (picture := result_picture(result)):
+        return picture
+    example = find_example(model, result)
+    return example and _example_picture(title_of(name, model), example)
+
+
+def result_picture(result: Run) -> str | None:
+    """Return the SVG of the result's example or first counterexample, if it has one."""
+    if result.example is not None:
+        return _example_picture(result.title, result.example)
+    verdict = next(iter(result.with_traces), None)
+    if verdict is None or verdict.trace is None:
+        return None
+    model = verdict.trace.model
+    has_other_size = model.parameters.get("n") != result.model.parameters.get("n")
+    title = title_of(result.name, model) if has_other_size else result.title
+    return f"{sequence_svg(verdict.trace, trace_caption(verdict), title=(title, _subject(verdict)))}\n"
+
+
+def example_caption(example: Example) -> str:
+    return "" if example.trace.loop_start is None else describe_loop(example.trace)
+
+
+def _example_picture(title: str, example: Example) -> str:
+    return f"{sequence_svg(example.trace, example_caption(example), title=(title, example.heading))}\n"
+
+
+def _subject(verdict: Verdict) -> str:
+    if verdict.engine == "logs":
+        return "The run that explains the logs" if verdict.has_witness else "A run that explains the logs only in part"
+    match verdict.outcome:
+        case Outcome.VIOLATED:
+            return f"A counterexample to {verdict.property}"
+        case Outcome.HOLDS:
+            return f"A witness of {verdict.property}"
+        case Outcome.MODEL_ERROR:
+            return "A run that ends in a model error"
+        case Outcome.UNKNOWN:
+            return f"A run that leaves {verdict.property} unknown"
