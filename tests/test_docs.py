@@ -10,7 +10,7 @@ The blocks of a page are taken in order, in an empty directory:
 * in the tutorial, the commands within sentences are run, too, and may find something;
 * ``<!-- not run: why -->`` before a block skips it, and ``<!-- run with --full -->`` leaves it to that option.
 
-``python -m tests.test_docs`` draws the picture of the README anew.
+``python -m tests.test_docs`` draws the pictures of the manual anew.
 """
 
 from __future__ import annotations
@@ -28,13 +28,11 @@ from unittest.mock import patch
 
 import pytest
 
-from conclave import assert_holds, check
+from conclave import assert_holds
 from conclave.checking.engine import engines
 from conclave.checking.loading.find_model import shipped_models, unload_edited
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
-from conclave.command.reports.evidence import trace_caption
-from conclave.command.reports.sequence.svg import sequence_svg
 from conclave.language.model import Model
 from tests import random_cases
 from tests.published.test_counts import FILES as PUBLISHED
@@ -43,7 +41,7 @@ pytestmark = pytest.mark.usefixtures("wrapping")
 
 TOP = Path(__file__).parent.parent
 PAGES = [TOP / "README.md", *sorted((TOP / "docs").glob("*.md"))]
-PICTURE = TOP / "docs" / "bully.svg"
+PICTURES = {"bully.svg": "run bully n=3 crashes=1 restarts=1 --property uniqueness"}
 
 _BLOCK = re.compile(
     r"^(?:<!-- (?P<mark>not run: .+?|the test command|run with --full) -->\n)?```(?P<language>\w*)\n(?P<text>.*?)^```$",
@@ -80,12 +78,10 @@ def instructions(page: Path) -> list[Block]:
     return sorted([*blocks(text), *sentences], key=lambda block: block.line)
 
 
-def picture() -> str:
-    """The counterexample that the README shows."""
-    run = check("bully", n=3, crashes=1, restarts=1, properties="uniqueness")
-    verdict = run.violated["uniqueness"]
-    assert verdict.trace is not None
-    return sequence_svg(verdict.trace, trace_caption(verdict)) + "\n"
+def draw(name: str, folder: Path) -> Path:
+    """Let its command write a picture of the manual."""
+    main([*PICTURES[name].split(), "--picture", str(folder / name)])
+    return folder / name
 
 
 class Reader:
@@ -239,8 +235,10 @@ def test_no_line_has_two_sentences() -> None:
     assert crowded == []
 
 
-def test_the_picture_is_what_is_drawn() -> None:
-    assert PICTURE.read_text() == picture(), "draw it anew: python -m tests.test_docs"
+@pytest.mark.parametrize("name", PICTURES)
+def test_the_picture_is_what_is_drawn(name: str, tmp_path: Path) -> None:
+    drawn = draw(name, tmp_path).read_text()
+    assert (TOP / "docs" / name).read_text() == drawn, "draw it anew: python -m tests.test_docs"
 
 
 def test_as_many_published_models_as_the_readme_says() -> None:
@@ -264,4 +262,5 @@ def test_the_test_command_is_where_ci_looks_for_it() -> None:
 
 
 if __name__ == "__main__":
-    PICTURE.write_text(picture())
+    for name in PICTURES:
+        draw(name, TOP / "docs")

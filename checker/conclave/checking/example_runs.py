@@ -11,7 +11,7 @@ from dataclasses import replace
 from itertools import islice
 from random import Random
 
-from conclave.base.deadline import Deadline, GaveUp, check_deadlines, time_limit
+from conclave.base.deadline import Deadline, GaveUp, check_deadlines, deadline_scope, time_limit
 from conclave.base.errors import ModelFault
 from conclave.base.text import Context, render
 from conclave.base.work import Allowance, spending
@@ -54,8 +54,9 @@ def find_example(model: Model, result: Run | None = None, deadline: Deadline | N
         return counted
 
     found = None
-    with suppress(GaveUp), time_limit(deadline or Deadline()):
-        found = None if result is None else _worst_failover(result)
+    deadline = deadline or Deadline()
+    with suppress(GaveUp), time_limit(deadline), deadline_scope(deadline):
+        found = None if result is None else _worst_failover(result) or _worst_live_run(result)
         if found is None:
             model = Rebinder.of(model).for_single_runs(fit_sizes)
             with Replayer.of(model).speculation():
@@ -84,8 +85,17 @@ def _worst_failover(result: Run) -> Example | None:
         return None
 
     trace = walk.until_leader(failover.trace)
+    if trace is None:
+        return None
     length = render(failover.text_in(time_unit_of(type(result.model))), Context.TERMINAL)
-    return trace and _example(trace, f"the leader crashes; the longest time without a leader is {length}")
+    return _example(trace, f"the leader crashes; the longest time without a leader is {length}")
+
+
+def _worst_live_run(result: Run) -> Example | None:
+    trace = None if result.outage is None else result.outage.trace()
+    if trace is None:
+        return None
+    return Example(trace, f"the live run with the longest time without a leader ({result.outage})")
 
 
 def _example(trace: Trace, shows: str) -> Example:
@@ -111,7 +121,7 @@ class _Walk:
             crashed = self._with_crash(election, first)
             if crashed is not None and (failover := self.until_leader(crashed)) is not None:
                 second = self.leaders(failover.states[-1])[0]
-                return _example(failover, f"the leader, node {first}, crashes, and node {second} replaces it")
+                return _example(failover, f"leader {first} crashes, and node {second} replaces it")
             if len(election):
                 return _example(election, f"node {first} is elected")
             break

@@ -37,7 +37,14 @@ from conclave.command.common import (
     options_to_repeat,
 )
 from conclave.command.since_last import PreviousCheck, add_watch, summarize
-from conclave.command.write_reports import add_outputs, announce_report, check_targets, with_example, write_file, write_run
+from conclave.command.write_reports import (
+    add_outputs,
+    announce_report,
+    check_targets,
+    with_example,
+    write_file,
+    write_run,
+)
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.formulas.formula import is_ltl
 from conclave.language.lemmas import has_dedicated_lemma, lemmas_for

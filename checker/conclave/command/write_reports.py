@@ -57,7 +57,9 @@ def is_writable(path: Path) -> bool:
     return os.access(path if path.exists() else path.parent, os.W_OK)
 
 
-def with_example(args: argparse.Namespace, request: Request, result: Run, choice: VariableChoice = ALL_VARIABLES) -> Run:
+def with_example(
+    args: argparse.Namespace, request: Request, result: Run, choice: VariableChoice = ALL_VARIABLES
+) -> Run:
     """Add an example run, if a picture or a report is wanted and nothing has failed. A witness serves as well."""
     has_failed = any(one.outcome is not Outcome.HOLDS for one in result.with_traces) or result.violated
     if not (args.picture or args.report) or has_failed or result.interrupted:

@@ -20,7 +20,7 @@ def model_picture(name: str, model: Model, result: Run | None = None) -> str | N
     if result is not None and (picture := result_picture(result)):
         return picture
     example = find_example(model, result)
-    return example and _example_picture(title_of(name, model), example)
+    return None if example is None else _example_picture(title_of(name, model), example)
 
 
 def result_picture(result: Run) -> str | None:
