@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+import os
+import shutil
 import signal
 import subprocess
 import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
 
+import conclave
 from conclave.command.main import main
 from conclave.command.since_last import PreviousCheck
 from tests.random_cases import large
@@ -69,6 +74,73 @@ def test_a_check_begins_again_whenever_a_file_is_saved(tmp_path: Path) -> None:
     finally:
         process.kill()
         process.communicate()
+
+
+@contextmanager
+def watching(folder: Path, *arguments: str, **environment: str) -> Iterator[subprocess.Popen[str]]:
+    command = [sys.executable, "-m", "conclave", *arguments, "--watch"]
+    pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+    process = subprocess.Popen(command, cwd=folder, env=os.environ | environment, text=True, **pipes)
+    try:
+        yield process
+    finally:
+        process.terminate()
+        process.communicate()
+
+
+def save(file: Path, text: str) -> None:
+    """Save a file in one step, as editors do, so that exactly one check begins."""
+    draft = file.with_suffix(".draft")
+    draft.write_text(text)
+    draft.replace(file)
+
+
+def test_a_later_check_imports_none_of_conclave_and_reads_the_model_afresh(tmp_path: Path) -> None:
+    (tmp_path / "counter.py").write_text(MODEL)
+    (tmp_path / "sizes.py").write_text("SIZE = 3\n")
+    with watching(tmp_path, "run", "counter.py", PYTHONPROFILEIMPORTTIME="1") as process:
+        first = read_until(process, "waiting for")
+        assert first.count(" conclave.engines.") > 10
+        save(tmp_path / "sizes.py", "SIZE = 4\n")  # the same size, and probably the same second
+        second = read_until(process, "was saved") and read_until(process, "waiting for")
+        assert "states: 3 → 4" in second
+        assert " conclave." not in second
+
+        save(tmp_path / "counter.py", MODEL.replace("x < 4", "x < 2"))
+        third = read_until(process, "waiting for")
+        assert "violated now: small (2 steps)" in third
+
+
+def test_a_module_with_the_name_of_an_imported_one_is_read_as_without_watch(tmp_path: Path) -> None:
+    """A search imports a library that imports ``glob``. A model is loaded first, so it gets its own."""
+    (tmp_path / "counter.py").write_text(MODEL)
+    (tmp_path / "sizes.py").write_text("SIZE = 3\n")
+    with watching(tmp_path, "run", "counter.py") as process:
+        assert "3 states" in read_until(process, "waiting for")
+        save(tmp_path / "glob.py", "SIZE = \n")
+        assert "3 states" in read_until(process, "waiting for")
+        save(tmp_path / "sizes.py", "from glob import SIZE\n")
+        assert "Python cannot read this" in read_until(process, "waiting for")
+
+
+def test_a_module_that_hides_one_that_conclave_needs_is_named(tmp_path: Path) -> None:
+    (tmp_path / "counter.py").write_text(MODEL.replace("sizes", "glob"))
+    (tmp_path / "glob.py").write_text("SIZE = 3\n")
+    command = [sys.executable, "-P", "-m", "conclave", "run", "counter.py"]
+    ended = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
+    assert ended.returncode == 2
+    assert ended.stderr.endswith("glob.py hides Python's module glob, which Conclave may need: rename it\n")
+
+
+@pytest.mark.parametrize("file", ["bully.py", "__init__.py"])
+def test_an_edited_shipped_file_is_read_afresh(tmp_path: Path, file: str) -> None:
+    package = tmp_path / "copy" / "conclave"
+    shutil.copytree(Path(conclave.__file__).parent, package)
+    with watching(tmp_path, "run", "bully", "n=2", PYTHONPATH=str(package.parent)) as process:
+        assert "holds" in read_until(process, "waiting for")
+        edited = package / "models" / file
+        save(edited, edited.read_text() + "print('the edit is read')\n")
+        assert "the edit is read" in read_until(process, "waiting for")
 
 
 def test_incompatible_options_are_refused(capsys: pytest.CaptureFixture[str]) -> None:

@@ -180,6 +180,13 @@ def _is_interrupt(problem: BaseException) -> bool:
 
 
 def _report_crash() -> int:
+    from conclave.checking.loading.sibling_modules import siblings_that_hide_python
+
+    for module in siblings_that_hide_python():
+        cause = f"{module.__file__} hides Python's module {module.__name__}, which Conclave may need"
+        print(f"conclave: {cause}: rename it", file=sys.stderr)
+        return EXIT_USAGE
+
     import traceback
 
     return _report_bug(f"please report it\n{traceback.format_exc().rstrip()}")
@@ -194,7 +201,7 @@ def _dispatch(args: argparse.Namespace, arguments: Sequence[str]) -> int:
     if getattr(args, "watch", False):
         from conclave.command.watch import watch
 
-        return watch(args, arguments)
+        return watch(args, arguments, main)
     if getattr(args, "last", None):  # started by --watch
         end_with_parent(os.getppid())
 

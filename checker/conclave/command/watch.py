@@ -1,21 +1,21 @@
 """``--watch``: reruns a command whenever a file is saved, until Ctrl-C.
 
-Each rerun is a new process, which loads the current files and can be killed at any time.
+Each rerun is a process of its own (``forked_command.py``), which loads the current files and can be killed at any time.
 """
 
 import argparse
-import os
+import shutil
 import signal
-import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
 from conclave.base.deadline import REPORT_SECONDS
 from conclave.base.errors import UsageError
+from conclave.command.forked_command import Fork, ForkedCommand
 from conclave.command.since_last import LAST_OPTION
 
 _INCOMPATIBLE = ("json", "record", "disk", "checkpoint")
@@ -24,38 +24,43 @@ _INCOMPATIBLE = ("json", "record", "disk", "checkpoint")
 _Snapshot = dict[Path, tuple[int, int]]
 
 
-def watch(args: argparse.Namespace, argv: Sequence[str]) -> int:
-    """Rerun the command on every change. Return the exit status of the last one that finished."""
+def watch(args: argparse.Namespace, argv: Sequence[str], main: Callable[[], object]) -> int:
+    """Rerun the command by ``main`` on every change. Return the exit status of the last run that finished."""
     for option in _INCOMPATIBLE:
         if getattr(args, option, None):
             raise UsageError(f"--{option} and --watch do not go together: leave one of them out")
 
-    if hasattr(signal, "SIGHUP"):
-        signal.signal(signal.SIGHUP, signal.default_int_handler)  # stop when the terminal closes
-
+    signal.signal(signal.SIGHUP, signal.default_int_handler)  # stop when the terminal closes
     suites = _suites(args)
+    folder = Path(tempfile.mkdtemp())  # a fork would delete a TemporaryDirectory at its exit
+    try:
+        arguments = [*(arg for arg in argv if arg != "--watch"), f"{LAST_OPTION}={folder / 'last.json'}"]
+        return _repeat(ForkedCommand(main, arguments, folder), lambda: list(_roots(args, suites)))
+    finally:
+        shutil.rmtree(folder)
+
+
+def _repeat(command: ForkedCommand, current_roots: Callable[[], list[Path]]) -> int:
     status = 0
-    with tempfile.TemporaryDirectory() as folder:
-        child_argv = [arg for arg in argv if arg != "--watch"]
-        command = [sys.executable, "-P", "-m", "conclave", *child_argv, f"{LAST_OPTION}={folder}/last.json"]
-        try:
-            while True:
-                roots = list(_roots(args, suites))
-                # The snapshot comes first, so that a file that is saved during the check starts another one.
-                before = _snapshot(roots)
-                # In a session of its own, the child can be killed together with its workers.
-                child = subprocess.Popen(command, stdin=subprocess.DEVNULL, start_new_session=True)
-                try:
-                    saved = _wait_for_change(roots, before, child)
-                finally:
-                    status = _stop_child(child, status)
-                print(f"\n{saved} was saved", flush=True)
-        except KeyboardInterrupt:
-            print(file=sys.stderr)
-            return status
+    first_seen: _Snapshot = {}
+    try:
+        while True:
+            roots = current_roots()
+            # The snapshot comes first, so that a file that is saved during the check starts another one.
+            before = _snapshot(roots)
+            first_seen = before | first_seen
+            child = command.start(before, [path for path in before if before[path] != first_seen[path]])
+            try:
+                saved = _wait_for_change(roots, before, child, command)
+            finally:
+                status = _stop_child(child, status)
+            print(f"\n{saved} was saved", flush=True)
+    except KeyboardInterrupt:
+        print(file=sys.stderr)
+        return status
 
 
-def _wait_for_change(roots: Sequence[Path], before: _Snapshot, child: subprocess.Popen[bytes]) -> str:
+def _wait_for_change(roots: Sequence[Path], before: _Snapshot, child: Fork, command: ForkedCommand) -> str:
     """Wait until a file is saved, created or removed, and return its name."""
     is_announced = False
     while True:
@@ -64,20 +69,20 @@ def _wait_for_change(roots: Sequence[Path], before: _Snapshot, child: subprocess
         if changed:
             return changed[0].name
 
-        if not is_announced and child.poll() is not None:
+        if not is_announced and (status := child.poll()) is not None:
             is_announced = True
-            cause = "it was killed, by the system if memory was short; " if child.returncode < 0 else ""
+            cause = "it was killed, by the system if memory was short; " if status < 0 else ""
             print(f"\n{cause}waiting for a file to be saved; Ctrl-C ends it", file=sys.stderr, flush=True)
+            command.import_used_modules()
         time.sleep(REPORT_SECONDS)
 
 
-def _stop_child(child: subprocess.Popen[bytes], fallback: int) -> int:
-    """Kill the child's process group if it still runs. Return its exit status, or ``fallback`` if it was killed."""
-    if child.poll() is None:
-        os.killpg(child.pid, signal.SIGKILL)
-        child.wait()
-        return fallback
-    return child.returncode if child.returncode >= 0 else fallback
+def _stop_child(child: Fork, fallback: int) -> int:
+    """Kill the child if it still runs. Return its exit status, or ``fallback`` if it was killed."""
+    status = child.poll()
+    if status is None:
+        child.kill()
+    return fallback if status is None or status < 0 else status
 
 
 def _snapshot(roots: Sequence[Path]) -> _Snapshot:

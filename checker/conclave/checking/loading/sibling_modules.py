@@ -211,6 +211,11 @@ def sibling_files(folder: Path) -> list[Path]:
     return [Path(module.__file__) for module in _siblings.get(folder, {}).values() if module.__file__]
 
 
+def siblings_that_hide_python() -> list[ModuleType]:
+    """Return the loaded siblings that have the name of a module of the standard library."""
+    return [one for modules in _siblings.values() for name, one in modules.items() if name in sys.stdlib_module_names]
+
+
 def unload_siblings(folder: Path) -> None:
     """Unload the siblings of the models in ``folder``, so that they are imported afresh."""
     for name, module in _siblings.pop(folder, {}).items():
