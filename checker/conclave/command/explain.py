@@ -5,6 +5,7 @@ import json
 from pathlib import Path
 
 from conclave.base.errors import UsageError
+from conclave.base.numerals import plural
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands, add_model
 from conclave.command.write_reports import add_outputs, announce_report, check_targets, write_run
 
@@ -54,6 +55,7 @@ def _expand(path: str) -> list[str]:
 def run(args: argparse.Namespace) -> int:
     from conclave.checking.loading.find_model import find_model
     from conclave.command.follow import follow
+    from conclave.command.progress import showing_activity
     from conclave.command.show_explanation import explanation_as_dict, explanation_result, show_explanation
     from conclave.language.data.sizes import with_large_sizes
     from conclave.language.parameter_text import instantiate, parse_parameters
@@ -80,7 +82,8 @@ def run(args: argparse.Namespace) -> int:
     if args.follow:
         explanation = follow(logs, explain_logs)
     else:
-        explanation = explain_logs(logs.read())
+        with showing_activity(args.model, lambda: f"{plural(logs.entry_count, 'line')} about elections", args.json):
+            explanation = explain_logs(logs.read())
     result = explanation_result(explanation, args.model)
 
     write_run(args, result)

@@ -10,13 +10,14 @@ from __future__ import annotations
 
 import os
 import sys
+import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 from types import TracebackType
 
-from conclave.base.deadline import check_deadlines, deferring_first_ctrl_c
+from conclave.base.deadline import REPORT_SECONDS, check_deadlines, deferring_first_ctrl_c
 from conclave.base.numerals import format_count, plural
 from conclave.base.work import unmetered
 from conclave.checking.asking.simplest import is_timed_run, keeps_its_length, supersedes
@@ -204,6 +205,26 @@ def progress_display(
         yield display
     finally:
         display.end()
+
+
+@contextmanager
+def showing_activity(title: str, activity: Callable[[], str], quiet: bool) -> Iterator[None]:
+    """Show ``activity()`` as the progress of a block that reports none itself."""
+    is_done = threading.Event()
+    started = time.perf_counter()
+
+    def report(watch: ProgressCallback | None) -> None:
+        while watch is not None and not is_done.wait(REPORT_SECONDS):
+            watch(Progress(title, seconds=time.perf_counter() - started, activity=activity()))
+
+    with progress_display(quiet) as display:
+        reporter = threading.Thread(target=report, args=(display.watch,), daemon=True)
+        reporter.start()
+        try:
+            yield
+        finally:
+            is_done.set()
+            reporter.join()
 
 
 def load_kernels(quiet: bool) -> None:

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import re
+import threading
+from pathlib import Path
 from random import Random
 from typing import Any
 
@@ -11,8 +14,11 @@ from hypothesis import strategies as st
 
 from conclave.base.errors import UsageError
 from conclave.checking.loading.find_model import find_model
+from conclave.command import progress
+from conclave.command.main import main
 from conclave.systems.logs.event import Event, Logs
 from conclave.systems.logs.explain import Explanation, explain, parameters_for
+from conclave.systems.logs.files import LogFiles
 from tests.random_cases import cases
 from tests.systems.logs.told_runs import told_run
 
@@ -94,3 +100,23 @@ def test_a_log_without_times_is_put_in_order() -> None:
 def test_names_that_the_model_lacks_are_usage_errors(event: Event, words: str) -> None:
     with pytest.raises(UsageError, match=words):
         explained("raft", Logs({"a": [event], "b": [], "c": []}))
+
+
+@pytest.mark.parametrize("options", [[], ["--json"]])
+def test_a_long_reading_shows_progress_unless_json_is_asked_for(options, monkeypatch, capsys):
+    reported = threading.Event()
+    line_of = progress.progress_line
+    read = LogFiles.read
+
+    def read_slowly(files):
+        logs = read(files)
+        reported.clear()
+        reported.wait(0.5 if options else 60)
+        return logs
+
+    monkeypatch.setattr(progress, "_PLAIN_SECONDS", 0)
+    monkeypatch.setattr(progress, "progress_line", lambda report: reported.set() or line_of(report))
+    monkeypatch.setattr(LogFiles, "read", read_slowly)
+    assert main(["explain", "raft", str(Path(__file__).parent / "etcd"), *options]) == 0
+    shown = re.search(r"^raft: [1-9]\d+ lines about elections, \d+ s$", capsys.readouterr().err, re.M)
+    assert bool(shown) == (not options)

@@ -85,6 +85,11 @@ class LogFiles:
         candidates = [known for known in formats() if not models or not known.model or known.model in models]
         self.files = {name: _LogFile(LineReader(name), candidates) for name in names}
 
+    @property
+    def entry_count(self) -> int:
+        """The number of lines about elections that have been parsed so far."""
+        return sum(len(file.entries) for file in self.files.values())
+
     def read(self, to_end: bool = True) -> Logs:
         """Return the logs as written so far. Raise ``NothingKnown`` if no file is in a known format."""
         for file in self.files.values():

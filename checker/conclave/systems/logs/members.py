@@ -16,7 +16,7 @@ from conclave.base.numerals import plural
 from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.addresses import guess_owners, known_owners, possible_addresses, possible_owners, with_owners
 from conclave.systems.logs.event import FactKind, Logs
-from conclave.systems.logs.format import UNNAMED, ByFile, LogEntry, LogFormat, MemberLogs
+from conclave.systems.logs.format import UNNAMED, ByFile, Fields, LogEntry, LogFormat, MemberLogs
 from conclave.systems.logs.lines import stem
 
 MAX_IMPLIED_SIZE = 15
@@ -65,15 +65,18 @@ def group_by_member(log_format: LogFormat, files: ByFile) -> MemberLogs:
     # A member without a log that is only ever addressed, and never acts, counts as down.
     sender_groups = [group for group in log_format.members if group not in log_format.addressed]
     all_fields = [entry.fields for entries in by_member.values() for entry in entries]
-    mentioned, acting = (
-        {name for fields in all_fields for group in groups for name in (fields.get(group) or "").split()}
-        for groups in (log_format.members, sender_groups)
-    )
+    mentioned = _names_in(all_fields, log_format.members)
+    acting = _names_in(all_fields, sender_groups)
 
     missing = sorted(mentioned - set(by_member) - set(log_format.nobody))
     ids = {name: member for member, name in names.items()} | {name: name for name in missing}
     down = tuple(name for name in missing if name not in acting)
     return MemberLogs(dict(sorted(by_member.items())), tuple(missing), ids, down)
+
+
+def _names_in(all_fields: Sequence[Fields], groups: Sequence[str]) -> set[str]:
+    texts = {fields.get(group) for group in groups for fields in all_fields}
+    return {name for text in texts if text for name in text.split()}
 
 
 def _labels(files: Iterable[str]) -> dict[str, str]:
@@ -140,7 +143,7 @@ def _with_member_names(log_format: LogFormat, entry: LogEntry, names: Mapping[st
     for group in log_format.members:
         if fields.get(group):
             fields[group] = " ".join(names.get(name, name) for name in fields[group].split())
-    return replace(entry, fields=fields)
+    return entry if fields == entry.fields else LogEntry(entry.line, entry.name, fields)
 
 
 def read_all_members(log_format: LogFormat, members: MemberLogs, chosen: int | None) -> Logs:

@@ -18,6 +18,7 @@ _MONTH_NAMES = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "
 MONTHS = {name: number for number, name in enumerate(_MONTH_NAMES, start=1)}
 _CLOCK = r"(?P<clock>\d\d:\d\d:\d\d(?:[.,]\d+)?)(?: ?(?P<zone>Z|[+-]\d\d:?\d\d)\b)?"
 TIME = re.compile(
+    r"(?=[\dA-Z])"  # rules out most places in a line at once
     r"(?:\b(?P<year>\d{4})[-/](?P<month>\d\d)[-/](?P<day>\d\d)[T ]"
     r"|\b(?P<name>" + "|".join(MONTHS) + r") +(?P<name_day>\d{1,2}) (?:(?P<name_year>\d{4}) )?"
     r"|\b(?P<first_day>\d{1,2}) (?P<second_name>" + "|".join(MONTHS) + r") (?:(?P<third_year>\d{4}) )?"
@@ -127,12 +128,13 @@ def _text_time(text: str) -> tuple[float, str, str]:
     matches = list(TIME.finditer(text, 0, MAX_TIME_COLUMN))
     if not matches:
         return 0, "", ""
-    best = max(matches, key=_preference)
-
     first = matches[0]
-    is_syslog = first["name"] or HOST_AND_PROGRAM.match(text, first.end())
-    rest = text[first.end() :] if is_syslog else ""  # in syslog, the host follows the time
-    origin = _origin(text[: first.start()]) or " ".join(re.split(r"[\[:]", rest.strip(), maxsplit=1)[0].split()[:2])
+    best = first if len(matches) == 1 else max(matches, key=_preference)
+
+    origin = _origin(text[: first.start()])
+    if not origin and (first["name"] or HOST_AND_PROGRAM.match(text, first.end())):
+        rest = text[first.end() :].strip()  # in syslog, the host follows the time
+        origin = " ".join(re.split(r"[\[:]", rest, maxsplit=1)[0].split()[:2])
     return _seconds(best), best["clock"].replace(",", "."), origin
 
 

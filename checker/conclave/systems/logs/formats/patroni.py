@@ -201,15 +201,14 @@ def _implied_takeovers(members: MemberLogs) -> dict[str, list[LogEntry]]:
     owner = "" if is_new else None  # in a new cluster nobody holds the lock; otherwise the holder is unknown
     for name, entry in entries:
         named = entry.fields["leader"] if entry.name == "follow" else name
-        if entry.name in (*HOLDS, "follow") or owner is None:
+        if named != owner and (entry.name in (*HOLDS, "follow") or owner is None):
             first = next((e.name for e in members.entries.get(named, ()) if e.name in (*LOCK_PATTERNS, "start")), "")
-            is_implied = entry.name not in (*HOLDS, "follow")
-            implied = replace(entry, name="take", fields={"is_implied": is_implied, "is_late": True})
             is_unlogged = named in members.missing or (owner is None and first not in HOLDS)
-            if named != owner and is_unlogged:
+            if is_unlogged:
                 synthetic = takeovers.setdefault(named, [])
                 if entry.name != "take":
-                    synthetic.append(implied)
+                    is_implied = entry.name not in (*HOLDS, "follow")
+                    synthetic.append(replace(entry, name="take", fields={"is_implied": is_implied, "is_late": True}))
             owner = named
     return takeovers
 
@@ -247,10 +246,11 @@ def _describe_contention(members: MemberLogs) -> str:
 
 def _describe_demotions(members: MemberLogs) -> Iterator[str]:
     """Quote each reason that a member gives for a demotion, with the first line that gives it."""
+    demotion = re.compile(DEMOTION)
     for name, entries in members.entries.items():
         quotes: dict[str, str] = {}
         for line in (entry.line for entry in entries):
-            if match := re.search(DEMOTION, line.message):
+            if match := demotion.search(line.message):
                 reason = match[0].replace("demoted", "demoting")  # one demotion may be logged in both tenses
                 quotes.setdefault(reason, f'{name} says "{printable(match[0])}" ({line.location})')
         yield from quotes.values()
