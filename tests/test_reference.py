@@ -10,87 +10,18 @@ import ast
 import inspect
 import re
 from pathlib import Path
-from typing import Any
 
-import conclave
 from conclave.command import as_json, ask_why, public_names
 from conclave.command.main import build_parser
+from conclave.command.manual.names import TOPICS, index_text
 
 PAGE = Path(__file__).parent.parent / "docs" / "reference.md"
 
-TOPICS = {
-    "Base classes": "Model Election Actor Program Crashes FailureDetector Clocks UnreliableLinks Coordination override",
-    "Servers for programs": "RedisServer PostgresServer ZooKeeperServer KubernetesServer Server HttpServer",
-    "Parameters and variables": (
-        "Param UNLIMITED Var Map Instant START Truncation Timer Party Among Anything Permutations"
-    ),
-    "Types": "Bool Range Optional Record Set Bag Fifo Counter",
-    "Networks": "Network Order FIFO ANY",
-    "Steps": "rule timeout restart_timer receive fault when within initial Uniform Weighted",
-    "Properties": "invariant reachable step_property temporal refines all_but with_probability_1 left_out LeftOut",
-    "Formulas of runs (LTL)": "always eventually always_eventually eventually_always leads_to until weak_until release "
-    "next_ implies step atom Formula",
-    "Branching-time formulas (CTL)": "recoverable AG AF AX AU EG EF EX EU",
-    "Hints for proofs": "lemma measure ever counted",
-    "Checks from Python": "check check_faults find_settings assert_holds conformance explore replay",
-}
-DECORATORS = {"rule", "receive", "fault", "initial", "invariant", "reachable", "step_property", "temporal", "refines"}
-DECORATORS |= {"timeout", "lemma", "measure", "override"}
-NOT_CALLED = {"Actor", "Program", "Formula", "Order", *TOPICS["Servers for programs"].split()}
-
-WITHOUT_WORDS = {
-    "ANY": "For a network: messages of a link may be reordered.",
-    "Bool": "`True` or `False`.",
-    "FIFO": "For a network: messages of a link arrive in the order in which they were sent.",
-    "Instant": "The type of a point in time, as `self.now(i)` or `self.monotonic(i)` returns it.",
-    "START": "The instant at which a run begins: `Var(Instant, initial=START)`.",
-    "UNLIMITED": "As the bound of a fault: it may happen any number of times.",
-}
-"""Values have no docstrings of their own."""
-
-
-def summary(name: str, value: Any) -> str:
-    """What a name stands for, in a sentence."""
-    words = WITHOUT_WORDS.get(name) or (inspect.getdoc(value) or "").partition("\n\n")[0]
-    return re.sub(":+$", ".", " ".join(words.split())).replace("``", "`")
-
-
-def signature(name: str, value: Any) -> str:
-    """Return the name with its parameters, or alone if it is not called. ``...`` is a default without a public name."""
-    if not callable(value) or name in NOT_CALLED or (inspect.isclass(value) and issubclass(value, conclave.Model)):
-        return name
-    parameters = [
-        parameter.replace(annotation=parameter.empty)
-        for parameter in inspect.signature(value).parameters.values()
-        if parameter.name not in ("bare", "more")  # these only catch a decorator's positional arguments
-    ]
-    text = str(inspect.Signature(parameters)).replace("'", '"')
-    text = re.sub(r"<object .*?>", "...", re.sub(r"<Order\.(\w+).*?>", r"\1", text))
-    return (
-        f"@{name}{text.replace('function=None, ', '').replace('(function)', '').replace('(member)', '')}"
-        if name in DECORATORS
-        else name + text
-    )
-
 
 def page() -> str:
-    """The whole page."""
     top, _ = build_parser()
     (commands,) = (one for one in top._actions if isinstance(one, argparse._SubParsersAction))
-    lines = [
-        "# All commands and names",
-        "",
-        "`conclave COMMAND --help` lists the options of a command. You import the names below from `conclave`. "
-        "The guide to [the language](language.md) introduces most of them, and `conclave help NAME` finds the place.",
-        "",
-        "## Commands\n",
-        *(f"- `conclave {action.dest}`: {action.help}" for action in commands._choices_actions),
-    ]
-    for topic, names in TOPICS.items():
-        lines.append(f"\n## {topic}\n")
-        values = {name: getattr(conclave, name) for name in names.split()}
-        lines += [f"- `{signature(name, value)}`: {summary(name, value)}" for name, value in values.items()]
-    return "\n".join([*lines, ""])
+    return index_text({action.dest: action.help for action in commands._choices_actions})
 
 
 def test_each_name_has_one_topic() -> None:

@@ -8,7 +8,15 @@ from pathlib import Path
 
 @dataclass(frozen=True)
 class Position:
-    """A location in the user's source. Lines and columns start at 1."""
+    """A location in the user's source. Lines and columns start at 1.
+
+    file: the path of the file.
+    line, column: the place in it.
+
+    Example::
+
+        assert str(Position("seat.py", 12, 5)) == "seat.py:12:5"
+    """
 
     file: str
     line: int
@@ -32,7 +40,15 @@ def with_position(clause: str, position: Position | None) -> str:
 
 
 class ConclaveError(Exception):
-    """Base class of the errors whose message is meant for the user."""
+    """Base class of the errors whose message is meant for the user.
+
+    Example::
+
+        try:
+            check("no-such-model")
+        except ConclaveError as error:
+            print(error)
+    """
 
     def _render_traceback_(self) -> list[str]:
         """Make IPython show only the message, without Conclave's traceback."""
@@ -40,7 +56,14 @@ class ConclaveError(Exception):
 
 
 class UsageError(ConclaveError):
-    """A request that Conclave cannot fulfill. The message says what to do instead."""
+    """A request that Conclave cannot fulfill. The message says what to do instead.
+
+    Example, in a model::
+
+        def check_parameters(self):
+            if self.n > 5:
+                raise UsageError("this model has at most 5 nodes")
+    """
 
 
 class IdleParameter(UsageError):
@@ -56,6 +79,14 @@ class ModelMistake(ConclaveError):
 
     problem: what is wrong.
     remedy: what to write instead.
+    position: its ``Position`` in the source, or None.
+
+    Example::
+
+        try:
+            Var(str)
+        except ModelMistake as mistake:
+            assert mistake.problem == "str is not a type of the language"
     """
 
     def __init__(self, problem: str, remedy: str = "", position: Position | None = None) -> None:
@@ -78,6 +109,18 @@ class ModelFault(ConclaveError):
     """A model error: a step or property failed in some state. It is a finding, not a crash of Conclave.
 
     Examples are a value out of range, a full channel and an index out of bounds.
+
+    problem: what went wrong.
+    position: its ``Position`` in the source, or None.
+
+    A check reports it as a verdict. Only a step that you take by hand raises it.
+
+    Example::
+
+        try:
+            Seat(n=2).take(7)
+        except ModelFault as error:
+            print(error.problem)
     """
 
     def __init__(self, problem: str, position: Position | None = None) -> None:
@@ -98,16 +141,50 @@ class InternalError(Exception):
     """A bug in Conclave, which one of its own cross-checks has found.
 
     It is no ``ConclaveError``, so code that tolerates an invalid variant of a model does not hide it.
+
+    Example::
+
+        try:
+            check(Seat, n=2)
+        except InternalError as bug:
+            print("Please report this:", bug)
     """
 
 
 class ConclaveWarning(UserWarning):
-    """Category of the warnings that a model's verdicts may not mean what its author expects."""
+    """Category of the warnings that a model's verdicts may not mean what its author expects.
+
+    Example::
+
+        import warnings
+
+        with warnings.catch_warnings():
+            warnings.simplefilter("error", ConclaveWarning)
+            check(Seat, n=2)
+    """
 
 
 class Disabled(Exception):
-    """Raised by ``when`` if its condition is false: the step is not enabled in this state."""
+    """Raised by ``when`` if its condition is false: the step is not enabled in this state.
+
+    Example::
+
+        seat = Seat(n=2)
+        seat.take(0)
+        try:
+            seat.take(1)
+        except Disabled:
+            print("the seat is taken")
+    """
 
 
 class Beyond(Disabled):
-    """Raised by ``within`` if its condition is false: the step would exceed a bound of the model."""
+    """Raised by ``within`` if its condition is false: the step would exceed a bound of the model.
+
+    Example::
+
+        try:
+            within(False)
+        except Beyond:
+            print("cut off by a bound")
+    """

@@ -67,10 +67,7 @@ def check(
     options: Mapping[str, Any] | None = None,
     **parameters: Any,
 ) -> Run:
-    """Check one configuration of a model, as ``conclave run`` does::
-
-        result = check(MyElection, n=3, crashes=1)
-        result.violated["uniqueness"].trace
+    """Check one configuration of a model, as ``conclave run`` does.
 
     model: a class, a shipped name such as ``"bully"``, or a path such as ``"my_election.py:MyElection"``.
     properties: one or more names; by default, all.
@@ -81,8 +78,15 @@ def check(
         about the bounded model alone. Likewise, ``wider=K`` is ``--wider K``, and ``races=K`` is ``--races K``.
         With ``counterexamples=K``, each violated property lists up to K runs that differ, in ``counterexamples``.
 
+    The result has ``holds``, ``verdicts``, ``violated``, ``bounded``, ``figures``, ``notes`` and ``warnings``.
     Raise ``UsageError`` for an invalid request, ``ModelMistake`` for an invalid model, and ``KeyboardInterrupt`` after
     Ctrl-C.
+
+    Example::
+
+        result = check("bully", n=2, wrong_suspicions=1, properties="uniqueness")
+        assert not result.holds
+        print(result.violated["uniqueness"].trace)
     """
     from conclave.base.deadline import Deadline
     from conclave.checking.asking.supervisor import Supervisor
@@ -171,15 +175,16 @@ def check_faults(
     threads: int | None = None,
     **parameters: Any,
 ) -> FaultTable:
-    """Check a model without faults and with one of each, as ``conclave faults`` does::
+    """Check a model without faults and with one of each, as ``conclave faults`` does.
 
-        table = check_faults(MyElection, n=3)
-        table.row("pause").violated["uniqueness"].command
-
+    model, properties, memory, threads, parameters: as for ``check``, which also raises the same exceptions.
     pairs: whether to try two faults at once, too.
     seconds: the limit of all rows together; by default 60, or 300 with ``pairs``.
 
-    The other arguments and the exceptions are those of ``check``.
+    Example::
+
+        table = check_faults("bully", n=2, properties="uniqueness")
+        print(table.row("wrong suspicion").violated["uniqueness"].command)
     """
     from conclave.base.deadline import Deadline
     from conclave.base.errors import UsageError
@@ -225,18 +230,19 @@ def find_settings(
     memory: str | None = None,
     **parameters: Any,
 ) -> SafeSettings:
-    """Find the durations for which invariants hold, as ``conclave settings`` does::
-
-        safe = find_settings(MyElection, n=3, crashes=1, period=(50, 500), latency=(1, 100))
-        safe.formula
+    """Find the durations for which invariants hold, as ``conclave settings`` does.
 
     If there is no formula, the result has ``samples``, and ``sides`` with the nearest borders of each parameter.
 
+    model, memory: as for ``check``, which also raises the same exceptions.
     properties: one or more names; by default uniqueness, or else the invariants of the model.
     seconds: the time limit; by default 60.
     parameters: values, and a pair for each range. Without ranges, each duration gets one around its value.
 
-    The other arguments and the exceptions are those of ``check``.
+    Example::
+
+        safe = find_settings("bully-timed", n=2, slow_links=0, answer=(10, 500), latency=(1, 100))
+        print(safe.formula)
     """
     from conclave.base.deadline import Deadline
     from conclave.base.errors import UsageError
@@ -325,12 +331,16 @@ def _bind_model(model: object, name: str, cls: type[Model], parameters: Mapping[
 @API_LOCK.synchronized
 @library_call
 def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: Any) -> StandalonePage:
-    """Return a self-contained HTML page for exploring a model, like ``conclave explore --output``::
+    """Return a self-contained HTML page for exploring a model, like ``conclave explore --output``.
 
-        explore("bully", n=3, crashes=1).save("bully.html")
+    A notebook displays the page as the value of the cell.
 
-    A notebook displays the page as the value of the cell. The arguments are those of ``check``. The properties are
-    checked now, within *seconds* (default 60) and *memory*.
+    model: as for ``check``.
+    asked: further arguments of ``check``. The properties are checked at once, within ``seconds``, by default 60.
+
+    Example::
+
+        explore("bully", n=2, crashes=1).save("bully.html")
     """
     from conclave.checking.sizes.sizing import fit_sizes
     from conclave.command.reports.standalone.standalone_page import standalone_page
@@ -350,15 +360,20 @@ def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: A
 
 @API_LOCK.synchronized
 def assert_holds(model: type[Model | Actor] | Model | str | PathLike[str], *properties: str, **asked: Any) -> None:
-    """Raise ``AssertionError`` unless the named properties hold (by default, all)::
-
-        def test_uniqueness():
-            assert_holds(MyElection, "uniqueness", n=3)
+    """Raise ``AssertionError`` unless the named properties hold (by default, all).
 
     The message includes a sequence diagram of each counterexample. A named property that does not apply to these
     parameters also fails, since the test would be vacuous, and so does the uniqueness of programs of which none ever
-    leads. With ``require_proof=True``, so does a property that holds only within limits (◐). Further arguments are
-    those of ``check``.
+    leads.
+
+    model: as for ``check``.
+    properties: their names.
+    asked: further arguments of ``check``. With ``require_proof=True``, a property fails if it holds only within
+        limits (◐).
+
+    Example::
+
+        assert_holds("bully", "uniqueness", n=2, crashes=1)
     """
     __tracebackhide__ = True  # pytest shows the test that failed, not this function
     from conclave.command.reports.assertion import failure_text
@@ -387,10 +402,7 @@ def conformance(
     start: Mapping[str, Any] | None = None,
     **parameters: Any,
 ) -> Conformance | None:
-    """Test an implementation against a model, and raise ``AssertionError`` if they diverge::
-
-        def test_my_election():
-            conformance("my_election.py", System, n=3, crashes=1)
+    """Test an implementation against a model, and raise ``AssertionError`` if they diverge.
 
     model, parameters: as for ``check``.
     system: a class that starts the implementation, given the model and a function ``send(source, target, message)``.
@@ -408,6 +420,20 @@ def conformance(
     - Optionally ``start()``, ``close()``, and ``wants(i)``: the rules that node i would perform now.
 
     Return the coverage of the test. Raise ``UsageError`` if the two cannot be compared.
+
+    Example::
+
+        class System:
+            def __init__(self, model, send):
+                self.leader = None
+
+            def step(self, rule, i):
+                self.leader = i
+
+            def view(self, i):
+                return {"leads": self.leader == i}
+
+        conformance(Seat, System, n=2)
     """
     __tracebackhide__ = True
     from conclave.base.errors import ConclaveError
@@ -438,9 +464,18 @@ def conformance(
 def replay(trace: Trace) -> Actors:
     """Replay a counterexample of an ``Actor`` on live objects, and return them.
 
-    The actors run in this thread, so printing, logging, exceptions and breakpoints work as usual::
+    The actors run in this thread, so printing, logging, exceptions and breakpoints work as usual.
 
-        actors = replay(check(Raft, crashes=1).violated["uniqueness"].trace)
+    trace: the ``trace`` of a violated property.
+
+    Example::
+
+        class Usurper(Actor):
+            def on_start(self):
+                self.leader = self.me
+
+        trace = check(Usurper, n=2, properties="uniqueness").violated["uniqueness"].trace
+        assert [actor.leader for actor in replay(trace)] == [0, 1]
     """
     from conclave.systems.actors.replay import replay
 

@@ -3,7 +3,10 @@
 import argparse
 import sys
 
+from conclave import errors
 from conclave.command.common import EXIT_OK, Subcommands
+from conclave.command.manual.definitions import Definition
+from conclave.command.manual.names import example_model_text, name_text
 from conclave.command.manual.pages import GROUPS, Section, pages
 from conclave.command.manual.topics import Answer, exact_answer, find_topic
 
@@ -32,6 +35,10 @@ def run(args: argparse.Namespace) -> int:
     _, commands = args.build_parser()
     if topic.lower() in commands:
         _show_command(topic.lower(), commands[topic.lower()])
+    elif topic == "Seat":
+        _print_markdown([example_model_text()])
+    elif topic in errors.__all__:
+        _print_markdown([name_text(topic) or ""])
     else:
         _print_markdown(_markdown(find_topic(topic)))
     return EXIT_OK
@@ -69,17 +76,31 @@ def _markdown(answer: Answer) -> list[str]:
         paragraphs.append("The manual has no definition of this. The following section mentions it most often.")
     for definition in answer.definitions:
         if definition.section not in shown:
-            paragraphs += [definition.text, _source(definition.section, definition.section)]
+            paragraphs += _definition(definition)
 
     for section in shown:
         paragraphs.append(section.text)
         if not section.is_page:
             paragraphs.append(_source(section, pages()[section.page]))
+    paragraphs += [entry for one in answer.definitions if one.section in shown and (entry := _entry(one))]
 
     others = [*answer.sections[1:], *answer.related]
     paragraphs += [f'See also "{other.heading}": `conclave help {other.topic}`' for other in others]
     paragraphs += [f"Not to be confused with `{name}`: `conclave help {name}`" for name in answer.similar]
     return paragraphs
+
+
+def _definition(definition: Definition) -> list[str]:
+    """Return a definition, followed by the entry of a public name. The entry replaces the name's line of the index."""
+    passage = [definition.text, _source(definition.section, definition.section)]
+    entry = _entry(definition)
+    if entry is None:
+        return passage
+    return [entry] if definition.section.page == "reference" else [*passage, entry]
+
+
+def _entry(definition: Definition) -> str | None:
+    return name_text(definition.word) if definition.is_name else None
 
 
 def _source(section: Section, more: Section) -> str:

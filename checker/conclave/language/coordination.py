@@ -41,22 +41,26 @@ class _Files(Fifo[int]):
 class Coordination(Election):
     """Nodes are clients of a service with sessions, sequential files, watches and a compare-and-set record.
 
-    Derive an election from this class. A client's step is a rule that checks ``self.can_call(i)``, then calls one of:
-
-    * ``create(i)`` creates a file, which the service numbers, and deletes when the session ends. ``position(i)`` is the
-      rank of the client's oldest file among all files, or None, and ``delete(i)`` deletes that file. If a client has
-      several files, ``positions(i)`` gives all their ranks and ``newest(i)`` the last. ``delete_at(place)`` deletes any
-      file.
-    * ``note(i, place)`` remembers the file at a rank, and ``watch(i)`` subscribes to its deletion, or returns False if
-      it is already deleted. ``on_event(i)`` is called once.
-    * ``read(i)`` returns the holder in the record. ``compare_and_set(i, holder)`` replaces it unless the record was
-      written since the client read it, and ``write(holder)`` replaces it unconditionally.
+    Derive an election from this class. A client's step is a rule that checks ``self.can_call(i)``, then makes a call.
+    The service numbers the files, and deletes those of a client when its session ends. A file is known by its rank
+    among all files, and a watch calls ``on_event`` once. The record names a holder, or is None.
 
     A client that loses its connection (``party_cuts``) keeps its session if it reconnects within ``session_timeout``
     ticks, which the service and the client count on separate clocks. ``holds_session(i)`` is whether the client may
     assume that its session is alive. Override ``on_lost``, ``on_back`` and ``on_expired`` to react to these events.
 
     The service itself never fails: it represents a replicated service that has a majority.
+
+    Example::
+
+        class Lock(Coordination):
+            @rule(i=Coordination.Node)
+            def line_up(self, i):
+                when(self.can_call(i) and self.position(i) is None)
+                self.create(i)
+
+            def is_leader(self, i):
+                return self.position(i) == 0 and self.holds_session(i)
     """
 
     __assumes__ = {"a client counts its session from the same instant as the service, not from a later response": ""}

@@ -30,7 +30,14 @@ class AllBut:
 
 
 def all_but(*names: str) -> AllBut:
-    """All properties of elections except these: ``claims = all_but("termination")``."""
+    """All properties of elections except these: ``claims = all_but("termination")``.
+
+    names: the standard properties that are not checked.
+
+    Example, in a model::
+
+        claims = all_but("termination")
+    """
     return AllBut(names)
 
 
@@ -45,7 +52,12 @@ class AlmostSure:
 def with_probability_1(*names: str, besides: tuple[str, ...] | AllBut | None = None) -> AlmostSure:
     """Claim these properties with probability 1: ``claims = with_probability_1("termination", "recovery")``.
 
+    names: the standard properties for which runs of probability 0 are ignored.
     besides: the other claims, as a tuple or with ``all_but``. By default, all other properties of elections.
+
+    Example, in a model::
+
+        claims = with_probability_1("termination", besides=("uniqueness",))
     """
     return AlmostSure(names, all_but() if besides is None else besides)
 
@@ -85,9 +97,26 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
     ``duplicates``, ``pauses``, ``drift`` (each a number per run, or ``unlimited``) and ``order``. A fault that is off
     adds no state bits and no rules. Models that are not elections can use the mix-ins ``Crashes``, ``Clocks``,
     ``FailureDetector`` and ``UnreliableLinks`` separately.
+
+    Example::
+
+        class Highest(Election):
+            leads = Map(Election.Node, bool)
+
+            @rule(i=Election.Node)
+            def take(self, i):
+                when(not self.leads[i] and all(self.suspects(i, j) for j in self.Node if j > i))
+                self.leads[i] = True
+
+            def is_leader(self, i):
+                return self.leads[i]
+
+            def forget(self, i):
+                self.leads[i] = False
     """
 
     claims: ClassVar[Claims] = all_but()
+    """The standard properties to check: a tuple of names, ``all_but(...)`` or ``with_probability_1(...)``."""
     __shares_faults__ = True  # Networks without fault arguments use the model's parameters.
 
     __has_can_hear__ = flags.CAN_HEAR

@@ -1,4 +1,8 @@
-"""Proof hints for every number of nodes: lemmas (auxiliary invariants) and measures (ranking functions)."""
+"""Proof hints for every number of nodes: lemmas (auxiliary invariants) and measures (ranking functions).
+
+The decorators only mark a method, and the engine asks here which marks apply to a property. ``ever`` and ``counted``
+never run in Python: the translation for every n recognizes their calls.
+"""
 
 from __future__ import annotations
 
@@ -27,10 +31,15 @@ def lemma(function: Any = None, *more: Any, proves: str | Sequence[str] = (), at
     A proof for every number of nodes (``--engine every-n``) can use the lemma after proving it. Otherwise it is checked
     only if it is requested by name; use ``@invariant`` for a property that is always checked.
 
-    ``@lemma(proves="termination")`` restricts it to proofs of that property. Several names are allowed.
+    proves: the name of a property, or several. Only their proofs use the lemma; by default, all do.
+    at_end: it need hold only in the states in which a run may end; this needs ``proves``. Only proofs for every number
+        of nodes use such a lemma, and it may follow from those that are declared before it.
 
-    With ``at_end=True``, it need hold only in the states in which a run may end. Only proofs for every number of nodes
-    use such a lemma, and it may follow from those that are declared before it.
+    Example, in a model::
+
+        @lemma(proves="uniqueness")
+        def one_seat(self):
+            return all(i == j for i in self.Node for j in self.Node if self.leads[i] and self.leads[j])
     """
     if function is not None and (more or proves or at_end or not hasattr(function, "__code__")):
         raise mistake_here("@lemma is put on a method", 'write @lemma, or @lemma(proves="termination")')
@@ -107,11 +116,19 @@ def measure(*bare: Any, in_order: bool = False, reverse: bool = False, lowered_b
     decreases a measure for some nodes and increases it for none. Several measures are ordered lexicographically: a step
     that decreases one may increase those that are declared after it.
 
-    With ``in_order=True``, the nodes of the first argument are ordered lexicographically too: a step that decreases the
-    measure of one node may increase it for higher nodes, or for lower ones with ``reverse=True``.
+    in_order: the nodes of the first argument are ordered lexicographically too: a step that decreases the measure of
+        one node may increase it for higher nodes.
+    reverse: with ``in_order``, the step may increase it for lower nodes instead.
+    lowered_by: the name of a strongly fair rule of one node that makes this Boolean measure false. That rule cannot be
+        enabled infinitely often for a node whose measure is true, so steps in such states need not decrease a measure.
 
-    ``lowered_by`` names a strongly fair rule of one node that makes this Boolean measure false. That rule cannot be
-    enabled infinitely often for a node whose measure is true, so the steps in such states need not decrease a measure.
+    Example, in a model::
+
+        claims = ("termination",)
+
+        @measure
+        def may_still_take(self, i):
+            return not self.leads[i]
     """
     options = MeasureOptions(bool(in_order), bool(reverse), lowered_by)
     if bare and (len(bare) > 1 or any(options) or not hasattr(bare[0], "__code__")):
@@ -138,6 +155,21 @@ def ever(*values: Any) -> Iterable[Any]:
 
     ``ever(self.net.between(i, j))`` is the set of the messages that were ever in transit from ``i`` to ``j``. It lacks
     those that were sent while ``j`` was down or unreachable.
+
+    values: one or more variables of a node, or a link.
+
+    Example, in a model::
+
+        vote = Map(Node, Optional(Node))
+
+        @rule(i=Node, j=Node)
+        def vote_for(self, i, j):
+            when(self.vote[i] is None)
+            self.vote[i] = j
+
+        @lemma
+        def votes_once(self):
+            return all(vote == self.vote[i] for i in self.Node for vote in ever(self.vote[i]))
     """
     raise ModelMistake("ever(...) is about earlier states, which a state does not store", "use --engine every-n")
 
@@ -147,5 +179,26 @@ def counted(number: int) -> Set[int]:
 
     A step counts the sender of its message, or else its second node. Setting the number to 1 counts ``i`` itself. Only
     proofs for every number of nodes keep this set.
+
+    number: a variable of a node, which the rules only raise, reset and compare. Use it in a lemma for an invariant.
+
+    Example, in a model::
+
+        vote = Map(Node, Optional(Node))
+        votes = Map(Node, Range(Election.n + 1))
+        take = None
+
+        @rule(i=Node, j=Node)
+        def count_vote(self, i, j):
+            when(self.vote[j] is None)
+            self.vote[j] = i
+            self.votes[i] += 1
+
+        def is_leader(self, i):
+            return self.votes[i] > self.n // 2
+
+        @lemma
+        def counts_its_voters(self):
+            return all(self.vote[j] == i for i in self.Node for j in counted(self.votes[i]))
     """
     raise ModelMistake("counted(...) is about earlier steps, which a state does not store", "use --engine every-n")

@@ -60,6 +60,24 @@ class Model(Namespace):
     state at a time, which rules read and write as attributes of ``self``.
 
     With ``time_unit = "ms"`` in the class, times may be given with a unit: ``Model(lease="15s")``.
+    Override ``check_parameters(self)`` to refuse a combination of parameters with a ``UsageError``.
+    ``class Mine(Model, fair="strong")`` sets the default fairness of its rules, and ``survives="crashes=1"`` names the
+    faults that it is meant to survive.
+
+    Example::
+
+        class Switch(Model):
+            limit = Param(2, "presses")
+            presses = Var(int)
+
+            @rule
+            def press(self):
+                when(self.presses < self.limit)
+                self.presses += 1
+
+            @invariant
+            def within_the_limit(self):
+                return self.presses <= self.limit
     """
 
     measure_names = MarkedNames(MEASURE)

@@ -49,16 +49,54 @@ T = TypeVar("T")
 
 
 class Order(Enum):
-    """The order in which the messages of one link arrive: an enum of ``FIFO`` and ``ANY``."""
+    """The order in which the messages of one link arrive: an enum of ``FIFO`` and ``ANY``.
+
+    Example::
+
+        assert_holds("chang-roberts", "uniqueness", n=2, order=Order.ANY)
+    """
 
     FIFO = "fifo"
     ANY = "any"
 
 
 FIFO = Order.FIFO
-"""Messages of one link arrive in the order in which they were sent."""
+"""For a network: messages of a link arrive in the order in which they were sent.
+
+Example, in a model::
+
+    net = Network(Node, carries=int, order=FIFO)
+    last = Map(Node, int)
+
+    @rule(i=Node)
+    def take(self, i):
+        super().take(i)
+        self.net.send(i, 0, 1)
+        self.net.send(i, 0, 2)
+
+    @receive(net)
+    def on_number(self, i, sender, message):
+        assert message > self.last[i]
+        self.last[i] = message
+"""
 ANY = Order.ANY
-"""Messages of one link can be reordered."""
+"""For a network: messages of a link may be reordered.
+
+Example, in a model::
+
+    net = Network(Node, carries=int, order=ANY)
+    last = Map(Node, int)
+
+    @rule(i=Node)
+    def take(self, i):
+        super().take(i)
+        self.net.send(i, 0, 1)
+        self.net.send(i, 0, 2)
+
+    @receive(net)
+    def on_number(self, i, sender, message):
+        self.last[i] = max(self.last[i], message)  # 2 may arrive before 1
+"""
 
 
 _INITIAL_CAPACITY = 1
@@ -156,18 +194,38 @@ class Links:
 class Network(Domain["Network[K, T]"], Generic[K, T]):
     """A link from every node to every node, for messages of type ``carries``; ``None`` if they have no content.
 
-    ``Network(Node, store, ...)`` links every node to the ``store`` and back, but not to other nodes.
+    ``send`` puts a message in transit, and one ``@receive`` step consumes it. If the model defines ``is_alive``,
+    messages to a crashed node are dropped.
 
-    ``send(source, target, message)`` puts a message in transit, and one ``@receive`` step consumes it. Links grow as
-    needed. If ``capacity`` is given, exceeding it is a model error, and a full link duplicates nothing. If the model
-    defines ``is_alive``, messages to a crashed node are dropped.
+    node: the type of the nodes.
+    others: further ends. ``Network(Node, store, ...)`` links every node to the ``store`` and back, but not to other
+        nodes.
+    carries: the type of the messages, or None.
+    order: ``FIFO``, or ``ANY`` if the messages of a link may be reordered.
+    capacity: the size of a link. Exceeding it is a model error, and a full link duplicates nothing. Without it, links
+        grow as needed.
+    losses, duplicates: how many messages may be lost, and duplicated, in a run (``UNLIMITED``: any number). On a FIFO
+        link of a model without durations, this affects the message at the head.
 
-    In a run, the environment loses at most ``losses`` messages and duplicates at most ``duplicates`` (``UNLIMITED``:
-    any number). On a FIFO link of a model without durations, this affects the message at the head. If no network of an
-    ``Election`` has fault arguments, they use the election's parameters.
+    If no network of an ``Election`` has fault arguments, they use the election's parameters.
 
     With ``order=ANY`` and both budgets ``UNLIMITED``, a sent message can arrive at any later time, any number of times,
     or never. A link then stores only the set of sent messages: it is never full, and needs no fault steps.
+
+    Example, in a model::
+
+        net = Network(Node, carries=Node, losses=1)
+        follows = Map(Node, Optional(Node))
+
+        @rule(i=Node)
+        def take(self, i):
+            super().take(i)
+            for j in self.Node:
+                self.net.send(i, j, i)
+
+        @receive(net)
+        def on_announcement(self, i, sender, message):
+            self.follows[i] = message
     """
 
     @overload

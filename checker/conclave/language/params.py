@@ -22,7 +22,14 @@ from conclave.language.diagnostics.source_positions import current_position, loc
 T = TypeVar("T")
 
 UNLIMITED = -1
-"""The budget of a fault that can occur any number of times."""
+"""As the bound of a fault: it may happen any number of times.
+
+On the command line, write ``crashes=unlimited``.
+
+Example::
+
+    assert_holds(Seat, "uniqueness", n=2, crashes=UNLIMITED)
+"""
 
 TIME_UNIT = "time_unit"
 """The attribute by which a model declares its unit. Any value that is no unit of ``units.py`` is the model's own."""
@@ -291,16 +298,23 @@ def Param(
 ) -> Any:
     """Declare a parameter of a model, with its default (which fixes its type) and a description.
 
-    The default is an ``int``, ``bool``, ``str``, enum member or tuple of numbers; or a ``float`` or ``Fraction`` for a
-    probability or a time, which is read exactly. A parameter that ``after=`` reads takes decimals in either case.
-
-    least: the minimum of a number.
-    most: the maximum of a number.
-    unlimited: whether "unlimited" (``UNLIMITED``) is accepted too.
+    default: an ``int``, ``bool``, ``str``, enum member or tuple of numbers; or a ``float`` or ``Fraction`` for a
+        probability or a time, which is read exactly. A parameter that ``after=`` reads takes decimals in either case.
+    doc: the description, which ``conclave list MODEL`` shows.
     per: with ``per=Node``, each node has its own value, ``self.patience[i]``. Write ``patience=6,3``, or one value for
         all nodes.
+    least, most: the minimum and the maximum of a number.
+    unlimited: whether "unlimited" (``UNLIMITED``) is accepted too.
     time: whether it is a time in the model's ``time_unit``, and so takes values such as ``15s``. By default, it is one
         if the model gives it to ``after=``, adds it to a time, or compares it with one.
+
+    Example, in a model::
+
+        seats = Param(1, "nodes that may lead at once", least=1)
+
+        @invariant
+        def enough_seats(self):
+            return sum(self.leads.values()) <= self.seats
     """
     is_ratio = isinstance(default, float | Fraction) and exact_number(default) is not None
     if not is_ratio and not isinstance(default, bool | int | str | tuple | Enum):

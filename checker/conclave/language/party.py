@@ -85,9 +85,26 @@ def Party(
 ) -> Parties:
     """Declare an external process: ``store = Party("store")``, or several: ``Store = Party("store", count=3)``.
 
+    name: what reports call it.
+    count: the number of processes. With it, the result is a type, whose name begins with a capital letter.
     crashes: the maximum number of crashes in a run (``UNLIMITED``: any number). By default a party is always up.
     restarts: the maximum number of restarts. ``forget_party`` and ``wake_party`` define the effects of both faults.
     actor: in the body of an ``Actor``, the class that implements the party.
+
+    Example, in a model::
+
+        store = Party("store")
+        net = Network(Node, store, carries=None)
+        owner = Var(Optional(Node))
+
+        @rule(i=Node)
+        def take(self, i):
+            super().take(i)
+            self.net.send(i, self.store, None)
+
+        @receive(net, at=store)
+        def register(self, i, sender, message):
+            self.owner = sender
     """
     if not isinstance(name, str) or not name:
         raise mistake_here(f"{name!r} is no name of a party", 'write what reports are to call it: Party("store")')

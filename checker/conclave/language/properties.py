@@ -160,7 +160,18 @@ NO_MODEL_ERROR = Property("no model error", Scope.ALWAYS, no_model_error)
 
 @dataclass(frozen=True)
 class LeftOut:
-    """Returned by a temporal property instead of a formula if there is nothing to check, with the reason."""
+    """Returned by a temporal property instead of a formula if there is nothing to check, with the reason.
+
+    reason: the text that the output shows. ``left_out(reason)`` returns the same.
+
+    Example, in a model::
+
+        @temporal
+        def elects(self):
+            if self.crashes:
+                return LeftOut("all nodes may crash")
+            return eventually(self.has_leader)
+    """
 
     reason: str
 
@@ -171,7 +182,18 @@ def forgets_nothing(model: Model) -> bool:
 
 
 def left_out(reason: str) -> LeftOut:
-    """The property is not checked with these parameters: ``left_out("no message can be lost")``."""
+    """The property is not checked with these parameters: ``left_out("no message can be lost")``.
+
+    reason: why there is nothing to check. A ``@temporal`` method returns the result in place of a formula.
+
+    Example, in a model::
+
+        @temporal
+        def elects(self):
+            if self.crashes:
+                return left_out("all nodes may crash")
+            return eventually(self.has_leader)
+    """
     return LeftOut(reason)
 
 
@@ -202,12 +224,7 @@ def temporal(
     lacking: str | Callable[[Any], str] = "",
 ) -> Callable[[G], G]: ...
 def temporal(*bare: Any, **telling: Any) -> Any:
-    """A property of runs: a function of the model, or a method, that returns a formula::
-
-        @temporal
-        def ends(self) -> Formula:
-            '''Every fair run elects a leader.'''
-            return eventually(self.somebody_leads)
+    """A property of runs: a function of the model, or a method, that returns a formula.
 
     It is called once, on the bound model but in no particular state, so pass predicates without calling them. Return
     ``left_out(reason)`` if there is nothing to check with these parameters.
@@ -217,6 +234,12 @@ def temporal(*bare: Any, **telling: Any) -> Any:
     witness: a function of the model that returns a formula over predicates and steps, without temporal operators. If it
         holds at no position of any run, the property is reported as vacuous.
     lacking: the reason that is reported in that case. Like ``otherwise``, it is a text or a function of the model.
+
+    Example, in a model::
+
+        @temporal(otherwise="no node ever leads")
+        def elects(self):
+            return eventually(self.has_leader)
     """
     if bare and (len(bare) > 1 or telling or not hasattr(bare[0], "__code__")):
         raise ModelMistake("@temporal is put on a function", "write @temporal, or @temporal(otherwise='...')")
@@ -352,7 +375,14 @@ def check_depth(formula: Formula) -> Formula:
 
 
 def reachable(function: G) -> G:
-    """A property that holds if some run reaches a state in which the method returns True; a shortest one is shown."""
+    """A property that holds if some run reaches a state in which the method returns True; a shortest one is shown.
+
+    Example, in a model::
+
+        @reachable
+        def last_node_leads(self):
+            return self.leads[self.n - 1]
+    """
     return put_mark(function, REACHABLE, True)
 
 
@@ -376,7 +406,14 @@ def _negate(goal: Callable[[Any], bool]) -> Callable[[Any], bool]:
 
 
 def step_property(function: G) -> G:
-    """A property of every step: a method in which ``self`` is the state before it and ``after`` the state after."""
+    """A property of every step: a method in which ``self`` is the state before it and ``after`` the state after.
+
+    Example, in a model::
+
+        @step_property
+        def leaders_stay(self, after):
+            return all(after.leads[i] for i in self.Node if self.leads[i])
+    """
     marked = put_mark(function, STEP_PROPERTY, True)
     if function.__code__.co_argcount != 2:
         remedy = f"write def {function.__name__}(self, after): return after.x >= self.x"
@@ -397,6 +434,24 @@ def refines(abstract: type[Model], /, **parameters: Any) -> Callable[[G], G]:
 
     The method is the refinement mapping: it returns a dict of values for the variables of ``abstract``. Omitted
     variables and parameters take the values of their namesakes. Fairness is not compared.
+
+    abstract: the class of the more abstract model, which may not use ``within``.
+    parameters: values for parameters of ``abstract``.
+
+    Example::
+
+        class Lock(Model):
+            is_held = Var(bool)
+
+            @rule
+            def acquire(self):
+                when(not self.is_held)
+                self.is_held = True
+
+        class SeatAsLock(Seat):
+            @refines(Lock)
+            def is_a_lock(self):
+                return {"is_held": self.has_leader()}
     """
     if not (isinstance(abstract, type) and issubclass(abstract, Model)):
         raise mistake_here("@refines takes the class of the more abstract model", "write @refines(Lock)")

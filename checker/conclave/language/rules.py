@@ -136,8 +136,6 @@ def rule(
 ) -> Any:
     """A step of the algorithm, with one instance for every combination of parameter values.
 
-    ``@rule(i=Node)`` has one instance for each node.
-
     fair: with ``"weak"``, an instance that stays enabled is eventually taken; with ``"strong"``, so is one that is
         enabled infinitely often; with None, it can be postponed forever. ``"weak per rule"`` applies to all instances
         as a group, ``"weak per node"`` to a node's steps in all rules with this setting, and ``"weak per rule and
@@ -146,6 +144,15 @@ def rule(
         Name it if it ranges over a subset: ``@rule(i=Range(1, n), by="i")``. None means that no node takes the step.
     prompt: the step is urgent. In a model with timers, time does not pass while it is enabled.
     may_hang: the step belongs to the part of a node that can hang while the rest continues; see ``Clocks``.
+    parameters: a finite type for each parameter of the method. ``@rule(i=Node)`` has one instance for each node.
+
+    Example, in a model::
+
+        @rule(i=Node, j=Node, fair=None)
+        def hand_over(self, i, j):
+            when(self.leads[i] and i != j)
+            self.leads[i] = False
+            self.leads[j] = True
     """
     if bare and (len(bare) > 1 or parameters or not hasattr(bare[0], "__code__")):
         raise mistake_here("@rule takes its parameters by name", "write @rule(i=Node), or @rule(i=Election.Node)")
@@ -169,7 +176,21 @@ def fault(function: F, /) -> F: ...
 @overload
 def fault(**parameters: Any) -> Callable[[F], F]: ...
 def fault(*bare: Any, **parameters: Any) -> Any:
-    """A fault: a step that may happen but need not; the model bounds how often it happens."""
+    """A fault: a step that may happen but need not; the model bounds how often it happens.
+
+    A parameter with the plural of its name is that bound.
+
+    parameters: as for ``rule``.
+
+    Example, in a model::
+
+        slips = Param(1, "times a leader forgets that it leads")
+
+        @fault(i=Node)
+        def slip(self, i):
+            when(self.leads[i])
+            self.leads[i] = False
+    """
     if bare and (len(bare) > 1 or parameters or not hasattr(bare[0], "__code__")):
         raise mistake_here("@fault takes its parameters by name", "write @fault(i=Node)")
 
@@ -191,14 +212,29 @@ def receive(
     """The step in which a node receives a message: ``def on_message(self, i, sender, message)``.
 
     There is one instance for each deliverable message: the head of a FIFO link, or any message of an unordered one.
-    Further parameters, random or nondeterministic, work as in ``@rule``.
 
+    network: the ``Network`` from which the message comes.
     at: the receivers that use this rule, as in ``at=store``. A rule without ``at`` serves all others.
     fair: with ``"weak"``, a message that stays deliverable eventually arrives, but a link may still lose every message
         first. With ``"strong"``, a message that is deliverable infinitely often arrives infinitely often, however many
         copies are lost.
     prompt: messages are faster than timers. Time does not pass while one is deliverable.
-    may_hang: as in ``rule``.
+    may_hang: as for ``rule``.
+    parameters: further parameters of the method, random or nondeterministic, as for ``rule``.
+
+    Example, in a model::
+
+        net = Network(Node, carries=None)
+        follows = Map(Node, Optional(Node))
+
+        @rule(i=Node)
+        def take(self, i):
+            super().take(i)
+            self.net.send(i, (i + 1) % self.n, None)
+
+        @receive(net)
+        def on_announcement(self, i, sender, message):
+            self.follows[i] = sender
     """
     if isinstance(network, FunctionType):
         raise mistake_here("@receive does not say from which network", "write @receive(net), if net is its name")
@@ -226,6 +262,15 @@ def when(condition: bool) -> None:
 
     A false guard also cancels earlier errors that execution can continue after: a failed assertion, a number out of
     range, or an exceeded bound. A missing key, a full queue and the like remain model errors.
+
+    condition: what the step waits for.
+
+    Example, in a model::
+
+        @rule(i=Node)
+        def step_down(self, i):
+            when(self.leads[i])
+            self.leads[i] = False
     """
     if not condition:
         raise Disabled
@@ -238,8 +283,20 @@ ON_BOUND: ContextVar[Callable[[bool], None]] = ContextVar("on_bound", default=la
 def within(condition: bool) -> None:
     """A bound of the model: it stops if ``condition`` is false, although the algorithm would continue.
 
-    Example: ``within(self.ballot[i] < self.ballots)``. A state in which a bound cuts off a step is on the *horizon*. It
-    is neither quiescent nor terminal, unless only faults are cut off. Errors before the call count; later ones do not.
+    A state in which a bound cuts off a step is on the *horizon*. It is neither quiescent nor terminal, unless only
+    faults are cut off. Errors before the call count; later ones do not.
+
+    condition: whether the step stays within the bound. Write it after the guards.
+
+    Example, in a model::
+
+        beats = Var(int)
+
+        @rule(i=Node)
+        def beat(self, i):
+            when(self.leads[i])
+            within(self.beats < 3)
+            self.beats += 1
     """
     ON_BOUND.get()(bool(condition))
     if not condition and not is_bound_lifted(sys._getframe(1).f_lineno):
@@ -247,10 +304,26 @@ def within(condition: bool) -> None:
 
 
 def invariant(function: F) -> F:
-    """A property of the model that must hold in every reachable state: a method that returns a truth value."""
+    """A property of the model that must hold in every reachable state: a method that returns a truth value.
+
+    Example, in a model::
+
+        @invariant
+        def leaders_are_up(self):
+            return all(self.is_alive(i) for i in self.Node if self.leads[i])
+    """
     return put_mark(function, INVARIANT, True)
 
 
 def initial(function: F) -> F:
-    """A constraint on initial states: the model starts only in those in which this method returns true."""
+    """A constraint on initial states: the model starts only in those in which this method returns true.
+
+    Example, in a model::
+
+        votes = Map(Node, bool, initial=Anything)
+
+        @initial
+        def somebody_votes(self):
+            return any(self.votes.values())
+    """
     return put_mark(function, INITIAL, True)

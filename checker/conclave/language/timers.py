@@ -54,6 +54,19 @@ def Timer(*of: Any, most: Any = None, initial: Any = None) -> Any:
 
     ``self.lease[i] = 3`` starts it, and each tick decrements it. A timer per ``Node`` runs on that node's own clock;
     all others follow real time. ``Timer(Node, Node, ...)`` gives each node a timer for each peer.
+
+    of: the types of its keys, if any.
+    most: the maximum number of remaining ticks.
+    initial: the remaining ticks at the start, as for ``Var`` or ``Map``; by default 0.
+
+    Example, in a model::
+
+        rest = Timer(Node, most=3, initial=2)
+
+        @rule(i=Node)
+        def take(self, i):
+            when(self.rest[i] == 0 and self.is_vacant())
+            self.leads[i] = True
     """
     if most is None:
         problem = "a Timer needs the ticks that it may run, by name"
@@ -73,7 +86,22 @@ class _Instant(Domain[int]):
 
 
 Instant: Domain[int] = _Instant()
-"""A point in time, as ``self.now(i)`` or ``self.monotonic(i)`` returns it. It begins as 0, before every reading."""
+"""The type of a point in time, as ``self.now(i)`` or ``self.monotonic(i)`` returns it.
+
+A variable begins as 0, before every reading. You can add a duration to an instant, and compare two.
+
+Example, in a model::
+
+    expires_at = Map(Node, Instant)
+
+    @timeout(i=Node, after=1000)
+    def take(self, i):
+        if all(self.now(i) >= self.expires_at[j] for j in self.Node):
+            self.expires_at[i] = self.now(i) + 3000
+
+    def is_leader(self, i):
+        return self.now(i) < self.expires_at[i]
+"""
 
 
 class SinceStart(int):
@@ -89,7 +117,17 @@ class SinceStart(int):
 
 
 START: int = SinceStart(ORIGIN)
-"""The instant at which a run begins: ``Var(Instant, initial=START + 5000)``."""
+"""The instant at which a run begins: ``Var(Instant, initial=START)``.
+
+Example, in a model::
+
+    opens_at = Var(Instant, initial=START + 5000)
+
+    @rule(i=Node)
+    def take(self, i):
+        when(self.now(i) >= self.opens_at and self.is_vacant())
+        self.leads[i] = True
+"""
 
 
 def has_instants(model: Any) -> bool:

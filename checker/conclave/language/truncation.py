@@ -40,6 +40,18 @@ def Truncation(unit: Bound) -> Callable[[Any, int], int]:
     """Declare a method that rounds a reading of a wall clock down to a multiple of ``unit``.
 
     With ``truncate = Truncation(1000)``, ``self.truncate(self.now(i))`` stands for ``self.now(i) // 1000 * 1000``.
+
+    unit: a whole number, or an expression of parameters. A model has one unit, and 1 turns truncation off.
+
+    Example, in a model::
+
+        truncate = Truncation(1000)
+        taken_at = Var(Instant)
+
+        @rule(i=Node)
+        def take(self, i):
+            super().take(i)
+            self.taken_at = self.truncate(self.now(i))
     """
 
     def truncate(self: Any, instant: int) -> int:

@@ -65,16 +65,18 @@ def test_each_word_of_the_product_opens_its_definition(ask: Ask) -> None:
             assert ask(word).splitlines()[2] == in_bold(word)[0]
             continue
 
+        lines = in_bold(word)
+        if not lines:  # only its docstring defines it
+            assert re.match(rf"```python\n@?{word}\b.*\n```\n\n.* .* .*\.\n", ask(word)), word
+            continue
+
         definition, found, rest = ask(word).partition("\n\nFrom ")
         source = re.match(r'([\w-]+)\.md, "(.*)"\. Read on: `conclave help (.*)`', rest)
         assert found and source, word
         page, heading, topic = source.groups()
 
-        if lines := in_bold(word):
-            assert max(lines[0].removeprefix("- ").split("|"), key=len).strip() in definition, word
-            assert lines[0] in places(topic)[0].text, word
-        else:
-            assert page == "reference" and re.match(rf"`@?{word}[`(].*: .* .* .*\.$", definition), word
+        assert max(lines[0].removeprefix("- ").split("|"), key=len).strip() in definition, word
+        assert lines[0] in places(topic)[0].text, word
         assert places(topic)[0].page == page and f"# {heading}\n" in places(topic)[0].text, word
 
 
@@ -103,7 +105,6 @@ def test_other_spellings_find_the_same_definition() -> None:
         ("FIFO", 'language.md, "Messages"'),
         ("network", 'language.md, "Messages"'),
         ("fault", 'language.md, "Rules and guards"'),
-        ("AG", 'reference.md, "Branching-time formulas (CTL)"'),
         ("termination", 'verdicts.md, "The properties of an election"'),
         ("uniqueness", 'verdicts.md, "The properties of an election"'),
         ("no_dead_end", 'verdicts.md, "The properties of an election"'),

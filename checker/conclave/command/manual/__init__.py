@@ -1,7 +1,8 @@
 """The manual in ``docs/``, as ``conclave help`` reads it.
 
 Start with ``topics.py``, which decides what a word opens. ``pages.py`` cuts the manual into pages and sections, and
-``definitions.py`` finds the paragraph that defines a word.
+``definitions.py`` finds the paragraph that defines a word. ``names.py`` makes the entry of each public name from its
+docstring, in the form that ``docstrings.py`` describes.
 
 To define a word, put it in bold in one paragraph, list item or table row of the manual. If you rename a page, keep its
 name as a topic in ``places.py``.

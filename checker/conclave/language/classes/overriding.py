@@ -45,6 +45,13 @@ def override(member: T) -> T:
     """Mark a method that intentionally replaces a step of the environment, like ``typing.override``.
 
     ``pause = override(None)`` removes a step intentionally.
+
+    Example, in a model::
+
+        @override
+        def restart(self, i):
+            when(self.is_vacant())
+            super().restart(i)
     """
     if member is None:
         return cast(T, _Removal())

@@ -37,10 +37,22 @@ class Counter(Domain[int]):
     ``+`` increases a counter; ``==``, ``<``, ``max`` and the like compare two; ``-`` gives their distance. Absolute
     values cannot be observed, so infinite runs need only finitely many states.
 
-    A counter can be at most ``spread`` ahead of the smallest one. A step that goes further is beyond the horizon (see
-    ``within``). Counters of a permanently crashed node are ignored, unless something depends on them.
+    Counters of a permanently crashed node are ignored, unless something depends on them.
 
     If a subclass redeclares it, as in ``Term = Counter(spread=5)``, all inherited declarations use the new one.
+
+    spread: how far a counter can be ahead of the smallest one. A step that goes further is beyond the horizon (see
+        ``within``).
+
+    Example, in a model::
+
+        Term = Counter(spread=2)
+        term = Map(Node, Term)
+
+        @rule(i=Node)
+        def next_term(self, i):
+            when(self.term[i] == min(self.term.values()))
+            self.term[i] += 1
     """
 
     def __init__(self, spread: Bound = 3) -> None:

@@ -238,7 +238,17 @@ class _Bool(Domain[bool]):
 
 
 Bool: Domain[bool] = _Bool()
-"""False and True."""
+"""``True`` or ``False``; the same as ``bool``.
+
+Example, in a model::
+
+    is_ready = Map(Node, Bool)
+
+    @rule(i=Node)
+    def prepare(self, i):
+        when(not self.is_ready[i])
+        self.is_ready[i] = True
+"""
 
 
 class _Integer(Domain[int]):
@@ -303,7 +313,22 @@ class StringLiteral(Domain[str]):
 
 
 class Range(Domain[int]):
-    """The integers low, ..., high - 1, as in Python's ``range``; ``Range(n)`` starts at 0."""
+    """The integers low, ..., high - 1, as in Python's ``range``; ``Range(n)`` starts at 0.
+
+    low_or_high: the first number; or, if it is the only argument, the end.
+    high: the end, which is not included. Each may be an expression of parameters, or a function of the model.
+
+    Storing a number outside the range is a model error.
+
+    Example, in a model::
+
+        tries = Var(Range(1, Election.n + 1))
+
+        @rule
+        def retry(self):
+            when(self.tries < self.n)
+            self.tries += 1
+    """
 
     def __init__(self, low_or_high: Bound, high: Bound | None = None) -> None:
         self.low: Bound = 0 if high is None else low_or_high
@@ -340,7 +365,19 @@ class OptionalOf(Domain[Any]):
 
 
 def Optional(of: TypeSpec[T]) -> Domain[T | None]:
-    """None, or a value of the type ``of``."""
+    """None, or a value of the type ``of``.
+
+    of: any type that is not optional already. ``Node | None`` means the same as ``Optional(Node)``.
+
+    Example, in a model::
+
+        vote = Map(Node, Optional(Node))
+
+        @rule(i=Node, j=Node)
+        def vote_for(self, i, j):
+            when(self.vote[i] is None)
+            self.vote[i] = j
+    """
     return cast("Domain[T | None]", OptionalOf(of))
 
 
@@ -348,7 +385,19 @@ class Record(Domain["Record"]):
     """A record with named fields: ``Message = Record(kind=Kind, who=Node)``.
 
     ``self.Message(kind=..., who=...)`` creates a value. Fields are attributes, and those of a variable are assignable.
-    In annotations, ``Record`` (or its alias ``Fields``) stands for a value of any record type.
+    In annotations, ``Record`` stands for a value of any record type.
+
+    fields: the type of each field, by its name.
+
+    Example, in a model::
+
+        Ballot = Record(who=Node, is_final=bool)
+        ballot = Var(Ballot)
+
+        @rule(i=Node)
+        def cast(self, i):
+            when(not self.ballot.is_final)
+            self.ballot = self.Ballot(who=i, is_final=True)
     """
 
     def __init__(self, **fields: Any) -> None:
@@ -463,8 +512,19 @@ class Variants(Record):
 class Map(Domain["Map[K, V]"], Generic[K, V]):
     """A value for every element of ``domain``. It declares a variable, or a type if it is used as one.
 
-    ``initial`` is one value for all elements, a mapping or sequence of values, ``Permutations``, ``Anything``,
-    ``Among(...)``, or a function of the model that returns one of these.
+    domain: the type of the keys: ``bool``, a ``Range``, an enum, or an ``Optional`` of these.
+    of: the type of the values.
+    initial: one value for all keys, a mapping or sequence of values, ``Permutations``, ``Anything``, ``Among(...)``, or
+        a function of the model that returns one of these.
+
+    Example, in a model::
+
+        trusts = Map(Node, Map(Node, bool), initial=True)
+
+        @rule(i=Node, j=Node)
+        def doubt(self, i, j):
+            when(self.trusts[i][j])
+            self.trusts[i][j] = False
     """
 
     def __init__(self, domain: TypeSpec[K], of: TypeSpec[V], initial: Any = None) -> None:
@@ -505,7 +565,19 @@ class Map(Domain["Map[K, V]"], Generic[K, V]):
 class Set(Domain["Set[T]"], Generic[T]):
     """A set of elements of a simple type, or of small records.
 
-    It supports ``in``, ``len``, ``|``, ``&``, ``-``, ``^``, ``add`` and ``discard``.
+    It supports ``in``, ``len``, ``|``, ``&``, ``-``, ``^``, comparisons and iteration.
+
+    of: the type of the elements.
+    initial: as for ``Var``; by default, it is empty.
+
+    Example, in a model::
+
+        voters = Set(Node)
+
+        @rule(i=Node)
+        def vote(self, i):
+            when(i not in self.voters)
+            self.voters.add(i)
     """
 
     def __init__(self, of: TypeSpec[T], initial: Any = None) -> None:
@@ -568,6 +640,19 @@ class Bag(Domain["Bag[T]"], Generic[T]):
     The iteration order depends only on the elements, and is the same in Python and in every engine. A loop that stops
     at the first match therefore always picks the same element of equal bags. If the algorithm may pick any element,
     choose it with a rule parameter.
+
+    of: the type of the elements.
+    most: its size; exceeding it is a model error. Without it, Conclave finds a size that suffices.
+    initial: as for ``Var``; by default, it is empty.
+
+    Example, in a model::
+
+        requests = Bag(Node)
+
+        @rule(i=Node)
+        def ask(self, i):
+            when(self.requests.count(i) < 2)
+            self.requests.add(i)
     """
 
     def __init__(self, of: TypeSpec[T], *, most: Bound | None = None, initial: Any = None) -> None:
@@ -602,6 +687,19 @@ class Fifo(Domain["Fifo[T]"], Generic[T]):
     """A queue of at most ``capacity`` elements: ``append``, ``popleft``, ``q[0]``, ``in``, ``len``, iteration.
 
     ``remove`` and ``del q[1]`` delete from the middle. ``q[-1]``, ``q[:k]`` and ``del q[k:]`` work as for a list.
+
+    of: the type of the elements.
+    capacity: its size; exceeding it is a model error. Without it, Conclave finds a size that suffices.
+    initial: as for ``Var``; by default, it is empty.
+
+    Example, in a model::
+
+        waiting = Fifo(Node, capacity=Election.n)
+
+        @rule(i=Node)
+        def line_up(self, i):
+            when(i not in self.waiting)
+            self.waiting.append(i)
     """
 
     def __init__(self, of: TypeSpec[T], *, capacity: Bound | None = None, initial: Any = None) -> None:
@@ -684,8 +782,18 @@ def _without_instants(element: types.Type, container: str) -> types.Type:
 def Var(of: TypeSpec[T], initial: Any = None) -> T:
     """Declare a variable of any type: ``round = Var(Range(8))``, ``leader = Var(Optional(Node))``.
 
-    ``initial`` is a value, ``Anything``, ``Among([...])``, or a function of the model that returns one of these. The
-    default is the first value of the type.
+    of: the type.
+    initial: a value, ``Anything``, ``Among([...])``, or a function of the model that returns one of these. The default
+        is the first value of the type.
+
+    Example, in a model::
+
+        tries_left = Var(int, initial=2)
+
+        @rule
+        def retry(self):
+            when(self.tries_left > 0)
+            self.tries_left -= 1
     """
     return cast(T, Variable(of, initial))
 
@@ -695,14 +803,32 @@ class Initial:
 
 
 class _Permutations(Initial):
-    """As an initial value of a map: every assignment of distinct values to its keys."""
+    """As an initial value of a map: every assignment of distinct values to its keys.
+
+    Example, in a model::
+
+        rank = Map(Node, Range(Election.n), initial=Permutations)
+
+        @invariant
+        def ranks_differ(self):
+            return len({self.rank[i] for i in self.Node}) == self.n
+    """
 
     def __repr__(self) -> str:
         return "Permutations"
 
 
 class _Anything(Initial):
-    """As an initial value: every value of the type."""
+    """As an initial value: every value of the type.
+
+    Example, in a model::
+
+        favorite = Var(Node, initial=Anything)
+
+        @reachable
+        def favorite_leads(self):
+            return self.leads[self.favorite]
+    """
 
     def __repr__(self) -> str:
         return "Anything"
@@ -713,14 +839,37 @@ Anything: Initial = _Anything()
 
 
 class Among(Initial):
-    """As an initial value: any of the listed values."""
+    """As an initial value: any of the listed values.
+
+    values: the initial values. All keys of a ``Map`` get the same one.
+
+    Example, in a model::
+
+        quorum = Var(int, initial=Among([1, 2]))
+
+        @invariant
+        def within_the_quorum(self):
+            return sum(self.leads.values()) <= self.quorum
+    """
 
     def __init__(self, values: Iterable[Any]) -> None:
         self.values = list(values)
 
 
 class Uniform(Domain[T]):
-    """A rule parameter that is chosen uniformly at random."""
+    """A rule parameter that is chosen uniformly at random.
+
+    of: the type whose values are equally likely.
+
+    Example, in a model::
+
+        number = Map(Node, Range(7))
+
+        @rule(i=Node, face=Uniform(Range(1, 7)))
+        def roll(self, i, face):
+            when(self.number[i] == 0)
+            self.number[i] = face
+    """
 
     def __init__(self, of: TypeSpec[T]) -> None:
         self.of = as_domain(of)

@@ -22,9 +22,19 @@ _EXAMPLE = "write Weighted({True: 0.01, False: ...})"
 class Weighted(Uniform[T]):
     """A rule parameter with a probability for each value: ``Weighted({True: Fraction(1, 10**6), False: ...})``.
 
-    The values are Booleans, integers or members of one enum. A probability is a number, an expression over parameters
-    or a function of the model; ``...`` stands for the remainder. A value with probability 0 never occurs.
-    Non-probabilistic engines choose nondeterministically among the other values.
+    A value with probability 0 never occurs. Non-probabilistic engines choose nondeterministically among the others.
+
+    weights: the probability of each value. The values are Booleans, integers or members of one enum. A probability is a
+        number, an expression over parameters or a function of the model; ``...`` stands for the remainder.
+
+    Example, in a model::
+
+        has_arrived = Var(bool)
+
+        @rule(is_lost=Weighted({True: 0.01, False: ...}))
+        def transmit(self, is_lost):
+            when(not self.has_arrived)
+            self.has_arrived = not is_lost
     """
 
     def __init__(self, weights: Mapping[T, Any]) -> None:

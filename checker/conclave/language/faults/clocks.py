@@ -133,6 +133,18 @@ class Clocks(Crashes):
     drift: the total time that the clocks of the nodes gain or miss, in ticks or in the unit of ``after=``.
 
     A parameter that is zero adds no state bits and no rules.
+
+    Example::
+
+        class Alarm(Clocks):
+            left = Timer(Clocks.Node, most=2, initial=2)
+
+            @invariant
+            def in_step(self):
+                return self.left[0] == self.left[1]
+
+        assert check(Alarm, n=2).holds
+        assert not check(Alarm, n=2, drift=1).holds
     """
 
     __has_hangs__ = flags.HANGS

@@ -20,6 +20,25 @@ class Crashes(Model):
 
     ``forget`` resets a node's volatile state; all other variables are stable storage. ``wake`` is the node's first
     action after a restart. With ``crashes=0``, the mix-in adds no state bits and no rules.
+
+    Example::
+
+        class Workers(Crashes):
+            is_busy = Map(Crashes.Node, bool)
+
+            @rule(i=Crashes.Node)
+            def begin(self, i):
+                when(not self.is_busy[i])
+                self.is_busy[i] = True
+
+            def forget(self, i):
+                self.is_busy[i] = False
+
+            @invariant
+            def only_live_nodes_work(self):
+                return all(self.is_alive(i) for i in self.Node if self.is_busy[i])
+
+        assert_holds(Workers, n=2, crashes=1, restarts=1)
     """
 
     __has_partial_sends__ = flags.PARTIAL_SENDS
@@ -33,6 +52,7 @@ class Crashes(Model):
     partial_sends = Param(False, "a node may crash before all messages of its last step have left")
 
     Node = Range(n)
+    """The type of the nodes, which count from 0."""
     alive = Map(Node, Bool, initial=True)
     crashes_left = Var(Range(lambda m: max(m.crashes, 0) + 1), initial=lambda m: max(m.crashes, 0))
     restarts_left = Var(Range(lambda m: max(m.restarts, 0) + 1), initial=lambda m: max(m.restarts, 0))

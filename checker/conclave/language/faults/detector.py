@@ -17,6 +17,23 @@ class FailureDetector(Partitions):
     ``wrong_suspicions=0``, the detector is *perfect* and adds no state bits. Otherwise it wrongly suspects a live node
     up to that many times per run (``UNLIMITED``: without limit). Each wrong suspicion is eventually revoked
     (``trust_again``, weakly fair), so the detector is *eventually perfect* in a run with finitely many of them.
+
+    Example::
+
+        class Monitor(FailureDetector):
+            has_alerted = Var(bool)
+
+            @rule(i=FailureDetector.Node)
+            def alert(self, i):
+                when(not self.has_alerted and self.suspects(i, 0))
+                self.has_alerted = True
+
+            @invariant
+            def no_false_alarm(self):
+                return not (self.has_alerted and self.is_alive(0))
+
+        assert check(Monitor, n=2, crashes=1).holds
+        assert not check(Monitor, n=2, wrong_suspicions=1).holds
     """
 
     wrong_suspicions = Param(0, "wrong suspicions of live nodes in a run", least=0, unlimited=True)

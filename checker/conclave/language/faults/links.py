@@ -26,13 +26,31 @@ class NoEffect(IdleParameter):
 class UnreliableLinks(Model):
     """Parameters for links that lose, duplicate and reorder messages.
 
-    A model passes them to its network::
+    A model passes them to its network, which adds the rules ``lose`` and ``duplicate``, unless their budgets are zero.
+    A value that affects neither a network nor a rule is rejected.
 
-        net = Network(Node, carries=Message, capacity=4, order=UnreliableLinks.order,
-                      losses=UnreliableLinks.losses, duplicates=UnreliableLinks.duplicates)
+    Example::
 
-    The network adds the rules ``lose`` and ``duplicate``, unless their budgets are zero. A value that affects neither a
-    network nor a rule is rejected.
+        class Ping(UnreliableLinks):
+            net = Network(Range(2), carries=None, duplicates=UnreliableLinks.duplicates)
+            is_sent = Var(bool)
+            received = Var(int)
+
+            @rule
+            def ping(self):
+                when(not self.is_sent)
+                self.is_sent = True
+                self.net.send(0, 1, None)
+
+            @receive(net)
+            def on_ping(self, i, sender, message):
+                self.received += 1
+
+            @invariant
+            def at_most_once(self):
+                return self.received <= 1
+
+        assert not check(Ping, duplicates=1).holds
     """
 
     losses = Param(0, "messages lost in a run", least=0, unlimited=True)

@@ -65,7 +65,16 @@ class MethodAtom(Combined):
 
 
 class Formula(Combined):
-    """The type of all formulas, such as ``always(p)``. They are immutable and hashable, and print as source code."""
+    """The type of all formulas, such as ``always(p)``. They are immutable and hashable, and print as source code.
+
+    ``p & q``, ``p | q`` and ``~p`` combine formulas; ``and``, ``or`` and ``not`` do not.
+
+    Example, in a model::
+
+        @temporal
+        def elects_once(self) -> Formula:
+            return eventually(self.has_leader) & ~always_eventually(step("take"))
+    """
 
     __slots__ = ()
 
@@ -264,8 +273,18 @@ def atom(
 ) -> Atom:
     """A state predicate, given by its name or as a function of the model (with a readable name).
 
-    ``atom(follows, arguments=(2,))`` is ``follows(model, 2)``. ``otherwise`` is the text that reports show if the
-    predicate is false, such as "no live node leads". Loop variables in the function keep their current values.
+    Loop variables in the function keep their current values.
+
+    predicate: a method of the model, a function that takes the model, or the name of a predicate.
+    name: what reports call it; a lambda needs one.
+    arguments: a tuple that the function gets after the model.
+    otherwise: the text that reports show if the predicate is false, such as "no live node leads".
+
+    Example, in a model::
+
+        @temporal
+        def node_0_stays(self):
+            return leads_to(atom(self.is_leader, arguments=(0,)), always(atom(lambda m: m.leads[0], "0 leads")))
     """
     if isinstance(predicate, str):
         if arguments:
@@ -324,7 +343,13 @@ def _check_arguments(predicate: FunctionType, given: int) -> None:
 def step(*names: str) -> Formula:
     """The next step has one of these names; false in a terminal state.
 
-    A name is a rule (``crash``), optionally with some of its arguments (``crash(i=0)``).
+    names: each is a rule (``crash``), optionally with some of its arguments (``crash(i=0)``).
+
+    Example, in a model::
+
+        @temporal
+        def takes_only_a_vacant_seat(self):
+            return always(implies(step("take"), self.is_vacant))
     """
     if not names:
         raise UsageError("say which step: step('crash'), or step('lose', 'duplicate') for one of several")
@@ -332,52 +357,142 @@ def step(*names: str) -> Formula:
 
 
 def eventually(p: FormulaLike) -> Formula:
-    """Every fair run reaches p."""
+    """Every fair run reaches p.
+
+    p: a predicate or a formula.
+
+    Example, in a model::
+
+        @temporal
+        def elects(self):
+            return eventually(self.has_leader)
+    """
     return Eventually(as_formula(p))
 
 
 def always(p: FormulaLike) -> Formula:
-    """p holds in every state of every fair run."""
+    """p holds in every state of every fair run.
+
+    p: a predicate or a formula.
+
+    Example, in a model::
+
+        @temporal
+        def keeps_a_majority(self):
+            return always(self.majority_is_up)
+    """
     return Always(as_formula(p))
 
 
 def always_eventually(p: FormulaLike) -> Formula:
-    """p is true infinitely often on every fair run."""
+    """p is true infinitely often on every fair run.
+
+    p: a predicate or a formula.
+
+    Example, in a model::
+
+        @temporal
+        def keeps_electing(self):
+            return always_eventually(self.has_leader)
+    """
     return Always(Eventually(as_formula(p)))
 
 
 def eventually_always(p: FormulaLike) -> Formula:
-    """p is eventually true forever on every fair run."""
+    """p is eventually true forever on every fair run.
+
+    p: a predicate or a formula.
+
+    Example, in a model::
+
+        @temporal
+        def settles(self):
+            return eventually_always(self.has_leader)
+    """
     return Eventually(Always(as_formula(p)))
 
 
 def leads_to(p: FormulaLike, q: FormulaLike) -> Formula:
-    """Whenever p holds, q holds then or later."""
+    """Whenever p holds, q holds then or later.
+
+    p, q: predicates or formulas.
+
+    Example, in a model::
+
+        @temporal
+        def fills_each_vacancy(self):
+            return leads_to(self.is_vacant, self.has_leader)
+    """
     return LeadsTo(as_formula(p), as_formula(q))
 
 
 def until(p: FormulaLike, q: FormulaLike) -> Formula:
-    """q eventually holds, and p holds in every state before that."""
+    """q eventually holds, and p holds in every state before that.
+
+    p, q: predicates or formulas.
+
+    Example, in a model::
+
+        @temporal
+        def waits_for_a_leader(self):
+            return until(self.is_vacant, self.has_leader)
+    """
     return Until(as_formula(p), as_formula(q))
 
 
 def weak_until(p: FormulaLike, q: FormulaLike) -> Formula:
-    """p holds in every state before q first holds; q need never hold."""
+    """p holds in every state before q first holds; q need never hold.
+
+    p, q: predicates or formulas.
+
+    Example, in a model::
+
+        @temporal
+        def vacant_unless_taken(self):
+            return weak_until(self.is_vacant, step("take"))
+    """
     return WeakUntil(as_formula(p), as_formula(q))
 
 
 def release(p: FormulaLike, q: FormulaLike) -> Formula:
-    """q holds up to and including the first state in which p holds; p need never hold."""
+    """q holds up to and including the first state in which p holds; p need never hold.
+
+    p, q: predicates or formulas.
+
+    Example, in a model::
+
+        @temporal
+        def vacant_until_taken(self):
+            return release(step("take"), self.is_vacant)
+    """
     return Release(as_formula(p), as_formula(q))
 
 
 def next_(p: FormulaLike) -> Formula:
-    """p holds in the next state; a terminal state is its own next state."""
+    """p holds in the next state; a terminal state is its own next state.
+
+    p: a predicate or a formula.
+
+    Example, in a model::
+
+        @temporal
+        def taking_works(self):
+            return always(implies(step("take"), next_(self.has_leader)))
+    """
     return Next(as_formula(p))
 
 
 def implies(p: FormulaLike, q: FormulaLike) -> Formula:
-    """If p, then q."""
+    """If p, then q.
+
+    p, q: predicates or formulas.
+
+    Example, in a model::
+
+        @temporal
+        def keeps_its_leader(self):
+            return always(implies(self.has_leader, always(self.has_leader)))
+    """
     return Implies(as_formula(p), as_formula(q))
 
 
@@ -395,17 +510,44 @@ _CONSTRUCTORS: dict[type[Formula], Callable[..., Formula]] = {
 
 
 def recoverable(p: FormulaLike) -> Formula:
-    """From every reachable state, a state with p is reachable (AG EF p)."""
+    """From every reachable state, a state with p is reachable (AG EF p).
+
+    p: a predicate or a formula.
+
+    Example, in a model::
+
+        @temporal
+        def can_always_elect(self):
+            return recoverable(self.has_leader)
+    """
     return AG(EF(p))
 
 
 def EX(p: FormulaLike) -> Formula:
-    """p holds in some next state."""
+    """p holds in some next state.
+
+    p: a predicate or a formula.
+
+    Example, in a model::
+
+        @temporal
+        def node_0_can_lead_at_once(self):
+            return EX(atom(self.is_leader, arguments=(0,)))
+    """
     return CtlFormula("E", "X", (as_formula(p),))
 
 
 def EF(p: FormulaLike) -> Formula:
-    """A state with p is reachable."""
+    """A state with p is reachable.
+
+    p: a predicate or a formula.
+
+    Example, in a model::
+
+        @temporal
+        def node_0_can_lead(self):
+            return EF(atom(self.is_leader, arguments=(0,)))
+    """
     return CtlFormula("E", "F", (as_formula(p),))
 
 
@@ -415,32 +557,86 @@ def reachable_without_faults(p: FormulaLike) -> Formula:
 
 
 def EG(p: FormulaLike) -> Formula:
-    """p is true forever on some run."""
+    """p is true forever on some run.
+
+    p: a predicate or a formula.
+
+    Example, in a model::
+
+        @temporal
+        def node_0_may_never_lead(self):
+            return EG(~atom(self.is_leader, arguments=(0,)))
+    """
     return CtlFormula("E", "G", (as_formula(p),))
 
 
 def EU(p: FormulaLike, q: FormulaLike) -> Formula:
-    """On some run, p holds until q does."""
+    """On some run, p holds until q does.
+
+    p, q: predicates or formulas.
+
+    Example, in a model::
+
+        @temporal
+        def node_0_can_lead_first(self):
+            return EU(self.is_vacant, atom(self.is_leader, arguments=(0,)))
+    """
     return CtlFormula("E", "U", (as_formula(p), as_formula(q)))
 
 
 def AX(p: FormulaLike) -> Formula:
-    """p holds in every next state."""
+    """p holds in every next state.
+
+    p: a predicate or a formula.
+
+    Example, in a model::
+
+        @temporal
+        def elects_at_once(self):
+            return AX(self.has_leader)
+    """
     return CtlFormula("A", "X", (as_formula(p),))
 
 
 def AF(p: FormulaLike) -> Formula:
-    """Every run, fair or not, reaches p."""
+    """Every run, fair or not, reaches p.
+
+    p: a predicate or a formula.
+
+    Example, in a model::
+
+        @temporal
+        def must_elect(self):
+            return AF(self.has_leader)
+    """
     return CtlFormula("A", "F", (as_formula(p),))
 
 
 def AG(p: FormulaLike) -> Formula:
-    """p is true in every reachable state."""
+    """p is true in every reachable state.
+
+    p: a predicate or a formula.
+
+    Example, in a model::
+
+        @temporal
+        def never_loses_its_leader(self):
+            return AG(implies(self.has_leader, AG(self.has_leader)))
+    """
     return CtlFormula("A", "G", (as_formula(p),))
 
 
 def AU(p: FormulaLike, q: FormulaLike) -> Formula:
-    """On every run, fair or not, p holds until q does."""
+    """On every run, fair or not, p holds until q does.
+
+    p, q: predicates or formulas.
+
+    Example, in a model::
+
+        @temporal
+        def must_fill_the_seat(self):
+            return AU(self.is_vacant, self.has_leader)
+    """
     return CtlFormula("A", "U", (as_formula(p), as_formula(q)))
 
 

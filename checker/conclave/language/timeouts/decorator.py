@@ -42,11 +42,19 @@ def timeout(
         ``lambda m, i:`` that gives one of these. The timer starts when its guard becomes true, and anew when it expires
         or ``restart_timer`` is called. It may expire from its shortest duration on, and must by its longest.
     random: the duration is drawn at random, so the timeout expires together with others only finitely often.
+    fair, by, prompt, may_hang, parameters: as for ``rule``. With ``after``, leave out ``fair`` and ``prompt``.
 
     In a model without durations, a timeout expires when the rest of the model has halted, alone or together with those
     of other nodes. It is strongly fair by default, so that no timeout starves another.
 
-    Expiring early is a fault, which the parameter ``early_timeouts`` bounds. The other arguments are those of ``rule``.
+    Expiring early is a fault, which the parameter ``early_timeouts`` bounds.
+
+    Example, in a model::
+
+        @timeout(i=Node, after=(150, 300))
+        def step_down(self, i):
+            when(self.leads[i])
+            self.leads[i] = False
     """
     if bare and (len(bare) > 1 or parameters or not hasattr(bare[0], "__code__")):
         remedy = "write @timeout(i=Node, after=150), or @timeout(i=Election.Node, after=150)"

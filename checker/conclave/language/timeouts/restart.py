@@ -19,7 +19,20 @@ Refusal = Callable[[str, str], ModelMistake]
 def restart_timer(timeout: Callable[..., Any], /, *keys: Any) -> None:
     """Start the timer of a ``@timeout(after=...)`` anew, as a heartbeat does: ``restart_timer(self.stand, i)``.
 
+    timeout: the method, which you do not call.
     keys: a value for each parameter of the timeout that is not drawn. A timer that does not run stays stopped.
+
+    Example, in a model::
+
+        @timeout(i=Node, after=150)
+        def step_down(self, i):
+            when(self.leads[i])
+            self.leads[i] = False
+
+        @timeout(i=Node, after=(100, 200))
+        def renew(self, i):
+            when(self.leads[i])
+            restart_timer(self.step_down, i)
     """
     model: Any = getattr(timeout, "__self__", None)
     name, parameters = restarted_timeout(model, getattr(timeout, "__func__", None), len(keys), mistake_here)

@@ -56,6 +56,18 @@ class Actor:
 
     Each call of a handler is one step. A crash loses all attributes and timers; only the dict ``disk`` survives.
     The body of the class may declare parameters (``Param``), parties (``Party``) and invariants (``@invariant``).
+
+    Example::
+
+        class Follower(Actor):
+            def on_start(self):
+                if self.me == 0:
+                    self.leader = 0
+                    for j in self.others:
+                        self.send(j, "I lead")
+
+            def on_message(self, sender, message):
+                self.leader = sender
     """
 
     __slots__ = ("__dict__", "__weakref__", "_runtime")

@@ -38,6 +38,21 @@ class Program(Actor):
 
     Name a ``script``, or write ``def main(self)`` or ``async def main(self)``. Each process has its own modules, fresh
     after a restart. A step runs from one event until all threads and tasks of the process wait.
+
+    Example::
+
+        import os
+
+        class Node(Program):
+            shared = "/shared"
+            claims = ("uniqueness",)
+
+            def main(self):
+                try:
+                    os.mkdir("/shared/leader")
+                    self.leader = self.me
+                except FileExistsError:
+                    pass
     """
 
     script: ClassVar[Any] = None

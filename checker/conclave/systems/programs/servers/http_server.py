@@ -33,7 +33,28 @@ class HttpRequest(NamedTuple):
 
 
 class HttpServer(Server):
-    """A server for JSON over HTTP or HTTPS: a subclass sets ``port`` and defines ``respond``."""
+    """A server for JSON over HTTP or HTTPS: a subclass sets ``port`` and defines ``respond``.
+
+    A request has ``method``, ``path``, ``query``, ``headers``, ``body`` and ``json()``.
+
+    Example::
+
+        from urllib.request import urlopen
+
+        class FirstWins(HttpServer):
+            port = 8500
+
+            def respond(self, request):
+                return 200, self.disk.setdefault("first", int(request.query["node"]))
+
+        class Node(Program):
+            store = Party("store", actor=FirstWins)
+            claims = ("uniqueness",)
+
+            def main(self):
+                with urlopen(f"http://localhost:8500/leader?node={self.me}") as reply:
+                    self.leader = int(reply.read())
+    """
 
     # These are replaced, never changed. So a subclass need not call ``on_start`` of this class.
     _unread: tuple[tuple[Connection, bytes], ...] = ()

@@ -42,6 +42,22 @@ class KubernetesServer(HttpServer):
     """The Leases and ConfigMaps of Kubernetes, on port 8001 and at the address that a pod finds. A restart keeps them.
 
     leases, config_maps: each object as JSON, by ``"namespace/name"``.
+
+    Example::
+
+        import json
+        from http.client import HTTPConnection
+
+        class Node(Program):
+            store = Party("kubernetes", actor=KubernetesServer)
+            claims = ("uniqueness",)
+
+            def main(self):
+                api = HTTPConnection("localhost", 8001)
+                lock = json.dumps({"metadata": {"name": "leader"}})
+                api.request("POST", "/api/v1/namespaces/default/configmaps", lock, {"Content-Type": "application/json"})
+                if api.getresponse().status == 201:
+                    self.leader = self.me
     """
 
     port = 8001

@@ -34,6 +34,18 @@ class RedisServer(Server):
 
     keys: the value of each key; for a hash, list or set, the command and the arguments that create it.
     ttl: the milliseconds left of each key that expires.
+
+    Example::
+
+        import redis
+
+        class Node(Program):
+            store = Party("redis", actor=RedisServer)
+            claims = ("uniqueness",)
+
+            def main(self):
+                if redis.Redis().set("leader", self.me, nx=True):
+                    self.leader = self.me
     """
 
     port = 6379

@@ -15,9 +15,29 @@ class Server(Actor):
 
     Each call of a handler is one step. A crash loses all attributes and connections; only the dict ``disk`` survives.
     Durations are milliseconds. Counterexamples leave out attributes and keys of ``disk`` that begin with ``_``.
+
+    Example::
+
+        import socket
+
+        class FirstWins(Server):
+            port = 7000
+
+            def on_data(self, connection, data):
+                self.write(connection, self.disk.setdefault("first", data))
+
+        class Node(Program):
+            store = Party("store", actor=FirstWins)
+            claims = ("uniqueness",)
+
+            def main(self):
+                with socket.create_connection(("localhost", 7000)) as store:
+                    store.sendall(b"%d" % self.me)
+                    self.leader = int(store.recv(10))
     """
 
     port: ClassVar[int]
+    """The port on which it listens."""
     addresses: ClassVar[tuple[tuple[str, int], ...]] = ()
     """Further hosts and ports at which the server, or the first of a group, is reached."""
     is_replicated: ClassVar[bool] = False

@@ -35,6 +35,20 @@ class ZooKeeperServer(Server):
     """ZooKeeper as one reliable service on port 2181. A restart keeps nodes and sessions, and loses watches.
 
     nodes: for each path, ``data``, ``version``, and the session that is the ``owner`` of an ephemeral node.
+
+    Example::
+
+        from kazoo.client import KazooClient
+
+        class Node(Program):
+            store = Party("zookeeper", actor=ZooKeeperServer)
+            claims = ("uniqueness",)
+
+            def main(self):
+                client = KazooClient()
+                client.start()
+                if client.Lock("/leader").acquire(blocking=False):
+                    self.leader = self.me
     """
 
     port = 2181

@@ -15,6 +15,19 @@ class PostgresServer(Server):
     schema: in a subclass, SQL that has been executed before the programs start.
     tables: for each table, its committed rows as dicts.
     locks: for each key of an advisory lock, the processes that hold it.
+
+    Example::
+
+        import pg8000.native
+
+        class Node(Program):
+            store = Party("postgres", actor=PostgresServer)
+            claims = ("uniqueness",)
+
+            def main(self):
+                self.session = pg8000.native.Connection("postgres")
+                if self.session.run("SELECT pg_try_advisory_lock(42)") == [[True]]:
+                    self.leader = self.me
     """
 
     port = 5432
