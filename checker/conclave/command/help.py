@@ -1,14 +1,16 @@
 """``conclave help [TOPIC]``: show the documentation that is packaged with Conclave."""
 
 import argparse
+import re
 import sys
+from importlib.resources import files
 
 from conclave import errors
 from conclave.command.common import EXIT_OK, Subcommands
 from conclave.command.manual.definitions import Definition
 from conclave.command.manual.names import example_model_text, name_text
 from conclave.command.manual.pages import GROUPS, Section, pages
-from conclave.command.manual.topics import Answer, exact_answer, find_topic
+from conclave.command.manual.topics import Answer, exact_answer, find_topic, other_meanings
 
 
 def add_to(commands: Subcommands) -> None:
@@ -20,7 +22,7 @@ def add_to(commands: Subcommands) -> None:
         epilog="Example: conclave help termination",
     )
     command.add_argument(
-        "topic", nargs="*", help="a word, a name, a command, an engine, a page, or a page and a heading"
+        "topic", nargs="*", help="a word, a name, a model, a command, an engine, a page, or a page and a heading"
     )
     command.set_defaults(action=run)
 
@@ -39,6 +41,8 @@ def run(args: argparse.Namespace) -> int:
         _print_markdown([example_model_text()])
     elif topic in errors.__all__:
         _print_markdown([name_text(topic) or ""])
+    elif about_model := _about_model(topic):
+        _print_markdown([about_model, *_other_meanings(topic)])
     else:
         _print_markdown(_markdown(find_topic(topic)))
     return EXIT_OK
@@ -66,6 +70,21 @@ def _show_command(name: str, command: argparse.ArgumentParser) -> None:
     if answer.definitions:
         print("\nThe manual also defines the word:\n")
         _print_markdown(_markdown(answer))
+
+
+def _about_model(topic: str) -> str | None:
+    """Return the text of a shipped model or mistake. Its name begins as a file's does, which spares most imports."""
+    words = re.split("[ _-]", topic.lower())
+    if words[0] not in {re.split("[_.]", file.name)[0] for file in files("conclave.models").iterdir()}:
+        return None
+    from conclave.command.manual.gallery import model_text
+
+    return model_text("-".join(words))
+
+
+def _other_meanings(topic: str) -> list[str]:
+    paragraphs = _markdown(other_meanings(topic))
+    return ["## Elsewhere in the manual", *paragraphs] if paragraphs else []
 
 
 def _markdown(answer: Answer) -> list[str]:

@@ -1,16 +1,12 @@
 """``conclave list``: describe the shipped models and their parameters."""
 
 import argparse
-import inspect
 import json
 from collections.abc import Mapping
 from typing import Any
 
 from conclave.base.errors import IdleParameter, ModelMistake, UsageError
 from conclave.command.common import EXIT_OK, Subcommands
-
-_ENVIRONMENT = "conclave.language."
-"""The package of the base classes that declare ``n`` and the faults."""
 
 
 def add_to(commands: Subcommands) -> None:
@@ -30,6 +26,7 @@ def add_to(commands: Subcommands) -> None:
 
 def run(args: argparse.Namespace) -> int:
     from conclave.checking.loading.find_model import find_model, shipped_mistakes, shipped_models
+    from conclave.command.manual.gallery_facts import describe
 
     shipped = shipped_mistakes if args.mistakes else shipped_models
     models = {args.model: find_model(args.model)} if args.model else shipped()
@@ -37,7 +34,7 @@ def run(args: argparse.Namespace) -> int:
         _show_every_n(models)
         return EXIT_OK
 
-    entries = [_describe(name, model) for name, model in models.items()]
+    entries = [describe(name, model) for name, model in models.items()]
     if args.json:
         print(json.dumps(entries, indent=2))
     elif args.model:
@@ -63,36 +60,6 @@ def _show_every_n(models: Mapping[str, type[Any]]) -> None:
     print("\nWhat can be translated may be proved: conclave run NAME crashes=1 --engine every-n --property uniqueness.")
 
 
-def _describe(name: str, model: type[Any]) -> dict[str, Any]:
-    from conclave.language.classes.time_inference import is_time_parameter
-    from conclave.language.faults.survived import survived_faults
-    from conclave.language.units import time_unit_of
-    from conclave.semantics.results.election_properties import election_property_names, unclaimed_properties
-
-    doc = (inspect.getdoc(model) or "").strip()
-    unclaimed = unclaimed_properties(model)
-    unit = time_unit_of(model)
-    declared = model.declared_parameters
-    return {
-        "name": name,
-        "class": model.__name__,
-        "summary": " ".join(doc.split("\n\n")[0].split()),
-        "file": inspect.getsourcefile(model),
-        "time_unit": unit,
-        "parameters": [
-            {"name": p.name, "default": p.show(p.default), "takes": p.describe_values(), "doc": p.doc}
-            | ({"unit": unit} if unit and is_time_parameter(model, p.name) else {})
-            | ({"alias": declared.former} if declared.present_name(declared.former) == p.name else {})
-            for p in declared.values()
-        ],
-        "survives": survived_faults(model),
-        "rules": list(model.rule_names),
-        "claims": [name for name in election_property_names(model) if name not in unclaimed],
-        "not claimed": unclaimed,
-        "properties": [name.replace("_", " ") for name in (*model.invariant_names, *model.temporal_names)],
-    }
-
-
 def _has_no_effect(model: type[Any], name: str) -> bool:
     """Return whether the model refuses the fault ``name`` if all other parameters have their defaults."""
     from conclave.language.parameter_text import instantiate, parse_parameters
@@ -108,49 +75,29 @@ def _has_no_effect(model: type[Any], name: str) -> bool:
     return False
 
 
-def _remark_on_time(entry: dict[str, Any], model: type[Any]) -> str:
-    from conclave.language.timeouts.parameters import has_durations
-    from conclave.language.timers import declares_timer
-
-    if entry["time_unit"]:
-        return f"unit of time: {entry['time_unit']}; a time may also be given with a unit, as in 500ms, 15s or 1m30s"
-    if hasattr(model, "__conclave_facets__"):
-        return ""
-    if has_durations(model):
-        return 'unit of time: not declared; with time_unit = "ms" in the class, a time may be given as 15s'
-    return "unit of time: ticks of no fixed length" if declares_timer(model.declared_variables) else ""
-
-
 def _show_model(entry: dict[str, Any], model: type[Any]) -> None:
     from conclave.checking.loading.find_model import violated_by_mistake
-    from conclave.command.terminal import for_terminal
-    from conclave.language.parameter_text import parse_parameters
+    from conclave.command.manual import gallery_facts as facts
     from conclave.semantics.traces.trace_text import printable
 
     print(f"{entry['name']} ({entry['class']} in {entry['file']})\n")
-    print(printable(inspect.getdoc(model) or ""))
+    print(printable("\n\n".join(facts.paragraphs_of(model))))
 
     if violated_by_mistake(model):
-        failing = parse_parameters(model, []).items()
-        where = " ".join(f"{name}={model.declared_parameters[name].show(value)}" for name, value in failing)
-        print(f"\nIt violates {model.shows} where {where}.")
+        print(f"\nIt violates {model.shows} where {facts.assignments(facts.failing_parameters(model))}.")
 
-    if remark := _remark_on_time(entry, model):
+    if remark := facts.remark_on_time(model):
         print(f"\n{remark}")
     if entry["survives"] is not None and not violated_by_mistake(model):
-        faults = " ".join(f"{name}={value}" for name, value in entry["survives"].items())
-        print(f"\nIt is meant to survive {faults or 'no fault'}.")
+        print(f"\nIt is meant to survive {facts.assignments(entry['survives']) or 'no fault'}.")
 
     print("\nparameters:")
-    inherited = {name for base in model.__mro__ if base.__module__.startswith(_ENVIRONMENT) for name in vars(base)}
-    inherited -= {model.declared_parameters.present_name(model.declared_parameters.former)}
+    own = facts.own_parameters(model)
+    inherited = facts.inherited_parameters(model)
     refused = [name for name in model.declared_parameters if name in inherited and _has_no_effect(model, name)]
-    # The model's own parameters come first.
-    for parameter in sorted(entry["parameters"], key=lambda parameter: parameter["name"] in inherited):
-        if parameter["name"] not in refused:
-            doc = printable(for_terminal(parameter["doc"]))
-            unit = f"in {parameter['unit']}, " if "unit" in parameter else ""
-            print(f"  {parameter['name']}={parameter['default']}  {doc} ({unit}{parameter['takes']})")
+    accepted = [parameter for parameter in entry["parameters"] if parameter["name"] not in refused]
+    for parameter in sorted(accepted, key=lambda one: (one["name"] not in own, one["name"] in inherited)):
+        print(f"  {parameter['name']}={parameter['default']}  {printable(facts.meaning_of(parameter))}")
 
     if refused:  # other parameters may give them an effect
         print(f"\nfaults that have no effect with these defaults: {', '.join(refused)}")
@@ -159,3 +106,6 @@ def _show_model(entry: dict[str, Any], model: type[Any]) -> None:
     for key, label in (("claims", "claims"), ("not claimed", "not claimed"), ("properties", "properties of its own")):
         if entry[key]:
             print(f"{label}: {', '.join(entry[key])}")
+
+    if model.__module__.startswith("conclave.models."):
+        print(f"\nconclave help {entry['name']} says more about it.")

@@ -3,6 +3,7 @@
 Start with ``topics.py``, which decides what a word opens. ``pages.py`` cuts the manual into pages and sections, and
 ``definitions.py`` finds the paragraph that defines a word. ``names.py`` makes the entry of each public name from its
 docstring, in the form that ``docstrings.py`` describes.
+``gallery.py`` writes the text about a shipped model.
 
 To define a word, put it in bold in one paragraph, list item or table row of the manual. If you rename a page, keep its
 name as a topic in ``places.py``.

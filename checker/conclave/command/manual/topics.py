@@ -75,6 +75,13 @@ def find_topic(topic: str) -> Answer:
     raise UsageError(f"the documentation has no topic {topic}{hint} conclave help lists the pages")
 
 
+def other_meanings(model: str) -> Answer:
+    """Return the definitions of a model's name, and as ``related`` the sections that have it in their heading."""
+    exact = exact_answer(model)
+    headed = [section for section in sections() if _occurrences(model, section.heading)]
+    return Answer(exact.definitions, related=[*dict.fromkeys([*exact.sections, *headed])])
+
+
 def _page(topic: str) -> Answer:
     return Answer(sections=[page for name, page in pages().items() if _stems(name) == _stems(topic)])
 

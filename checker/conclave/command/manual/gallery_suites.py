@@ -1,0 +1,86 @@
+"""The recorded configurations of a shipped model, and the small one with which its page shows it."""
+
+import shlex
+from dataclasses import dataclass
+from functools import cache
+from typing import Any
+
+from conclave.command.manual.gallery_relatives import PLAIN, family_of, mistakes
+from conclave.regression.suites.suite import Configuration, read_suite, suite_files
+from conclave.semantics.results.engine_names import AUTO, EXPLORER
+from conclave.semantics.results.verdict import Outcome
+
+_BASIC = {"n", "crashes"}
+_NODES = 3
+_FEW_STATES = 10_000
+_MANY_STATES = 50_000
+
+
+@dataclass(frozen=True)
+class Question:
+    """The arguments of a ``conclave run``. Without ``properties``, it asks what that command asks by default."""
+
+    name: str
+    parameters: tuple[str, ...] = ()
+    properties: tuple[str, ...] = ()
+
+    @property
+    def configuration(self) -> str:
+        return shlex.join([self.name, *self.parameters])
+
+    @property
+    def command(self) -> str:
+        options = (f" --property {shlex.quote(name)}" for name in self.properties)
+        return f"conclave run {self.configuration}{''.join(options)}"
+
+
+@cache
+def configurations_of(name: str) -> list[Configuration]:
+    """Return the configurations of all suites of a model. The name of a suite begins with that of its model."""
+    files = sorted((file for file in suite_files() if file.stem.startswith(name)), key=lambda file: file.stem)
+    return [one for suite in map(read_suite, files) if suite.model == name for one in suite.configurations]
+
+
+def first_question_of(name: str) -> Question:
+    """Return a quick check of a model: the plainest in its suites. A mistake brings its own parameters."""
+    if name in mistakes():
+        return Question(name)
+    recorded = configurations_of(family_of(name) if name.startswith(PLAIN) else name)
+    quick = [one for one in recorded if one.engine in (EXPLORER, AUTO) and _is_small(one)]
+    if not quick:
+        return Question(name)
+    chosen = min(quick, key=_complexity)
+    return Question(name, parameters_of(chosen), chosen.only)
+
+
+def _is_small(configuration: Configuration) -> bool:
+    """A suite also calls a configuration large only to keep its own check short."""
+    return not configuration.large or 0 < configuration.sizes.get("states", 0) <= _FEW_STATES
+
+
+def _complexity(configuration: Configuration) -> tuple[int, ...]:
+    """Prefer a model that works, with its defaults, in a small search, with three nodes, of which one may crash."""
+    parameters = configuration.parameters
+    nodes = parameters.get("n", _NODES)
+    states = configuration.sizes.get("states", 0)
+    fails = Outcome.VIOLATED in configuration.expect.values()
+    return (
+        nodes < 2,
+        fails,
+        states > _MANY_STATES,
+        len(parameters.keys() - _BASIC),
+        abs(nodes - _NODES),
+        not fails and parameters.get("crashes") != 1,
+        states,
+    )
+
+
+def parameters_of(configuration: Configuration) -> tuple[str, ...]:
+    """Return the parameters of a configuration as arguments of ``conclave run``."""
+    return tuple(f"{name}={_as_argument(value)}" for name, value in configuration.parameters.items())
+
+
+def _as_argument(value: Any) -> str:
+    if isinstance(value, list):
+        return ",".join(map(_as_argument, value))
+    return str(value).lower() if isinstance(value, bool) else str(value)
