@@ -7,6 +7,7 @@ The blocks of a page are taken in order, in an empty directory:
 * other Python is executed, and ``pycon`` must print what is shown;
 * commands in ``bash`` must succeed: all is as expected, or holds;
 * those in ``console`` may find something, and must print what is shown (``...``: more lines, or more words);
+* output that begins with ``[1] `` has a margin of that width, for numbers to which the text refers;
 * in the tutorial, the commands within sentences are run, too, and may find something;
 * ``<!-- not run: why -->`` before a block skips it, and ``<!-- run with --full -->`` leaves it to that option.
 
@@ -155,6 +156,8 @@ class Reader:
             return
         for part in re.split(r"^\$ ", block.text, flags=re.M)[1:]:
             command, _, shown = part.partition("\n")
+            if shown.startswith("[1] "):
+                shown = re.sub(r"^(\[\d\] | {4})", "", shown, flags=re.M)
             printed, end = "\n" + _compact(self._command(command, EXIT_OK, EXIT_FAILED, EXIT_USAGE)), 1
             for piece in re.split(r"^\.\.\.\n", shown, flags=re.M):
                 pattern = re.escape("\n" + _compact(piece)).replace(re.escape(" ...\n"), r".*\n(?: {6,}.*\n)*")

@@ -12,6 +12,12 @@ from conclave.command.manual.names import example_model_text, name_text
 from conclave.command.manual.pages import GROUPS, Section, pages
 from conclave.command.manual.topics import Answer, exact_answer, find_topic, other_meanings
 
+_FORMS = """\
+conclave help PAGE       shows a page; if you are new here, take one under Start
+conclave help MODEL      describes a shipped model, such as bully
+conclave help WORD       explains a word or mark of the output, or a name
+conclave COMMAND --help  lists the options"""
+
 
 def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
@@ -22,7 +28,7 @@ def add_to(commands: Subcommands) -> None:
         epilog="Example: conclave help termination",
     )
     command.add_argument(
-        "topic", nargs="*", help="a word, a name, a model, a command, an engine, a page, or a page and a heading"
+        "topic", nargs="*", help="a word, mark, name, model, command, engine or page, or a page and a heading"
     )
     command.set_defaults(action=run)
 
@@ -55,7 +61,7 @@ def _list_pages() -> None:
         for name in names.split():
             print(f"  {name:<{width}}  {pages()[name].heading}")
         print()
-    print("conclave help WORD shows a page, or the definition of a word. conclave COMMAND --help lists the options.")
+    print(_FORMS)
 
 
 def _show_command(name: str, command: argparse.ArgumentParser) -> None:
@@ -111,7 +117,7 @@ def _markdown(answer: Answer) -> list[str]:
 
 def _definition(definition: Definition) -> list[str]:
     """Return a definition, followed by the entry of a public name. The entry replaces the name's line of the index."""
-    passage = [definition.text, _source(definition.section, definition.section)]
+    passage = [definition.text, _source(definition.section, definition.further_reading)]
     entry = _entry(definition)
     if entry is None:
         return passage

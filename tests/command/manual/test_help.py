@@ -46,6 +46,11 @@ def in_bold(word: str) -> list[str]:
     return [line for page in guides for line in page.text.splitlines() if re.search(pattern, line)]
 
 
+def as_name(word: str) -> str:
+    """Return the topic that asks for a name, although the glossary may have the same word."""
+    return f"{word}()" if word in NAMES and f"**{word}**" in pages()["glossary"].text else word
+
+
 @pytest.mark.quick
 def test_each_word_of_the_product_has_one_definition() -> None:
     counts = {word: len(in_bold(word)) for word in [*NAMES, *TERMS]}
@@ -60,17 +65,20 @@ def test_no_other_word_has_two_definitions() -> None:
 
 
 def test_each_word_of_the_product_opens_its_definition(ask: Ask) -> None:
-    for word in [*NAMES, *TERMS]:
+    for word in TERMS:
+        assert ask(word).startswith(in_bold(word)[0]), word
+
+    for word in NAMES:
         if word in pages():  # the page begins with the definition
             assert ask(word).splitlines()[2] == in_bold(word)[0]
             continue
 
         lines = in_bold(word)
         if not lines:  # only its docstring defines it
-            assert re.match(rf"```python\n@?{word}\b.*\n```\n\n.* .* .*\.\n", ask(word)), word
+            assert re.match(rf"```python\n@?{word}\b.*\n```\n\n.* .* .*\.\n", ask(as_name(word))), word
             continue
 
-        definition, found, rest = ask(word).partition("\n\nFrom ")
+        definition, found, rest = ask(as_name(word)).partition("\n\nFrom ")
         source = re.match(r'([\w-]+)\.md, "(.*)"\. Read on: `conclave help (.*)`', rest)
         assert found and source, word
         page, heading, topic = source.groups()
@@ -82,7 +90,7 @@ def test_each_word_of_the_product_opens_its_definition(ask: Ask) -> None:
 
 def test_other_spellings_find_the_same_definition() -> None:
     for word in [*NAMES, *TERMS]:
-        definition = find_topic(word).definitions[0]
+        definition = find_topic(as_name(word)).definitions[0]
         spellings = {word.lower(), word.upper(), word.replace(" ", "_"), word.replace("_", "-")}
         if word in conclave.__all__:
             spellings |= {f"@{word}", f"{word}()"}
@@ -104,14 +112,14 @@ def test_other_spellings_find_the_same_definition() -> None:
         ("Fifo", 'language.md, "Types and variables"'),
         ("FIFO", 'language.md, "Messages"'),
         ("network", 'language.md, "Messages"'),
-        ("fault", 'language.md, "Rules and guards"'),
-        ("termination", 'verdicts.md, "The properties of an election"'),
-        ("uniqueness", 'verdicts.md, "The properties of an election"'),
-        ("no_dead_end", 'verdicts.md, "The properties of an election"'),
+        ("@fault", 'language.md, "Rules and guards"'),
+        ("termination", 'glossary.md, "Properties"'),
+        ("uniqueness", 'glossary.md, "Properties"'),
+        ("no_dead_end", 'glossary.md, "Properties"'),
         ("resolution", 'time-reference.md, "Ticks and zones"'),
         ("watch", 'output.md, "Output: options, JSON and pictures"'),
         ("crashes", 'faults.md, "The parameters of faults"'),
-        ("horizon", 'bounds.md, "Bounds"'),
+        ("horizon", 'glossary.md, "Words"'),
     ],
 )
 def test_the_section_of_a_definition(word: str, source: str, ask: Ask) -> None:
@@ -147,6 +155,7 @@ def test_the_section_of_a_definition(word: str, source: str, ask: Ask) -> None:
         ("as before", "cache"),
         ("ties stop", "random durations"),
         ("leaderless period", "conditions"),
+        ("outage", "A fault that ends"),
         ("✓", "holds"),
         ("✗", "lost message"),
         ("★", "leader"),
@@ -165,7 +174,7 @@ def test_the_step_of_any_timeout_opens_the_ways_to_expire(step: str, ask: Ask) -
 def test_a_word_with_several_meanings(ask: Ask) -> None:
     assert "**`check`**" in ask("check") and "`conclave check --help`" in ask("check")
     assert ask("faults").startswith("# ") and "`conclave faults --help`" in ask("faults")
-    assert ask("run").startswith("usage: conclave run") and "From verdicts.md" in ask("run")
+    assert ask("run").startswith("usage: conclave run") and "From glossary.md" in ask("run")
     assert "## The network of programs" in ask("network")
     assert "## The network of programs" not in ask("Network")
     assert "`conclave help Crashes`" in ask("crashes")
@@ -212,7 +221,7 @@ def test_each_fixed_place_exists() -> None:
 
 RELEASED_PAGES = {
     "algorithms": "models",
-    "glossary": "verdict",
+    "glossary": "glossary",
     "mistakes": "mistakes",
     "time-and-services": "time",
     "timed-runs": "definition of time",

@@ -1,4 +1,4 @@
-"""The rules by which *Why* chooses its rows, as ``docs/verdicts.md`` states them."""
+"""The rules by which *Why* chooses its rows, as ``slicing/entries.py`` states them."""
 
 from typing import Literal
 

@@ -5,6 +5,6 @@ Start with ``topics.py``, which decides what a word opens. ``pages.py`` cuts the
 docstring, in the form that ``docstrings.py`` describes.
 ``gallery.py`` writes the text about a shipped model.
 
-To define a word, put it in bold in one paragraph, list item or table row of the manual. If you rename a page, keep its
-name as a topic in ``places.py``.
+To define a word, put it in bold in one paragraph, list item or table row of the manual. A word or mark that the output
+prints needs an entry in ``glossary.md``. If you rename a page, keep its name as a topic in ``places.py``.
 """

@@ -1,7 +1,7 @@
 """The paragraphs, list items and table rows of the manual that define a word.
 
-A guide defines a word by putting it in bold. The reference defines the word that an entry begins with.
-A word in backticks is a *name*, whose case matters; any other is a *term*.
+The glossary and the guides define a word by putting it in bold. The reference defines the word that an entry begins
+with. A word in backticks is a *name*, whose case matters; any other is a *term*.
 """
 
 import re
@@ -11,14 +11,18 @@ from enum import IntEnum
 from functools import cache
 
 from conclave.command.manual.pages import CODE_BLOCK, Section, sections
+from conclave.command.manual.places import linked
 
 _LIST_MARK = r"(?:[-*]|\d+\.) "
+_LINK = re.compile(r"\]\(([\w-]+)\.md(#[\w-]+)?\)")
 _BLOCK = re.compile(rf"{CODE_BLOCK.pattern}|\S.*?(?=\n\n|\n```|\Z)", CODE_BLOCK.flags)
 
 
 class Rank(IntEnum):
     """How surely a passage is the definition of a word; the lowest rank wins."""
 
+    ENTRY = 0
+    """The glossary says in short what the word means in the output. A guide may say more."""
     BOLD = 1
     LISTED = 2
     FIRST_CELL = 3
@@ -32,6 +36,17 @@ class Definition:
     rank: Rank
     text: str
     section: Section
+
+    @property
+    def is_entry(self) -> bool:
+        return self.rank is Rank.ENTRY
+
+    @property
+    def further_reading(self) -> Section:
+        """The section that says more: the one to which an entry of the glossary links, or else the word's own."""
+        links = _LINK.findall(self.text) if self.is_entry else []
+        targets = (section for page, heading in links for section in linked(page + heading))
+        return next(targets, self.section)
 
 
 @dataclass(frozen=True)
@@ -53,6 +68,8 @@ def definitions_in(section: Section) -> Iterator[Definition]:
     label_rank = Rank.FIRST_CELL
     if section.page == "reference":
         bold_rank = label_rank = Rank.LISTED
+    elif section.page == "glossary":
+        bold_rank = Rank.ENTRY
 
     for passage in _passages(section.own_text):
         ranks = dict.fromkeys(_words(passage.label), label_rank)

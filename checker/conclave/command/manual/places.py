@@ -15,7 +15,6 @@ _FORMER_PAGES = {
     "compatibility-from-earlier-versions": ["upgrading"],
     "diagrams": ["engines#proofs-with-decision-diagrams"],
     "files": ["program-reference#files-and-lock-files"],
-    "glossary": ["verdicts"],
     "imports": ["program-reference#imports-and-compiled-packages"],
     "language-part-2": ["time", "services", "bounds"],
     "machine": ["program-reference"],
@@ -33,6 +32,7 @@ _FORMER_PAGES = {
     "time-and-services": ["time", "services"],
     "timed-runs": ["time-reference#the-definition-of-time"],
     "timeouts": ["time#timeouts"],
+    "verdicts-other-terms": ["glossary#words"],
 }
 """The name of a page that has been released stays a topic."""
 
@@ -54,7 +54,10 @@ _REMEDIES = {
 }
 """Topics to which messages send the user for more than a definition."""
 
-PLACES = _FORMER_PAGES | _ENGINES | _REMEDIES
+_SYNONYMS = {"refutation": ["verdicts#a-violation"], "symbolic-state": ["time-reference#ticks-and-zones"]}
+"""Released topics for which the manual has another word."""
+
+PLACES = _FORMER_PAGES | _ENGINES | _REMEDIES | _SYNONYMS
 
 _CONTINUED_ON = {
     "bounds": "internals",

@@ -32,17 +32,21 @@ def exact_answer(topic: str) -> Answer:
     word = topic.removeprefix("@").removesuffix("()")
     matching = [one for one in _defined() if _plain(one.word) == _plain(word)]
     names = [one for one in matching if one.is_name]
-    terms = [one for one in matching if not one.is_name]
+    entries = [one for one in matching if one.is_entry]
+    terms = [one for one in matching if not one.is_name and not one.is_entry]
 
     spelled = [name for name in names if name.word == word] or names
     similar = [name.word for name in names if name not in spelled]
-    is_code = topic != word.lower() and any(name.word == word for name in names)
-    if is_code:
+    is_name = any(name.word == word for name in names)
+    if is_name and topic != word.lower():
         return Answer(spelled, similar=similar)
+
+    if is_name:  # "next_" asks for the operator, and only "next" for the label
+        entries = [entry for entry in entries if entry.word == word]
 
     # An option that is asked for without its dashes follows the term of that name.
     options = [name for name in spelled if name.word.startswith("-") and name.word != word]
-    found = _distinct([*(name for name in spelled if name not in options), *terms, *options])
+    found = _distinct([*entries, *(name for name in spelled if name not in options), *terms, *options])
     opened = places(topic)
     known = [*opened, *(definition.section for definition in found)]
     related = [section for section in _heading(topic).sections if section not in known]
@@ -53,6 +57,7 @@ def find_topic(topic: str) -> Answer:
     """Return the most specific answer to ``topic``. Raise ``UsageError`` if it occurs nowhere."""
     searches = (
         exact_answer,
+        _marks,
         _other_form,
         _page,
         _heading,
@@ -80,6 +85,13 @@ def other_meanings(model: str) -> Answer:
     exact = exact_answer(model)
     headed = [section for section in sections() if _occurrences(model, section.heading)]
     return Answer(exact.definitions, related=[*dict.fromkeys([*exact.sections, *headed])])
+
+
+def _marks(topic: str) -> Answer:
+    """Find each mark in a piece of a diagram, such as "├╌╌✗"."""
+    if any(char.isalnum() for char in topic):
+        return Answer()
+    return Answer(_distinct([term for mark in topic for term in _terms() if term.word == mark]))
 
 
 def _page(topic: str) -> Answer:
@@ -115,7 +127,7 @@ def _part_of_term(topic: str) -> Answer:
 def _term_in_phrase(topic: str) -> Answer:
     """Find "up to the horizon" for "holds up to the horizon": the longest term, if it is most of the phrase."""
     found = [term for term in _terms() if _occurrences(term.word, topic) and 2 * len(term.word) > len(topic)]
-    return Answer(sorted(found, key=lambda term: len(term.word))[-1:])
+    return Answer(sorted(found, key=lambda term: -len(term.word))[:1])
 
 
 def _part_of_heading(topic: str) -> Answer:
@@ -132,11 +144,11 @@ def _mention(topic: str) -> Answer:
 
 
 def _defined() -> list[Definition]:
-    """Return the best definition of each word. A first cell alone is too weak to count as one."""
-    best: dict[tuple[str, bool], Definition] = {}
+    """Return each word's entry in the glossary, and its best other definition. A first cell is too weak to count."""
+    best: dict[tuple[str, bool, bool], Definition] = {}
     for one in sorted(definitions(), key=lambda one: one.rank):
         if one.rank < Rank.FIRST_CELL:
-            best.setdefault((one.word, one.is_name), one)
+            best.setdefault((one.word, one.is_name, one.is_entry), one)
     return list(best.values())
 
 

@@ -1,6 +1,15 @@
-"""The entries of a slice, and the rules that order them. ``docs/verdicts.md`` states the same rules.
+"""The entries of a slice, and the rules that order them.
 
 An entry says what it is and how far it is from the property. Only ``precedence`` decides what that is worth.
+
+1. A choice of initial values takes a row if the run, taken again with another choice, does not fail. A condition that
+   reads only parameters takes none.
+2. Each leader gets its condition, the older leader first. A model that extends a shipped one gets two of its own lines.
+3. In a lasso, the loop has the first eight rows: the timeouts that drive it, and the refusals that repeat in it.
+4. The rest is ordered by the number of links from the property, innermost condition first. A link leads to a value, a
+   write, a send, or what stops a step.
+5. A message, a reset or a skipped branch, even in a step that changes something else, counts as one link nearer than a
+   disabled step or another write. Absences and repeated lines only fill the first eight rows.
 """
 
 from __future__ import annotations
