@@ -58,6 +58,13 @@ def test_the_commands_notice_a_change_that_breaks_something(repository: Path) ->
     assert "my_election.py" in (repository / "summary.md").read_text()
 
 
+def test_the_workflow_of_the_start_has_the_same_check_and_installs_the_wheel_that_the_page_builds() -> None:
+    page = (TOP / "docs" / "start-ci.md").read_text()
+    install, check = re.findall(r"^ *- run: (.*)$", page, re.M)
+    assert check == COMMANDS[0]
+    assert f"--wheel-dir vendor ../conclave && {install}\n" in page
+
+
 @pytest.mark.quick
 @pytest.mark.parametrize("package", [*PACKAGES, *CONTENT])
 def test_every_package_has_quick_tests(package: str) -> None:

@@ -3,7 +3,7 @@
 The blocks of a page are taken in order, in an empty directory:
 
 * a block whose first line names a file (``# my_election.py``) is written to it;
-* a ``diff`` replaces its ``-`` lines by its ``+`` lines, in the last Python file that was written;
+* a ``diff`` replaces its ``-`` lines by its ``+`` lines, in the last model that a block or ``conclave new`` wrote;
 * other Python is executed, and ``pycon`` must print what is shown;
 * commands in ``bash`` must succeed: all is as expected, or holds;
 * those in ``console`` may find something, and must print what is shown (``...``: more lines, or more words);
@@ -42,13 +42,16 @@ pytestmark = pytest.mark.usefixtures("wrapping")
 
 TOP = Path(__file__).parent.parent
 PAGES = [TOP / "README.md", *sorted((TOP / "docs").glob("*.md"))]
-PICTURES = {"bully.svg": "run bully n=3 crashes=1 restarts=1 --property uniqueness"}
+PICTURES = {
+    "bully.svg": "run bully n=3 crashes=1 restarts=1 --property uniqueness",
+    "failover.svg": "run bully n=3 crashes=1",
+}
 
 _BLOCK = re.compile(
     r"^(?:<!-- (?P<mark>not run: .+?|the test command|run with --full) -->\n)?```(?P<language>\w*)\n(?P<text>.*?)^```$",
     re.S | re.M,
 )
-_SENTENCE = re.compile(r"add `--[^`]+`(?: to `conclave run`)?|`conclave [^`]+`|Run the command that it prints")
+_SENTENCE = re.compile(r"add `--[^`]+`(?: to `conclave run`)?|`conclave [^`]+`")
 _GENERATED = re.compile(r"<!-- (?:measured:|\S+ writes this part).*?<!-- end", re.S)
 _QUOTED = re.compile(r'`[^`]*`|"[^"]*"|\[[^]]*\]')
 _SENTENCE_BREAK = re.compile(r"[A-Za-z].*[\w)*%][.?!][)*]* +[A-Z*]")
@@ -93,7 +96,6 @@ class Reader:
         self._names: dict[str, object] = {}
         self._source = Path()
         self._last_run = ""
-        self._last_output = ""
 
     def follow(self, block: Block) -> None:
         """Do what a block says."""
@@ -120,10 +122,8 @@ class Reader:
     def _obey(self, sentence: str) -> None:
         if sentence.startswith("add"):
             line = f"{self._last_run} {sentence.split('`')[1]}"
-        elif sentence.startswith("Run"):
-            line = re.findall("conclave run .*", self._last_output)[-1]
         else:
-            line = sentence.strip("`").replace("NAME", "mine").replace("WORD", "horizon")
+            line = sentence.strip("`").replace("WORD", "horizon")
         if line.split()[1] in ("run", "faults") and not random_cases.is_full:
             line += " --seconds 3"  # no output is quoted that would need more
         with patch("conclave.command.reports.live.server.LiveServer.serve_forever", side_effect=KeyboardInterrupt):
@@ -180,7 +180,8 @@ class Reader:
         assert status in expected, f"{line}: exit status {status}\n{output}"
         if line.startswith("conclave run"):
             self._last_run = line
-        self._last_output = output
+        if line.startswith("conclave new"):
+            self._source = Path(f"{words[2]}.py")
         return output
 
 
@@ -242,6 +243,19 @@ def test_no_line_has_two_sentences() -> None:
 def test_the_picture_is_what_is_drawn(name: str, tmp_path: Path) -> None:
     drawn = draw(name, tmp_path).read_text()
     assert (TOP / "docs" / name).read_text() == drawn, "draw it anew: python -m tests.test_docs"
+
+
+@pytest.mark.parametrize(
+    ("model", "change"), [("client-go", "lease=11s"), ("client-go", "pauses=1"), ("patroni-timed", "demotion=10")]
+)
+def test_the_unsafe_timeouts_give_two_leaders(model: str, change: str, capsys: pytest.CaptureFixture[str]) -> None:
+    page = (TOP / "docs" / "start-timeouts.md").read_text()
+    assert f"`{change}`" in page
+    (given,) = re.findall(rf"^\$ conclave run {model} (.*)", page, re.M)
+    parameters = dict(word.split("=") for word in [*given.split(), change])
+    words = [f"{name}={value}" for name, value in parameters.items()]
+    assert main(["run", model, *words, "--property", "uniqueness"]) == EXIT_FAILED
+    assert "✗ uniqueness      violated" in capsys.readouterr().out
 
 
 def test_as_many_published_models_as_the_readme_says() -> None:

@@ -8,6 +8,7 @@ from conclave import UNLIMITED
 from conclave.base.errors import UsageError
 from conclave.language.parameter_text import instantiate, parameters_from_table, parse_parameters, shown_parameters
 from conclave.models.chang_roberts import ChangRoberts
+from conclave.models.client_go import ClientGo
 from conclave.semantics.results.scope_text import Method, describe_faults, describe_scope, setting_of
 from tests.checking.scopes.test_easier import FOLDS
 
@@ -45,6 +46,11 @@ def test_invalid_arguments(word: str, message: str) -> None:
 def test_values_of_a_table_that_do_not_fit(value: object) -> None:
     with pytest.raises(UsageError, match='crashes takes a whole number of at least 0 or "unlimited"'):
         parameters_from_table(ChangRoberts, {"crashes": value})
+
+
+def test_the_name_in_the_real_system_leads_to_the_parameter() -> None:
+    with pytest.raises(UsageError, match=r"did you mean deadline\?"):
+        parse_parameters(ClientGo, ["RenewDeadline=10s"])
 
 
 def test_a_parameter_given_twice() -> None:

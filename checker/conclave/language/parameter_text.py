@@ -90,6 +90,9 @@ def _parameter(model: type[Model], name: str) -> Parameter:
     hint = did_you_mean(name.lower(), declared)
     if (short := name.lower().removeprefix("max_").removeprefix("clock_")) in declared:
         hint = f"; did you mean {short}?"
+    for parameter in declared.values():
+        if parameter.doc.lower().startswith(f"{name.lower()}: "):  # its name in the real system
+            hint = f"; did you mean {parameter.name}?"
     if name == "leader_within":
         hint = "; in a Program, declare leader_within = Param(3); in an Election, give the timeouts after="
     if name in ("start_within", "drift_rate"):

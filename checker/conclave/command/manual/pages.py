@@ -6,7 +6,7 @@ from functools import cache
 from importlib.resources import files
 
 GROUPS = {
-    "Start": "tutorial",
+    "Start": "start-draw start-timeouts start-ci tutorial",
     "Models": "language time services bounds faults choose-timeouts quantities models",
     "Results": "verdicts unknown engines proofs suites",
     "Code and logs": "programs stores actors conformance logs",

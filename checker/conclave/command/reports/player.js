@@ -102,8 +102,10 @@ class Player {
   standing() {
     const body = this.picture.cloneNode(true), head = this.picture.previousElementSibling.cloneNode(true);
     for (const one of body.querySelectorAll(".chosen")) one.classList.remove("chosen");
-    const width = Number(body.getAttribute("width")), top = Number(head.getAttribute("height"));
+    const width = Number(body.getAttribute("width")), title = this.titleLines(body.namespaceURI, width);
+    const titleHeight = 18 * title.length + 14, top = titleHeight + Number(head.getAttribute("height"));
     const height = top + Number(body.getAttribute("height"));
+    head.setAttribute("y", titleHeight);
     body.setAttribute("y", top);
     const whole = body.cloneNode(false);
     for (const [name, value] of Object.entries({ class: "sequence", y: 0, width, height, viewBox: `0 0 ${width} ${height}` })) {
@@ -113,8 +115,21 @@ class Player {
     style.textContent = [...document.querySelectorAll("style")].map((one) => one.textContent).join("");
     const paper = document.createElementNS(whole.namespaceURI, "rect");
     for (const [name, value] of Object.entries({ class: "paper", width, height })) paper.setAttribute(name, value);
-    whole.append(style, paper, head, body);
+    whole.append(style, paper, ...title, head, body);
     return { text: new XMLSerializer().serializeToString(whole), width, height };
+  }
+
+  /* Return the headings of the page and of this run as lines of SVG, like those of svg_image in markup.py. */
+  titleLines(namespace, width) {
+    const headings = [document.querySelector("h1"), this.root.closest(".evidence")?.querySelector("h2")].filter(Boolean);
+    const fitting = new RegExp(`\\S.{0,${Math.floor((width - 24) / 8.6) - 1}}(?=\\s|$)|\\S+`, "g");
+    return headings.flatMap((one) => one.textContent.match(fitting) ?? []).map((line, k) => {
+      const text = document.createElementNS(namespace, "text");
+      const style = "font: 700 13px system-ui, 'DejaVu Sans', sans-serif";
+      for (const [name, value] of Object.entries({ x: 12, y: 22 + 18 * k, style })) text.setAttribute(name, value);
+      text.textContent = line;
+      return text;
+    });
   }
 
   async save(kind) {

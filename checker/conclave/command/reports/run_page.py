@@ -162,7 +162,7 @@ def _cost_section(run: Run) -> Markup:
 
     longest = next((cost.most.trace for cost in run.costs if cost.what == "messages"), None)
     picture = EMPTY
-    if longest is not None and run.example is None:
+    if longest is not None:
         picture = element("details", element("summary", "A run with the most messages"), Markup(sequence_svg(longest)))
 
     return join([element("h3", "How many messages and steps"), element("table", *rows), picture])
