@@ -47,8 +47,11 @@ _SETTINGS = {
     "copybutton_line_continuation_character": "\\",
 }
 
-_SHORT_CELL = 60
-"""A column with more characters in a cell keeps a minimum width."""
+_SHORT_CELL = 14
+"""A cell of at most this many characters, such as "1 479 101", stays on one line."""
+
+_LONG_CELL = 60
+"""A cell of more characters keeps a minimum width."""
 
 _BEFORE_SPHINX = 100
 """The priority of a hook that runs before Sphinx collects the pictures and headings of a page."""
@@ -86,7 +89,9 @@ class _Hooks:
             if "slug" in section:
                 section["ids"] = [section["slug"]]
         for cell in document.findall(nodes.entry):
-            if len(cell.astext()) > _SHORT_CELL:
+            if len(cell.astext()) <= _SHORT_CELL:
+                cell["classes"].append("short")
+            elif len(cell.astext()) > _LONG_CELL:
                 cell["classes"].append("prose")
         self.sections[f"{page}.html"] = list(sections_of(document))
 

@@ -4,7 +4,6 @@
 document.addEventListener("DOMContentLoaded", () => {
   const BEFORE = 70;
   const LENGTH = 220;
-  const MAX_MATCHES = 30;
   const query = (new URLSearchParams(location.search).get("q") ?? "").trim().toLowerCase();
   const stemmer = new Stemmer();
   const words = splitQuery(query).filter((word) => !stopwords.has(word));
@@ -58,7 +57,7 @@ document.addEventListener("DOMContentLoaded", () => {
       sections.filter(([, heading, text]) => pattern.test(`${heading} ${text}`)).map((section) => ({ page, section })),
     );
     const rank = ({ page, section }) => score(section) + (page === "glossary.html" ? 100 : 0);
-    for (const { page, section } of matches.sort((a, b) => rank(b) - rank(a)).slice(0, MAX_MATCHES)) {
+    for (const { page, section } of matches.sort((a, b) => rank(b) - rank(a))) {
       const link = list.appendChild(document.createElement("li")).appendChild(document.createElement("a"));
       const [first] = SECTIONS[page];
       link.href = `${page}#${section[0]}`;
