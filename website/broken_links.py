@@ -30,6 +30,9 @@ class _Page(HTMLParser):
                 self.anchors.add(value)
             elif name in ("href", "src") or (tag, name) == ("object", "data"):
                 self.links[value, tag != "a"] = None
+            elif name == "srcset":
+                for candidate in value.split(","):
+                    self.links[candidate.strip().partition(" ")[0], True] = None
 
 
 def broken_links(site: Path) -> Iterator[BrokenLink]:

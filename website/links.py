@@ -45,8 +45,9 @@ class Links:
 
     def address_of(self, path: str, page: str) -> str | None:
         """Return where the site shows a path to the readers of a page, and see to it that it does."""
-        if path in self._pages:
-            return f"{self._pages[path]}.html"
+        for markdown in (path, posixpath.normpath(f"{path}/README.md")):
+            if markdown in self._pages:
+                return f"{self._pages[markdown]}.html"
         if path.startswith(("/", "../")) or path == "..":
             return None
         if path.startswith("docs/") and (generated := self._generated(path.removeprefix("docs/"))):

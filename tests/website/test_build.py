@@ -46,7 +46,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
         '% of "runs" -- {a}`b`\n',
         "docs/a.svg": PICTURE,
         "docs/play/a.html": "<p>play</p>",
-        "benchmarks/README.md": "# Figures\n\n[time](../docs/time.md) [cases](cases.py)\n",
+        "benchmarks/README.md": "# Figures\n\n[time](../docs/time.md) [cases](cases.py) [top](..)\n",
         "benchmarks/cases.py": "",
         "models/bully.py": "",
         "specs/deep/a.py": "\nTAG = '<script>'\n",
@@ -79,7 +79,11 @@ def test_each_link_leads_to_what_stands_for_its_file(site: Path) -> None:
         "host": "https://example.org/a.md",
     }
     assert links_of(site / "time.html") == {"front": "index.html"}
-    assert links_of(site / "benchmarks.html") == {"time": "time.html", "cases": "source/benchmarks/cases.py.html"}
+    assert links_of(site / "benchmarks.html") == {
+        "time": "time.html",
+        "cases": "source/benchmarks/cases.py.html",
+        "top": "index.html",
+    }
     assert links_of(site / "gallery" / "bully.html") == {
         "play": "play.html",
         "time": "../time.html#clocks",
@@ -102,7 +106,8 @@ def test_anchors_and_text_are_those_of_github(site: Path) -> None:
 def test_every_broken_link_is_an_error_with_its_place(tmp_path: Path) -> None:
     def generate_broken(source: Path, files: Path) -> None:
         (source / "names.md").write_text("# Names\n\n[a](time.md#calendars)\n")
-        (files / "play.html").write_text('<a href="gone.html">a</a><script src="https://example.org/a.js"></script>')
+        tags = '<a href="gone.html">a</a> <source srcset="gone.svg 2x"> <img src="https://example.org/a.svg">'
+        (files / "play.html").write_text(tags)
 
     lines = ["[a](docs/gone.md)", "[a](docs/time.md#watches)", "[a](#back)", "[a](../outside.py)", "[a](a.py#L3)"]
     files = {"README.md": "\n".join(["# Front", *lines, ""]), "a.py": "pass\n", "../outside.py": ""}
@@ -115,7 +120,8 @@ def test_every_broken_link_is_an_error_with_its_place(tmp_path: Path) -> None:
         "README.md:6: broken link a.py#L3: no such anchor",
         "names.html: broken link time.md#calendars: no such anchor",
         "play.html: broken link gone.html: no such file",
-        "play.html: broken link https://example.org/a.js: the site must work offline",
+        "play.html: broken link gone.svg: no such file",
+        "play.html: broken link https://example.org/a.svg: the site must work offline",
     ]
 
 
