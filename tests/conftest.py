@@ -5,13 +5,14 @@ import os
 import signal
 import sys
 from collections.abc import Iterator
+from importlib.util import find_spec
 from pathlib import Path
 
 import pytest
 from hypothesis import settings
 from hypothesis.internal.conjecture import providers
 
-from tests import random_cases
+from tests import random_cases, strict_schema
 
 pytest_plugins = ["tests.selection"]
 
@@ -78,6 +79,17 @@ def strict_explanations() -> Iterator[None]:
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("conclave.checking.shrinking.effort.failure_note", fail)
+        yield
+
+
+@pytest.fixture(autouse=True, scope="session")
+def valid_json() -> Iterator[None]:
+    """Fail a test in which a command prints JSON that the schema does not describe."""
+    from conclave.command import main
+
+    with pytest.MonkeyPatch.context() as patch:
+        if find_spec("jsonschema"):
+            patch.setattr(main, "_dispatch", strict_schema.validating(main._dispatch))
         yield
 
 

@@ -91,14 +91,10 @@ def test_the_command_beyond_a_clause_shows_its_bug() -> None:
     assert "✗ uniqueness" in command(*shlex.split(line))[1]
 
 
-def test_json_has_the_inequalities_and_documented_keys() -> None:
+def test_json_has_the_inequalities() -> None:
     answer = json.loads(command("settings", FISCHER, *BOX, "--json")[1])
     assert answer["clauses"][0]["any_of"] == [{"constant": 0, "factors": {"write": -1, "wait": 1}, "strict": True}]
     assert answer["box"] == {"write": [1, 1000], "wait": [1, 1000]}
-
-    page = (Path(__file__).parents[2] / "docs" / "output.md").read_text()
-    table = page.partition("### Keys of safe settings\n")[2].partition("\n#")[0]
-    assert set(re.findall(r"`(\w+)`", "".join(re.findall(r"^\|([^|]*)\|", table, re.M)))) == answer.keys()
 
 
 def test_the_failover_is_that_of_a_check() -> None:

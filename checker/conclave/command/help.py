@@ -6,8 +6,10 @@ import sys
 from importlib.resources import files
 
 from conclave import errors
+from conclave.base.errors import UsageError
 from conclave.command.common import EXIT_OK, Subcommands
 from conclave.command.manual.definitions import Definition
+from conclave.command.manual.json_keys import key_text, keys_text, schema_text
 from conclave.command.manual.names import example_model_text, name_text
 from conclave.command.manual.pages import GROUPS, Section, pages
 from conclave.command.manual.topics import Answer, exact_answer, find_topic, other_meanings
@@ -43,6 +45,10 @@ def run(args: argparse.Namespace) -> int:
     _, commands = args.build_parser()
     if topic.lower() in commands:
         _show_command(topic.lower(), commands[topic.lower()])
+    elif topic.lower() in ("schema", "json schema"):
+        print(schema_text(), end="")
+    elif topic.lower() == "json keys":
+        _print_markdown([keys_text()])
     elif topic == "Seat":
         _print_markdown([example_model_text()])
     elif topic in errors.__all__:
@@ -50,7 +56,7 @@ def run(args: argparse.Namespace) -> int:
     elif about_model := _about_model(topic):
         _print_markdown([about_model, *_other_meanings(topic)])
     else:
-        _print_markdown(_markdown(find_topic(topic)))
+        _print_markdown(_about_word(topic))
     return EXIT_OK
 
 
@@ -91,6 +97,18 @@ def _about_model(topic: str) -> str | None:
 def _other_meanings(topic: str) -> list[str]:
     paragraphs = _markdown(other_meanings(topic))
     return ["## Elsewhere in the manual", *paragraphs] if paragraphs else []
+
+
+def _about_word(topic: str) -> list[str]:
+    """Return what the manual says of a word, and what it means as a key of ``--json``."""
+    key = key_text(topic)
+    if key is None:
+        return _markdown(find_topic(topic))
+    try:
+        answer = find_topic(topic)
+    except UsageError:
+        return [key]
+    return [key] if answer.is_mention else [*_markdown(answer), key]
 
 
 def _markdown(answer: Answer) -> list[str]:

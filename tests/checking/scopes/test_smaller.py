@@ -16,6 +16,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Stop
 from conclave.semantics.results.weaker import describe_weaker
 from tests.language.own_names import define
+from tests.strict_schema import validate_property
 
 SOURCE = """
 from conclave import *
@@ -57,6 +58,7 @@ def test_the_strongest_answers_are_named(nodes, faults):
     verdict = result.verdict("claim")
     assert verdict.outcome is Outcome.UNKNOWN and not result.holds
     assert describe_weaker(verdict.weaker) == f"holds with slips={faults}, and with n={nodes}"
+    validate_property(verdict_as_dict(verdict))
     assert verdict_as_dict(verdict)["weaker"][1] == {"parameters": {"n": nodes}, "holds": True, "qualifier": ""}
 
 

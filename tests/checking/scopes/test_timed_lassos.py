@@ -25,6 +25,7 @@ from tests.engines.probability.test_random_durations import Unlucky
 from tests.engines.zones.test_against_ticks import generated_election
 from tests.generation.examples import batches
 from tests.language.own_names import define
+from tests.strict_schema import validate_property
 
 STUBBORN = SOURCE.format(guard="True").replace("if sender < i:", "if sender < i and not self.is_leader(i):")
 """A leader never steps down, so the second one that a stall makes stays."""
@@ -140,6 +141,7 @@ def test_an_unknown_says_what_was_tried(monkeypatch):
     monkeypatch.setattr(budgets, "TIMED_STEPS_WITH_LASSOS", 10_000)
     result, _ = checked(FOLDS(), longest=0, is_endless=False, has_runs=True)
     verdict = result.verdict("recovery")
+    validate_property(verdict_as_dict(verdict))
     (tried,) = verdict_as_dict(verdict)["tried"]
     assert verdict.outcome is Outcome.UNKNOWN and tried["kind"] == "runs_with_stall"
     text = " ".join(verdicts_text(result).split())

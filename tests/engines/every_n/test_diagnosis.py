@@ -29,6 +29,7 @@ from conclave.semantics.results.failed_proof import FailedProof
 from conclave.semantics.results.model_properties import state_properties
 from conclave.specs.election import uniqueness
 from tests.random_cases import cases
+from tests.strict_schema import validate_property
 
 
 def explained(model: Model, gap: ProofGap | None = None) -> FailedProof:
@@ -139,6 +140,7 @@ def test_the_terminal_the_report_and_json_show_the_step(capsys: pytest.CaptureFi
         assert "self.leads[i] = True" in text
         assert "after, which violates uniqueness" in text
     data = json.loads(json.dumps(verdict_as_dict(run.verdict("uniqueness"))))
+    validate_property(data)
     assert data["failed_proof"]["failures"] == {"uniqueness": ["stand"]}
     assert data["failed_proof"]["feature"] == list(run.verdict("uniqueness").failed_proof.example.feature)
     assert data["trace"] is None

@@ -79,6 +79,7 @@ def places(topic: str) -> list[Section]:
     if joined in pages():
         return [pages()[joined]]
 
+    name = re.sub(r"^output[ #]keys[ -]of\b.*", "output json", name)  # released headings, which the schema replaces
     links = PLACES.get(joined, [name.replace(" ", "#", 1)])
     return [section for link in links for section in linked(link)]
 
