@@ -36,7 +36,7 @@ def test_a_suite_and_a_grid_set_vacuous_properties_apart(tmp_path, monkeypatch, 
     suite = 'model = "./team.py"\nvacuous = ["agreement", "no stuck state"]\n'
     (tmp_path / "team.toml").write_text(suite + "[[configuration]]\nparameters = { n = 3 }\n")
     main(["check", "team.toml"])
-    assert "✓ 6  ○ 2 vacuous" in capsys.readouterr().out
+    assert "✓ 5 hold  ○ 2 vacuous" in capsys.readouterr().out
 
     main(["run", "team.py", "latency=50..100:50", "--threads", "1"])
     out = capsys.readouterr().out

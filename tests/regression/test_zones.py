@@ -113,8 +113,8 @@ def test_rows_with_ticks_come_last(tmp_path: Path) -> None:
     assert ranks["clock drift"] > ranks["slow link"] == ranks["reordering"]
 
 
-def test_recording_calls_derived_times_auto(tmp_path: Path) -> None:
+def test_recording_calls_derived_times_automatic(tmp_path: Path) -> None:
     write(tmp_path / "old.py", MODEL)
-    _, text = command("check", write(tmp_path / "a.toml", SUITE), "--record")
-    assert "longest_stall: nothing -> auto" in text
-    assert "resolution: nothing -> auto" in text
+    _, text = command("check", write(tmp_path / "a.toml", f'{SUITE}\nrecorded_with = "0.13.0"\n'), "--record")
+    assert "longest_stall: nothing -> 0 (automatic)" in text
+    assert "resolution: nothing -> 0 (automatic)" in text

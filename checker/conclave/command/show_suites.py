@@ -24,6 +24,7 @@ from conclave.command.show_verdicts import mark, warning_text
 from conclave.command.terminal import colorize, wrap_text
 from conclave.language.diagnostics.warnings import ModelWarning, sorted_warnings
 from conclave.language.parameter_text import title_of
+from conclave.language.properties import NO_MODEL_ERROR
 from conclave.regression.suites.comparison_files import ComparisonResult
 from conclave.regression.suites.evidence import is_unrefuted
 from conclave.regression.suites.ledger import Entry, Status, Topic
@@ -73,8 +74,8 @@ class SuiteTable:
         if checked.is_stopped:
             print("       note: the check was interrupted; run it again")
         elif not is_new:  # recorded changes are listed at the end
-            for difference in checked.differences:
-                print(wrap_text(str(difference), f"       {colorize('differs', Outcome.VIOLATED)}: ", 9))
+            for difference in _difference_lines(checked):
+                print(wrap_text(difference, f"       {colorize('differs', Outcome.VIOLATED)}: ", 9))
             _show_new_counterexample(checked)
         for note in checked.remarks:
             print(wrap_text(note, "       note: ", 9))
@@ -145,6 +146,30 @@ class SuiteTable:
             print(f"If the new results are right, record them: conclave check {' '.join(paths)} --record")
 
 
+def _difference_lines(checked: SuiteResult) -> list[str]:
+    """Sizes come last. If the number of states differs, the figures that count its steps share that line."""
+    sizes = [entry for entry in checked.differences if entry.topic is Topic.SIZE]
+    lines = [str(entry) for entry in checked.differences if entry not in sizes]
+    states = next((entry for entry in sizes if entry.subject == "states"), None)
+    if states is None or states.status is not Status.DIFFERS:
+        return [*lines, *map(str, sizes)]
+
+    following = [entry for entry in sizes if _counts_steps(checked, entry)]
+    lines += [str(entry) for entry in sizes if entry is not states and entry not in following]
+    verb = "differs" if len(following) == 1 else "differ"
+    others = f"; {plural(len(following), 'other size')} {verb}, too" if following else ""
+    return [*lines, f"{states}{others}"]
+
+
+def _counts_steps(checked: SuiteResult, size: Entry) -> bool:
+    """The recorded length of a counterexample with waits counts ticks, so any other duration may change it."""
+    if size.subject in ("transitions", "depth"):
+        return True
+    verdicts = () if checked.run is None else checked.run.verdicts
+    traces = (v.trace for v in verdicts if v.property == size.about and not v.needs_wider_limits)
+    return any(trace is not None and trace.depth != len(trace) for trace in traces)
+
+
 def _show_new_counterexample(checked: SuiteResult) -> None:
     """Show the first one, unless the explorer has found it: ``conclave run`` repeats that.
 
@@ -190,16 +215,23 @@ def _show_totals(results: Sequence[SuiteResult], seconds: float) -> None:
     for figures in (run.figures for run in runs if run.figures):
         sizes[figures.unit] += figures.states
     searched = ", ".join(plural(count, unit) for unit, count in sorted(sizes.items())) or "0 states"
-    verdicts = [verdict for run in runs for verdict in run.verdicts]
-    refuted = sum(verdict.outcome is Outcome.VIOLATED for verdict in verdicts)
+    verdicts = [verdict for run in runs for verdict in _counted_verdicts(run)]
+    violated = sum(verdict.outcome is Outcome.VIOLATED for verdict in verdicts)
     cached = sum(r.is_cached for r in results)
 
     suffix = f" ({cached} as before)" if cached else ""
+    violations = f" ({plural(violated, 'violation')})" if violated else ""
     print(
-        f"\n{plural(len(results), 'configuration')}{suffix}, "
-        f"{plural(len(verdicts), 'verdict')} ({plural(refuted, 'violation')}), "
+        f"\n{plural(len(results), 'configuration')}{suffix}, {plural(len(verdicts), 'verdict')}{violations}, "
         f"{searched}, {seconds:.1f} s"
     )
+
+
+def _counted_verdicts(result: Run) -> Sequence[Verdict]:
+    """Nobody has asked that there is no model error. That it holds counts only if it is alone, or alone has a ◐."""
+    asked = [v for v in result.verdicts if v.property != NO_MODEL_ERROR.name or v.outcome is not Outcome.HOLDS]
+    is_only_bounded = result.bounded.keys() == {NO_MODEL_ERROR.name}
+    return result.verdicts if is_only_bounded or not asked else asked
 
 
 def describe_unchecked(results: Sequence[SuiteResult], left_out: LeftOut) -> str:
@@ -261,14 +293,15 @@ def _result_text(checked: SuiteResult) -> str:
 
 def _verdict_summary(checked: SuiteResult, result: Run) -> str:
     """Count the properties that hold, list expected violations with their lengths, and name all others."""
-    holding = [verdict for verdict in result.verdicts if verdict.outcome is Outcome.HOLDS and not verdict.vacuous]
+    holding = [v for v in _counted_verdicts(result) if v.outcome is Outcome.HOLDS and not v.vacuous]
     failing = [v for v in result.verdicts if v.outcome is not Outcome.HOLDS and not is_unrefuted(v)]
     expected = [v for v in failing if checked.configuration.expected(v.property) is v.outcome]
 
     parts = []
     for sign in (Outcome.HOLDS.sign, BOUNDED_SIGN):
         if group := [verdict for verdict in holding if verdict.sign == sign]:
-            parts.append(f"{colorize(sign, Outcome.HOLDS)} {len(group)}{_qualifiers(group)}")
+            verb = "holds" if len(group) == 1 else "hold"
+            parts.append(f"{colorize(sign, Outcome.HOLDS)} {len(group)} {verb}{_qualifiers(group)}")
     if vacuous := sum(bool(verdict.vacuous) for verdict in result.verdicts):
         parts.append(f"{VACUOUS_SIGN} {vacuous} vacuous")
     if unrefuted := sum(map(is_unrefuted, result.verdicts)):
@@ -298,7 +331,7 @@ def _qualifiers(holding: Sequence[Verdict]) -> str:
 def _name_and_length(verdict: Verdict) -> str:
     if verdict.trace is None:
         return verdict.property
-    return f"{verdict.property} {len(verdict.trace)}"
+    return f"{verdict.property} in {plural(len(verdict.trace), 'step')}"
 
 
 def _show_comparisons(results: Sequence[ComparisonResult]) -> None:

@@ -182,7 +182,7 @@ def test_vacuity_may_be_declared_per_suite_and_per_configuration(tmp_path: Path)
     text = 'model = "randomized"\nvacuous = ["validity"]\n\n[[configuration]]\nname = "two"\nparameters = { n = 2 }\n'
     checked = check(write(tmp_path, f'{text}vacuous = ["validity"]\n'))
     assert [change for change in describe_changes(checked) if "vacuous" in change] == []
-    (unnamed,) = check(write(tmp_path, text.replace('vacuous = ["validity"]', "")))
+    (unnamed,) = check(write(tmp_path, text.replace('vacuous = ["validity"]', "") + 'recorded_with = "0.13.0"\n'))
     assert 'if that is fine, write vacuous = ["validity"]' in "".join(map(str, unnamed.differences))
 
 

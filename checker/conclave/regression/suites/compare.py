@@ -35,7 +35,7 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.contradictions import contradictions
 from conclave.semantics.results.cutoffs import describe_cutoffs
-from conclave.semantics.results.election_properties import normalize_property_name, unclaimed_properties
+from conclave.semantics.results.election_properties import listed_claims, normalize_property_name, unclaimed_properties
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Bound, Outcome, Run, Verdict
 
@@ -44,6 +44,7 @@ NEEDS_WIDER_LIMITS = "one that needs wider limits"
 _CHECKED = "to be checked"
 _INCOMPLETE = "the search is incomplete"
 _RECOVERY = "recovery"
+_VALIDITY = "validity"
 
 
 def compare(configuration: Configuration, result: Run, selected: Sequence[str] = ()) -> SuiteResult:
@@ -190,6 +191,8 @@ def _detail_entries(configuration: Configuration, result: Run, verdict: Verdict)
         actual = "none" if verdict.trace is None else plural(verdict.trace.depth, "step")
         if verdict.needs_wider_limits:
             actual = NEEDS_WIDER_LIMITS
+        elif actual != expected and verdict.trace is not None and verdict.trace.depth != len(verdict.trace):
+            actual += ", with each tick as a step"
         yield compared(Topic.SIZE, f"counterexample to {name}", expected, actual, name)
 
     if name == _RECOVERY and configuration.without_leader:
@@ -203,11 +206,19 @@ def _detail_entries(configuration: Configuration, result: Run, verdict: Verdict)
             actual = configuration.without_leader  # no figure of these versions included a tie
         yield compared(Topic.COST, WITHOUT_LEADER, configuration.without_leader, actual, name)
 
-    if verdict.vacuous and name not in configuration.vacuous:
+    if verdict.vacuous and name not in configuration.vacuous and not _is_unasked_validity(configuration, result, name):
         actual = f'that it holds only vacuously: {verdict.vacuous}; if that is fine, write vacuous = ["{name}"]'
         yield compared(Topic.VACUITY, name, "holds", actual, name)
     if not verdict.vacuous and name in configuration.vacuous and verdict.outcome is Outcome.HOLDS:
         yield compared(Topic.VACUITY, name, "holds vacuously", "that it is not vacuous; remove it from vacuous", name)
+
+
+def _is_unasked_validity(configuration: Configuration, result: Run, name: str) -> bool:
+    """Return whether neither the model nor the suite speaks of validity. A recorded suite notices if that changes."""
+    if name != _VALIDITY or configuration.is_recorded or name in (*configuration.only, *configuration.expect):
+        return False
+    cls = type(result.model)
+    return issubclass(cls, Election) and cls.is_rightful is Election.is_rightful and name not in listed_claims(cls)
 
 
 def checked_properties(result: Run) -> list[str]:

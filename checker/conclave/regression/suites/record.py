@@ -43,6 +43,9 @@ from conclave.semantics.results.election_properties import normalize_property_na
 from conclave.semantics.results.engine_names import AUTO, BDD, EXPLORER, REPLAY, SIMULATE
 from conclave.semantics.results.verdict import Outcome, Run
 
+_FINDINGS = ("expect", "never", "vacuous", "skipped", "replay", "without_leader", "durations", "bounds", "chances")
+"""The keys that tell the user something about the model. The others only serve to notice a change."""
+
 
 class _Change(NamedTuple):
     """A change to one key of a configuration. None stands for an absent key."""
@@ -60,10 +63,10 @@ class _Change(NamedTuple):
     def _format(self, value: Any) -> str:
         if value is None:
             return Outcome.HOLDS.value if self.path[0] == "expect" else "nothing"
-        if self.path[0] in ("properties", "replay", "limits", "names", "unbounded"):
+        if self.path[0] in ("properties", "replay", "limits", "names", "unbounded", "vacuous", "never", "skipped"):
             return ", ".join(value) or "none"
         if self.path in (("defaults", LONGEST_STALL), ("defaults", RESOLUTION)) and value == str(AUTOMATIC):
-            return "auto"
+            return f"{value} (automatic)"
         if isinstance(value, bool):
             return str(value).lower()
         return str(value)
@@ -74,13 +77,29 @@ def _title(checked: SuiteResult) -> str:
 
 
 def describe_changes(checked: Sequence[SuiteResult]) -> list[str]:
-    """Return one line for each change that recording would make, except empty reasons (see ``unexplained``)."""
+    """Return one line for each change that recording would make, except empty reasons (see ``unexplained``).
+
+    Of the keys that a first recording adds, only the findings get a line.
+    """
     lines = []
     for result in checked:
         changes = [change for change in _changes(result) if change.new != ""]
+        if changes and not result.configuration.is_recorded:
+            lines.append(f"{_title(result)}: recorded for the first time")
+            changes = [change for change in changes if change.old is not None or change.path[0] in _FINDINGS]
         others = [change for change in changes if change.path != ("recorded_with",)]
-        lines += [f"{_title(result)}: {change}" for change in others or changes]
+        lines += [f"{_title(result)}: {change}{_meaning(change, result)}" for change in others or changes]
     return lines
+
+
+def _meaning(change: _Change, checked: SuiteResult) -> str:
+    """Say in words what the new entries of ``limits`` assume, since a form such as "ties stop stand" does not."""
+    if change.path[0] != "limits" or checked.run is None:
+        return ""
+    added = {*(change.new or ())} - {*(change.old or ())}
+    assumptions = (one for verdict in checked.run.within_first_limits().verdicts for one in verdict.assumptions)
+    phrases = dict.fromkeys(one.phrase for one in assumptions if one.stored in added and one.phrase)
+    return f" (assumed: {'; '.join(phrases)})" if phrases else ""
 
 
 def unexplained(checked: Sequence[SuiteResult]) -> list[str]:
