@@ -20,6 +20,8 @@ from conclave.base.errors import UsageError
 from conclave.checking.faults.faults import faults_of, pairs_of
 from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
+from conclave.regression.faults import schedule
+from conclave.regression.faults.schedule import FaultSchedule
 from conclave.semantics.results.verdict import Outcome
 
 HEADER = "from conclave import *\n\n\nclass Tank(Model):\n    level = Var(Range(20))\n"
@@ -188,3 +190,21 @@ def test_run_points_to_faults(words: str, is_pointed: bool, capsys: pytest.Captu
     printed = capsys.readouterr()
     assert ("conclave faults bully n=2" in printed.out) is is_pointed
     assert printed.err == "wrote page.html\n"
+
+
+@pytest.mark.parametrize(("wait", "first"), [(float("inf"), "no fault"), (0, "spill")])
+def test_rows_come_in_order_unless_a_violation_has_waited_long(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], wait: float, first: str
+) -> None:
+    Path("tank.py").write_text(HEADER + WAYS[0].format("spill", 9, default=0) + LIMIT.format(5))
+    listen_to = FaultSchedule._listen_to
+
+    def listen_to_first_row_last(self: FaultSchedule, trial: Any, job: Any) -> None:
+        if trial is not self.plan.first or self.plan.trials[1].is_final:
+            listen_to(self, trial, job)
+
+    monkeypatch.setattr(FaultSchedule, "_listen_to", listen_to_first_row_last)
+    monkeypatch.setattr(schedule, "_VIOLATION_WAIT_SECONDS", wait)
+    main(["faults", "tank.py", "--threads", "2"])
+    rows = re.findall(r"^  [✓✗] (no fault|spill) ", capsys.readouterr().out, re.M)
+    assert len(rows) == 2 and rows[0] == first

@@ -25,6 +25,7 @@ from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE
+from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.verdict import Outcome
 
 _FIRST_ROW_SHARE = 4 * SWEEP_SHARE
@@ -73,8 +74,9 @@ class FaultPlan:
     @property
     def has_outages(self) -> bool:
         """Whether rows may tell the longest time without a leader."""
-        has_time = self._traits.has_live_runs or timing_of(self.model).has_durations
-        return has_time and self._advisor.leaderless_advice() is not None
+        selected = select_properties(self.model, self.question.checked).names
+        is_measured = timing_of(self.model).has_durations and not selected.isdisjoint(["recovery", TIME_LIMIT])
+        return (self._traits.has_live_runs or is_measured) and self._advisor.leaderless_advice() is not None
 
     @property
     def candidates(self) -> list[FaultRow]:

@@ -9,6 +9,7 @@ A row of a program has two jobs: live runs, which find most violations within se
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable
 from contextlib import suppress
 
@@ -38,6 +39,9 @@ _PROVING_PART = 0.3
 _FIRST_PROOF_PART = 0.25
 """The search without faults has this part of the time all the same. With less, it is cut off, and no row is proved."""
 
+_VIOLATION_WAIT_SECONDS = 10.0
+"""A violated row waits so long for the rows above it, which may take all the time, and then is shown out of turn."""
+
 
 def default_seconds(pairs: bool) -> float:
     return 300.0 if pairs else 60.0
@@ -59,6 +63,7 @@ class FaultSchedule:
         self._has_live_runs = Traits.of(self.plan.model).has_live_runs
         self._scheduler = Scheduler(self._cores)
         self._on_row: Callable[[FaultRow], None] = lambda row: None
+        self._unshown: dict[int, float] = {}  # by the place of a final row, the time since which it waits
         import_engines()
 
     def run(
@@ -69,7 +74,7 @@ class FaultSchedule:
     ) -> FaultTable:
         """Check the rows until all are decided, the time is up, or the user interrupts.
 
-        on_row: receives each row as soon as it is final.
+        on_row: receives the final rows in the order of the table, but no violation waits long for its turn.
         on_status: receives the numbers of final rows and of all rows, several times a second.
         """
         self._on_row = on_row
@@ -79,6 +84,7 @@ class FaultSchedule:
                     check_deadlines()
                     self._give_turns(deadline)
                     self._listen()
+                    self._show_rows()
                     tried = self.plan.wanted_trials()
                     on_status(sum(trial.is_final for trial in tried), len(tried))
         finally:
@@ -86,7 +92,8 @@ class FaultSchedule:
                 trial.end()
 
         for trial in self.plan.wanted_trials():
-            self._show(trial, "interrupted" if deadline.is_interrupted else "out of time")
+            self._finalize(trial, "interrupted" if deadline.is_interrupted else "out of time")
+        self._show_rows()
         return build_table(self.plan, deadline)
 
     def _give_turns(self, deadline: Deadline) -> None:
@@ -184,17 +191,27 @@ class FaultSchedule:
                 other.search.end()
 
     def _conclude(self, trial: Trial) -> None:
-        """Show the row. Only a search that a suite needs goes on."""
-        self._show(trial)
+        """Make the row final. Only a search that a suite needs goes on."""
+        self._finalize(trial)
         for job in trial.jobs:
             if job is not trial.search or not self._question.records:
                 job.end()
 
-    def _show(self, trial: Trial, stop: str = "") -> None:
+    def _finalize(self, trial: Trial, stop: str = "") -> None:
         """Make a row final. ``stop`` says why its jobs end early."""
         if trial.is_final:
             return
         trial.finalize(final_row(self.plan, trial, stop))
         self._scheduler.note(f"{trial.fault.name}: {trial.row.outcome.value}")
         if trial.is_listed:
-            self._on_row(trial.row)
+            self._unshown[self.plan.trials.index(trial)] = time.monotonic()
+
+    def _show_rows(self) -> None:
+        trials = self.plan.trials
+        open_places = (k for k, trial in enumerate(trials) if not trial.is_final and not self.plan.why_skipped(trial))
+        first_open = next(open_places, len(trials))
+        for place, since in sorted(self._unshown.items()):
+            is_overdue = trials[place].is_refuted and time.monotonic() - since >= _VIOLATION_WAIT_SECONDS
+            if place < first_open or is_overdue:
+                del self._unshown[place]
+                self._on_row(trials[place].row)
