@@ -102,3 +102,18 @@ def test_rounding():
 def test_a_clock_that_is_not_called(conclave, tmp_path):
     (tmp_path / "handover.py").write_text(MODEL.replace(" / 7", "").replace("when(", "when(self.now >= 3 and "))
     assert "write self.now(i)" in conclave("run handover.py")[1]
+
+
+def test_advice_and_room_have_no_fractions(conclave, tmp_path, trials):
+    output = conclave("run patroni-timed n=2 party_cuts=1 demotion=1 --property uniqueness")[1]
+    assert "ttl=31 just avoids this race" in output  # ttl + 0.1 > 31, in steps of 0.1
+
+    (tmp_path / "handover.py").write_text(
+        MODEL.replace("m.enter / 7 if i else m.leave", "m.enter if i else 7 * m.leave")
+    )
+    assert "leave < about 3.143" in conclave("settings handover.py leave=1..9")[1]
+    assert json.loads(conclave("settings handover.py leave=1..9 --json")[1])["own"]["room"] == {"leave": "leave < 22/7"}
+
+
+def test_the_table_of_faults_has_no_column_that_nothing_fills(conclave):
+    assert "without leader" not in conclave("faults handover.py --property uniqueness --seconds 0")[1]

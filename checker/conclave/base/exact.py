@@ -33,7 +33,7 @@ class _Exact(float):
 
     def __str__(self) -> str:
         """For a reader, a number without an exact decimal is rounded. Files and commands need ``exact_text``."""
-        return _rounded_text(self.fraction) if _is_rounded(self) else repr(self)
+        return _rounded_text(self.fraction) if is_rounded(self) else repr(self)
 
 
 def exact_text(value: object) -> str:
@@ -41,13 +41,14 @@ def exact_text(value: object) -> str:
     return repr(value) if isinstance(value, _Exact) else str(value)
 
 
-def _is_rounded(time: object) -> bool:
+def is_rounded(time: object) -> bool:
+    """Return whether a time has no exact decimal."""
     return isinstance(time, _Exact) and "/" in repr(time)
 
 
 def marked_text(time: object) -> str:
     """Like ``str``, but a rounded time says so."""
-    return f"about {time}" if _is_rounded(time) else str(time)
+    return f"about {time}" if is_rounded(time) else str(time)
 
 
 def _rounded_text(number: Fraction, decimals: int = 3) -> str:

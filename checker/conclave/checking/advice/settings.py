@@ -2,9 +2,11 @@
 
 from collections.abc import Iterator
 from contextlib import suppress
+from fractions import Fraction
+from math import ceil, log10
 
 from conclave.base.errors import ConclaveError
-from conclave.base.exact import Time, exact, exact_text
+from conclave.base.exact import Time, as_fraction, exact, exact_text, is_rounded
 from conclave.checking.advice.suggestion import Suggestion
 from conclave.checking.advice.timing import counterfactual_of
 from conclave.checking.shrinking.changes import Change
@@ -40,7 +42,7 @@ def change_setting(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugg
 def _settings(model: Model, race: Race) -> Iterator[tuple[str, Time]]:
     """Binding the model with a larger value shows how a parameter enters the two sums."""
     tick = timing_of(model).resolution
-    unit = tick if model.parameters[RESOLUTION] else min(tick, 1)
+    unit = tick if model.parameters[RESOLUTION] else _decimal_step(tick)
     deficit = -_margin(model, race)
     for name in model.declared_parameters:
         value = model.parameters[name]
@@ -54,9 +56,16 @@ def _settings(model: Model, race: Race) -> Iterator[tuple[str, Time]]:
             continue
         with suppress(ConclaveError, KeyError):  # the model may refuse the value, or have other timers with it
             if gain := _margin(Change(((name, exact(value + unit)),)).bind(model), race) + deficit:
-                distance = (deficit // abs(gain) + 1) * unit
+                distance = (as_fraction(deficit) // abs(as_fraction(gain)) + 1) * unit
                 if gain > 0 or distance < value:
                     yield name, exact(value + distance if gain > 0 else value - distance)
+
+
+def _decimal_step(tick: Time) -> Time:
+    """Return a step for a value that the user has to type: 0.1 for a tick of 1/30."""
+    if tick >= 1 or not is_rounded(tick):
+        return min(tick, 1)
+    return exact(Fraction(10) ** ceil(log10(tick)))
 
 
 def _margin(model: Model, race: Race) -> Time:

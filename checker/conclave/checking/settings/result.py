@@ -12,7 +12,7 @@ from typing import NoReturn
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import UsageError
-from conclave.base.exact import as_fraction
+from conclave.base.exact import as_fraction, with_rounded_times
 from conclave.checking.faults.untried import UntriedFaults
 from conclave.checking.settings.ranges import box_text, setting_text
 from conclave.engines.settings.lattice import DENSE, Lattice
@@ -201,7 +201,7 @@ class SafeSettings:
         yield f"{self.sign_of(outcome)} {setting_text(self.own)}{outside}"
         if self.room and self.clauses:
             purpose = "room" if outcome is Outcome.HOLDS else "safe"
-            yield f"{purpose} in the box, if only one changes: {'; '.join(self.room.values())}"
+            yield f"{purpose} in the box, if only one changes: {'; '.join(with_rounded_times(*self.room.values()))}"
 
     def __bool__(self) -> NoReturn:
         """Raise, since ``assert find_settings(...)`` would otherwise always pass."""

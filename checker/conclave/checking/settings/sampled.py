@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import UsageError
-from conclave.base.exact import exact, exact_text
+from conclave.base.exact import exact, exact_text, with_rounded_times
 from conclave.base.numerals import plural
 from conclave.checking.settings.result import Bug, SafeSettings
 from conclave.language.params import Parameter
@@ -192,7 +192,8 @@ class SampledSettings(SafeSettings):
         name = side.parameter
         if len(side.samples) == 1:
             return f"no {'higher' if side.is_upward else 'lower'} value is checked"
-        values = [(sample.sign, self.text_of(name, sample.setting[name])) for sample in side.shown]
+        texts = with_rounded_times(*(self.text_of(name, sample.setting[name]) for sample in side.shown))
+        values = [(sample.sign, text) for sample, text in zip(side.shown, texts, strict=True)]
         if len(values) == 1:
             text = f"{values[0][0]} at each sample {side.direction} to {values[0][1]}"
         else:
