@@ -42,7 +42,12 @@ def offset_cutoffs(found: Run, proof: Verdict) -> Iterator[Cutoff]:
         return
     names = tuple(verdict.property for verdict in found.verdicts)
     if proof.property not in _independent(found.model, names):
-        yield Cutoff(CutoffKind.OFFSETS, describe_offsets(offsets))
+        is_widest = {*offsets}.issuperset(_evenly(skew_of(found.model), _MAX_PARTS))
+        yield Cutoff(CutoffKind.OFFSETS, describe_offsets(offsets), is_widest=is_widest)
+
+
+def _evenly(skew: int, parts: int) -> list[int]:
+    return [skew * part // parts for part in range(parts)]
 
 
 def describe_offsets(offsets: tuple[int, ...]) -> str:
@@ -63,9 +68,8 @@ def with_more_offsets(model: Model, factor: int, is_demanded: bool) -> Model:
         clocks = sum(model.variables[name].width for name in OFFSET_VARIABLES if name in model.variables)
         affordable = (fewer for fewer in (2, *FACTORS) if (min(fewer, skew) + 1) ** clocks <= _MAX_COMBINATIONS)
         parts = min(parts, max(affordable, default=1))
-    evenly = [skew * part // parts for part in range(parts)]
     thresholds = sorted({number for system in kept_systems() for number in _thresholds(system) if 0 < number < skew})
-    return with_offsets(model, [*evenly, *thresholds[-_MAX_THRESHOLDS:]])
+    return with_offsets(model, [*_evenly(skew, parts), *thresholds[-_MAX_THRESHOLDS:]])
 
 
 def _thresholds(system: TransitionSystem) -> Iterator[int]:

@@ -54,7 +54,7 @@ from conclave.language.properties import Scope
 from conclave.language.timeouts.parameters import start_window
 from conclave.language.timeouts.waits import has_drifting_timers
 from conclave.semantics.requests.request import Option, Request
-from conclave.semantics.requests.widening import FACTORS
+from conclave.semantics.requests.widening import FACTORS, MAX_WIDER
 from conclave.semantics.results.election_properties import STABILITY
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER
 from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, Run, Verdict
@@ -299,7 +299,7 @@ def _with_hints(args: argparse.Namespace, request: Request, result: Run) -> Run:
 
         result = with_deposals(request, result)
     if args.engine in (None, AUTO, EXPLORER):
-        result = _suggest_every_n(request, result)
+        result = _suggest_every_n(args, request, result)
     return result
 
 
@@ -370,7 +370,7 @@ def _debug(result: Run, debugger: Callable[[Trace], None]) -> None:
         debugger(verdict.trace)
 
 
-def _suggest_every_n(request: Request, result: Run) -> Run:
+def _suggest_every_n(args: argparse.Namespace, request: Request, result: Run) -> Run:
     """Add a note that suggests ``--engine every-n`` if the model has lemmas or measures for a property.
 
     Measures, and lemmas that name one property, are assumed to be meant for the default parameters.
@@ -383,6 +383,12 @@ def _suggest_every_n(request: Request, result: Run) -> Run:
         names += [p.name for p in states if has_dedicated_lemma(request.model, p.name)]
         if marked_names(type(request.model), MEASURE):
             names += [p.name for p, formula in request.selection.temporal if p.name in may_hold and is_ltl(formula)]
+
+    if names and not args.json:
+        from conclave.command.show_verdicts import shown_verdicts
+
+        shown = {verdict.property for verdict in shown_verdicts(result, args.property, args.verbose or args.all)}
+        names = [name for name in names if name in shown]
 
     if not names or start_window(request.model) or has_drifting_timers(request.model):
         return result
@@ -463,12 +469,15 @@ def _print(args: argparse.Namespace, result: Run, printed: Collection[str], repl
 
 def _wider_limits(args: argparse.Namespace, result: Run) -> Iterator[str]:
     cutoffs = (cutoff for verdict in result.bounded.values() for cutoff in verdict.bounded_by)
-    if any(cutoff.can_be_widened for cutoff in cutoffs) and args.engine != EVERY_N:
-        reached = max(verdict.widening for verdict in result.bounded.values())
-        wider = f"--wider {FACTORS[0] * max(reached, args.wider)}"
-        yield f"{BOUNDED_SIGN} says nothing beyond the limits on its line; {wider} searches further"
+    widenable = [cutoff for cutoff in cutoffs if cutoff.can_be_widened and args.engine != EVERY_N]
+    reached = max([args.wider, *(verdict.widening for verdict in result.bounded.values())])
+    caveat = f"{BOUNDED_SIGN} says nothing beyond the limits on its line"
+    if reached < MAX_WIDER and not all(cutoff.is_widest for cutoff in widenable):
+        yield f"{caveat}; --wider {min(FACTORS[0] * reached, MAX_WIDER)} searches further"
     elif result.bounded and args.races is not None:
-        yield f"{BOUNDED_SIGN} says nothing beyond the limits on its line; --races {args.races + 1} searches further"
+        yield f"{caveat}; --races {args.races + 1} searches further"
+    elif widenable:
+        yield f"{caveat}, and no --wider searches further"
 
 
 def _further_faults(args: argparse.Namespace, result: Run) -> Iterator[str]:

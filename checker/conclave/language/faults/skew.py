@@ -31,6 +31,7 @@ _NODE_OFFSETS = "_node_offsets"
 _PARTY_OFFSETS = "_party_offsets"
 _STEPS_LEFT = "_clock_steps_left"
 OFFSET_VARIABLES = (_NODE_OFFSETS, _PARTY_OFFSETS)
+OFFSET_LABELS = {_NODE_OFFSETS: "clock offsets", _PARTY_OFFSETS: "clock offsets of external processes"}
 SKEW_VARIABLES = (*OFFSET_VARIABLES, _STEPS_LEFT)
 
 _NODE_STEP = "clock_step"

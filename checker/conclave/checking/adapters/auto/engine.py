@@ -9,13 +9,13 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from conclave.base.deadline import Deadline
+from conclave.base.deadline import Cause, Deadline
 from conclave.checking.adapters.auto.portfolio import Portfolio, has_endless_states
 from conclave.checking.adapters.explorer.engine import ExplorerEngine
 from conclave.checking.adapters.symbolic.engine import TRY_PROOFS
 from conclave.checking.asking.search import answer
 from conclave.checking.asking.supervisor import stated_memory
-from conclave.checking.asking.unknown import memory_note, with_skipped_properties
+from conclave.checking.asking.unknown import all_unknown, memory_note, with_skipped_properties
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.dispatch import check_with_open_sizes
 from conclave.checking.engine import Engine
@@ -27,7 +27,7 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.size_limits import TOO_MANY_INITIAL, too_many_initial
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
-from conclave.semantics.results.verdict import Run
+from conclave.semantics.results.verdict import Run, Stop
 
 SOLVER_SECONDS = 60.0
 """The default time limit of the solvers if the model has too many initial states for the explorer.
@@ -91,6 +91,9 @@ def _search_and_look(request: Request) -> Run:
 
 
 def _check_with_solvers(request: Request) -> Run:
+    remedy = "; choose smaller parameters"
+    if not time_method(request).has_fallback:  # the solvers would need ticks
+        return all_unknown(request, AUTO, Stop(Cause.UNSUPPORTED, TOO_MANY_INITIAL + remedy))
     if request.deadline.seconds is None:
         from conclave.checking.adapters.symbolic.query import compile_query
 
@@ -98,5 +101,6 @@ def _check_with_solvers(request: Request) -> Run:
         request = request.until(Deadline(SOLVER_SECONDS))
     result = answer(check_with_open_sizes, request.with_options({TRY_PROOFS.name: True}), BOUNDED)
     result = with_skipped_properties(request, BOUNDED, result)
-    remedy = "; choose smaller parameters" if any(verdict.cause for verdict in result.verdicts) else ""
+    if not any(verdict.cause for verdict in result.verdicts):
+        remedy = ""
     return replace(result, notes=(*result.notes, f"{BOUNDED} and {INDUCTION} worked alone: {TOO_MANY_INITIAL}{remedy}"))

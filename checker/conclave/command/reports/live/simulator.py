@@ -20,6 +20,7 @@ from conclave.base.errors import ModelFault, UsageError
 from conclave.command.reports.flow import live_leaders, partition_variables
 from conclave.command.reports.text import trace_text
 from conclave.language.data.lifted_bounds import is_lifted
+from conclave.language.faults.skew import OFFSET_LABELS
 from conclave.language.model import InitialKind, Model, State
 from conclave.language.timeouts.rivals import present_timing
 from conclave.language.timeouts.waits import has_waits, tick_of, wait
@@ -69,7 +70,9 @@ class StepSimulator:
         descriptions = []
         for state in self.initial:
             by_name = dict(zip(types, state, strict=True))
-            parts = [f"{name}: {format_variable(types[name], by_name[name])}" for name in varying]
+            parts = [
+                f"{OFFSET_LABELS.get(name, name)}: {format_variable(types[name], by_name[name])}" for name in varying
+            ]
             descriptions.append(printable("; ".join(parts)) or "the initial state")
         return descriptions
 
