@@ -49,10 +49,8 @@ def run_as_dict(result: Run) -> dict[str, Any]:
     }
     if result.costs:
         data["bounds"] = {cost.what: cost_as_dict(cost) for cost in result.costs}
-    if result.outage is not None:
-        data["without_leader"] = result.outage.as_dict()
-    if result.failover is not None:
-        data["without_leader"] = result.failover.as_dict()
+    if result.without_leader is not None:
+        data["without_leader"] = result.without_leader.as_dict()
     if unit := time_unit_of(type(result.model)):
         data["time_unit"] = unit
     if result.chances is not None:

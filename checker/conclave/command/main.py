@@ -90,6 +90,14 @@ _MODULES = {
     "completion": "completion",
 }
 
+_STARTS = """\
+Where to start:
+  conclave help start-draw      draw a textbook election
+  conclave help start-timeouts  check Kubernetes, Patroni or etcd
+  conclave help start-ci        guard a model in CI
+  conclave help MODEL           describe a shipped model, such as bully
+  conclave help WORD            explain a word or mark of the output"""
+
 
 def build_parser(command: str = "") -> tuple[argparse.ArgumentParser, dict[str, _Parser]]:
     """Return the top-level parser and the subcommands' parsers. If ``command`` is valid, import only that one."""
@@ -97,6 +105,7 @@ def build_parser(command: str = "") -> tuple[argparse.ArgumentParser, dict[str, 
         prog="conclave",
         description="A model checker for leader election in Python: it proves a property, or shows a counterexample.",
         epilog="Example: conclave run bully n=3 crashes=1 restarts=1\n\n"
+        f"{_STARTS}\n\n"
         "Exit status: 0 as expected, 1 not as expected or unknown, 2 error in the command, suite or model, "
         "3 bug in Conclave.",
     )

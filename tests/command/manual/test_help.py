@@ -206,6 +206,14 @@ def test_all_pages_are_listed_in_their_groups(ask: Ask) -> None:
     assert sorted(page for group in groups.values() for page in group) == sorted(pages())
 
 
+def test_a_bare_command_leads_to_the_starts(ask: Ask, capsys: pytest.CaptureFixture[str]) -> None:
+    assert main([]) == EXIT_USAGE
+    *starts, model, word = re.findall(r"^  conclave help (\S+)  ", capsys.readouterr().out, re.M)
+    assert sorted(starts) == sorted(name for name in pages() if name.startswith("start-"))
+    assert all(ask(name).startswith(pages()[name].text) for name in starts)
+    assert (model, word) == ("MODEL", "WORD") and "help MODEL" in ask("") and "help WORD" in ask("")
+
+
 def test_each_section_opens_by_the_topic_that_help_names() -> None:
     assert [one.topic for one in sections() if find_topic(one.topic).sections != [one]] == []
     assert find_topic("docs/language.md#fairness").sections == linked("language#fairness") != []

@@ -237,6 +237,7 @@ def test_a_run_without_a_successor_waits_to_be_asked_for_if_the_time_is_up(tmp_p
     verdict = result.verdict("recovery")
     assert verdict.trace is None and "still has no leader" in verdict.reason
     assert "crash" in [step.step.rule for step in result.outage.trace()]
+    assert result.without_leader is result.outage
 
 
 def test_all_shows_the_run_without_a_leader(tmp_path, capsys):

@@ -685,6 +685,11 @@ class Run:
         return next((verdict.failover for verdict in self.verdicts if verdict.failover and verdict.is_proof), None)
 
     @property
+    def without_leader(self) -> Failover | Outage | None:
+        """The longest time without a leader, of a model with durations or in the live runs of a program."""
+        return self.failover or self.outage
+
+    @property
     def holds(self) -> bool:
         """Whether every property that was asked for was checked, and holds."""
         return not self.unchecked and all(verdict.outcome is Outcome.HOLDS for verdict in self.verdicts)
