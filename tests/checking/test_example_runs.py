@@ -12,9 +12,10 @@ from conclave.checking import budgets
 from conclave.checking.example_runs import find_example
 from conclave.checking.loading.find_model import find_model, shipped_models
 from conclave.command.main import main
-from conclave.command.reports.run_picture import model_picture
+from conclave.command.reports.run_picture import model_picture, result_picture
 from conclave.language.parameter_text import instantiate, parse_parameters
 from conclave.semantics.results.example import Example
+from conclave.semantics.results.verdict import Run
 
 EXAMPLE = "An example, not a counterexample: "
 
@@ -138,6 +139,12 @@ def test_a_violation_is_drawn_in_place_of_an_example(tmp_path: Path) -> None:
     picture = tmp_path / "two.svg"
     assert main(["run", "bully", "n=2", "crashes=1", "restarts=1", "--picture", str(picture)]) == 1
     assert title_in(picture.read_text()) == "bully n=2 crashes=1 restarts=1. A counterexample to uniqueness"
+
+
+def test_the_title_names_the_nodes_of_the_run_if_the_check_names_none() -> None:
+    model = bound("bully n=2")
+    for_every_n = Run(model, "bully", {}, (), example=find_example(model))
+    assert str(title_in(str(result_picture(for_every_n)))).startswith("bully n=2. ")
 
 
 def test_no_example_is_sought_unasked(monkeypatch: pytest.MonkeyPatch) -> None:

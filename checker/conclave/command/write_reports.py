@@ -105,7 +105,7 @@ def _write(output: OutputFormat, args: argparse.Namespace, text: str | None) -> 
 
 def announce_report(args: argparse.Namespace, result: Run | None = None) -> None:
     """Say that the page or an example has been written, below all other output. Standard output may be JSON."""
-    if result is not None and result.example is not None:
+    if result is not None and result.example is not None and args.picture:
         sys.stdout.flush()
         files = " and ".join(filter(None, [args.picture, args.report]))
         print(f"wrote {files}\n{result.example.heading}", file=sys.stderr)

@@ -3,7 +3,7 @@
 from conclave.command.reports.evidence import trace_caption
 from conclave.command.reports.sequence.svg import sequence_svg
 from conclave.language.model import Model
-from conclave.language.parameter_text import title_of
+from conclave.language.parameter_text import shown_parameters, title_of
 from conclave.semantics.results.example import Example
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.trace_text import describe_loop
@@ -26,18 +26,22 @@ def model_picture(name: str, model: Model, result: Run | None = None) -> str | N
 def result_picture(result: Run) -> str | None:
     """Return the SVG of the result's example or first counterexample, if it has one."""
     if result.example is not None:
-        return _example_picture(result.title, result.example)
+        return _example_picture(_configuration(result, result.example.trace.model), result.example)
     verdict = next(iter(result.with_traces), None)
     if verdict is None or verdict.trace is None:
         return None
-    model = verdict.trace.model
-    has_other_size = model.parameters.get("n") != result.model.parameters.get("n")
-    title = title_of(result.name, model) if has_other_size else result.title
+    title = _configuration(result, verdict.trace.model)
     return f"{sequence_svg(verdict.trace, trace_caption(verdict), title=(title, _subject(verdict)))}\n"
 
 
 def example_caption(example: Example) -> str:
     return "" if example.trace.loop_start is None else describe_loop(example.trace)
+
+
+def _configuration(result: Run, drawn: Model) -> str:
+    """Return the title of the check, unless that lacks the run's number of nodes, as a proof for every n does."""
+    has_same_size = result.parameters.get("n") == shown_parameters(drawn).get("n")
+    return result.title if has_same_size else title_of(result.name, drawn)
 
 
 def _example_picture(title: str, example: Example) -> str:
