@@ -17,7 +17,7 @@ from typing import NoReturn
 
 from conclave.command.common import EXIT_FAILED
 
-_EDITABLE = ("conclave.models.", "conclave.specs.", "conclave.examples.")
+_EDITABLE = tuple(f"conclave.{package}." for package in ("models", "specs", "examples"))
 """Packages whose files ``--watch`` may watch."""
 
 
