@@ -113,7 +113,7 @@ class ModelFault(ConclaveError):
     problem: what went wrong.
     position: its ``Position`` in the source, or None.
 
-    A check reports it as a verdict. Only a step that you take by hand raises it.
+    A check reports it as a verdict. A step that you take by hand raises it.
 
     Example::
 

@@ -146,7 +146,7 @@ def name_text(name: str) -> str | None:
     if name not in _TOPIC_OF:
         return None
     guide = guide_of(name)
-    paragraphs = _entry(name, "`Seat` (`conclave help Seat`)")
+    paragraphs = _entry(name, has_links=False)
     return "\n\n".join([*paragraphs, f'Guide: "{guide.heading}", `conclave help {guide.topic}`'])
 
 
@@ -168,8 +168,7 @@ def reference_text(commands: Mapping[str, argparse.ArgumentParser] | None = None
         for name in names.split():
             guide = guide_of(name)
             link = f"{guide.page}.md" if guide.is_page else f"{guide.page}.md#{anchor(guide.heading)}"
-            entry = _entry(name, "[`Seat`](#the-model-of-the-examples)")
-            paragraphs += [f"### `{name}`", *entry, f"Guide: [{guide.heading}]({link})"]
+            paragraphs += [f"### `{name}`", *_entry(name, has_links=True), f"Guide: [{guide.heading}]({link})"]
 
     if commands:
         paragraphs.append("## Commands")
@@ -195,14 +194,21 @@ def index_text(commands: Mapping[str, str]) -> str:
     return "\n".join([*lines, ""])
 
 
-def _entry(name: str, seat: str) -> list[str]:
-    """Return the paragraphs about a name. ``seat`` refers to the model of the examples."""
+def _entry(name: str, has_links: bool) -> list[str]:
+    """Return the paragraphs about a name. With links, they are for the page of all names, under a heading."""
     doc = docstring_of(name)
     value = public_value(name)
-    paragraphs = [_code(usage_of(name)), *doc.paragraphs]
+    usage = usage_of(name)
+    paragraphs = [] if has_links and usage == name else [_code(usage)]
+    paragraphs += doc.paragraphs
     if inspect.isclass(value):
         paragraphs += _member_paragraphs(value, doc.explained)
+        bases = [base.__name__ for base in _public_bases(value)]
+        links = [f"[`{base}`](#{anchor(base)})" if has_links else f"`{base}`" for base in bases]
+        if links:
+            paragraphs.append(f"Derives from {', '.join(links)}.")
 
+    seat = "[`Seat`](#the-model-of-the-examples)" if has_links else "`Seat` (`conclave help Seat`)"
     title = "Example:"
     if doc.is_in_model:
         title = f"Example, in a subclass of {seat}:"
@@ -213,7 +219,7 @@ def _entry(name: str, seat: str) -> list[str]:
 
 def _member_paragraphs(cls: type, explained: list[str]) -> list[str]:
     """Describe what a class adds to its public bases. The steps of the environment are nothing to call."""
-    bases = [base for base in cls.__mro__[1:] if _is_public(base)]
+    bases = _public_bases(cls)
     is_model = issubclass(cls, conclave.Model)
     own = [base for base in cls.__mro__ if not any(issubclass(public, base) for public in bases)]
     own = own if is_model and bases else [cls]
@@ -236,13 +242,11 @@ def _member_paragraphs(cls: type, explained: list[str]) -> list[str]:
     paragraphs = ["Members:", "\n".join(described)] if described else []
     if methods:
         paragraphs.append(f"Methods: {', '.join(methods)}.")
-    if bases:
-        paragraphs.append(f"Derives from {', '.join(f'`{base.__name__}`' for base in bases)}.")
     return paragraphs
 
 
-def _is_public(cls: type) -> bool:
-    return cls.__name__ in _TOPIC_OF and public_value(cls.__name__) is cls
+def _public_bases(cls: type) -> list[type]:
+    return [base for base in cls.__mro__[1:] if base.__name__ in _TOPIC_OF and public_value(base.__name__) is base]
 
 
 def _command_entry(command: argparse.ArgumentParser) -> list[str]:

@@ -512,7 +512,7 @@ class Variants(Record):
 class Map(Domain["Map[K, V]"], Generic[K, V]):
     """A value for every element of ``domain``. It declares a variable, or a type if it is used as one.
 
-    domain: the type of the keys: ``bool``, a ``Range``, an enum, or an ``Optional`` of these.
+    domain: the type of the keys, such as ``bool``, a ``Range``, an enum, or an ``Optional`` of these.
     of: the type of the values.
     initial: one value for all keys, a mapping or sequence of values, ``Permutations``, ``Anything``, ``Among(...)``, or
         a function of the model that returns one of these.
