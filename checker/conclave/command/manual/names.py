@@ -157,7 +157,7 @@ def example_model_text() -> str:
 def reference_text(commands: Mapping[str, argparse.ArgumentParser] | None = None) -> str:
     """Return a page with the entries of all names, and the options of ``commands``."""
     paragraphs = [
-        "# Names and options",
+        "# Names and commands in full",
         "You import the names from `conclave`, and the [errors](#errors) from `conclave.errors`.\n"
         "`conclave help NAME` shows an entry in the terminal, and [the index](reference.md) has a line for each.",
         "## The model of the examples",
