@@ -9,5 +9,6 @@ A build has four steps, which ``build.py`` takes in order:
 3. ``broken_links.py`` follows every link of the finished HTML, whatever has written it.
 4. ``output_folder.py`` replaces the files of the previous build, and no others.
 
+``gallery.py`` generates a page for each shipped model and mistake.
 ``static/`` has the styles, and the script that shows excerpts in the results of a search.
 """

@@ -28,10 +28,11 @@ def main(arguments: list[str] | None = None) -> int:
 
     from website.build import build_site
     from website.contents import conclave_manual
+    from website.gallery_exhibits import GalleryError
 
     try:
         errors = build_site(conclave_manual(TOP, pictures=not options.no_pictures), options.folder)
-    except UnusableFolder as error:
+    except (UnusableFolder, GalleryError) as error:
         print(f"error: {error}", file=sys.stderr)
         return 2
 

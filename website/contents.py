@@ -1,8 +1,10 @@
 """The pages of Conclave's site, and their order."""
 
+from functools import partial
 from pathlib import Path
 
 from conclave.command.manual.pages import GROUPS
+from website.gallery import page_of_source, write_gallery
 from website.manual import Manual
 from website.reference import page_of_schema, write_reference
 
@@ -15,7 +17,16 @@ _OUTSIDE_DOCS = {
 
 def conclave_manual(top: Path, *, pictures: bool) -> Manual:
     """Return the manual of the checkout ``top``."""
-    return Manual(top, _sidebar(), _OUTSIDE_DOCS, write_reference, page_of_schema)
+    return Manual(top, _sidebar(), _OUTSIDE_DOCS, partial(_generate, pictures=pictures), _generated_page)
+
+
+def _generate(source: Path, files: Path, pictures: bool) -> None:
+    write_reference(source, files)
+    write_gallery(source, files, pictures=pictures)
+
+
+def _generated_page(path: str) -> str | None:
+    return page_of_schema(path) or page_of_source(path)
 
 
 def _sidebar() -> dict[str, list[str]]:
@@ -24,4 +35,5 @@ def _sidebar() -> dict[str, list[str]]:
     reference = groups["Reference"]
     reference.insert(reference.index("reference") + 1, "names")
     reference.insert(reference.index("output") + 1, "json")
+    groups["Models"].append("gallery/index")
     return {**groups, "Development": list(_OUTSIDE_DOCS)}

@@ -38,7 +38,7 @@ def source_of(name: str) -> str:
 
 def main_model_of(file: Path) -> str | None:
     """Return the model that has the name of its file, such as ``plain-bully`` for ``models/plain/bully.py``."""
-    name = "-".join(file.with_suffix("").parts[1:]).replace("_", "-")
+    name = "-".join(file.parts[1:]).removesuffix(".py").replace("_", "-")
     return name if name in models() and file_of(name) == file else None
 
 

@@ -1,6 +1,7 @@
 """A run as one image, whose title names the model, its configuration, and what the run shows."""
 
 from conclave.command.reports.evidence import trace_caption
+from conclave.command.reports.sequence.layout import DESKTOP_WIDTH
 from conclave.command.reports.sequence.svg import sequence_svg
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters, title_of
@@ -23,15 +24,15 @@ def model_picture(name: str, model: Model, result: Run | None = None) -> str | N
     return None if example is None else _example_picture(title_of(name, model), example)
 
 
-def result_picture(result: Run) -> str | None:
+def result_picture(result: Run, max_width: float = DESKTOP_WIDTH) -> str | None:
     """Return the SVG of the result's example or first counterexample, if it has one."""
     if result.example is not None:
-        return _example_picture(_configuration(result, result.example.trace.model), result.example)
+        return _example_picture(_configuration(result, result.example.trace.model), result.example, max_width)
     verdict = next(iter(result.with_traces), None)
     if verdict is None or verdict.trace is None:
         return None
-    title = _configuration(result, verdict.trace.model)
-    return f"{sequence_svg(verdict.trace, trace_caption(verdict), title=(title, _subject(verdict)))}\n"
+    title = (_configuration(result, verdict.trace.model), _subject(verdict))
+    return f"{sequence_svg(verdict.trace, trace_caption(verdict), title=title, max_width=max_width)}\n"
 
 
 def example_caption(example: Example) -> str:
@@ -44,8 +45,9 @@ def _configuration(result: Run, drawn: Model) -> str:
     return result.title if has_same_size else title_of(result.name, drawn)
 
 
-def _example_picture(title: str, example: Example) -> str:
-    return f"{sequence_svg(example.trace, example_caption(example), title=(title, example.heading))}\n"
+def _example_picture(title: str, example: Example, max_width: float = DESKTOP_WIDTH) -> str:
+    lines = (title, example.heading)
+    return f"{sequence_svg(example.trace, example_caption(example), title=lines, max_width=max_width)}\n"
 
 
 def _subject(verdict: Verdict) -> str:

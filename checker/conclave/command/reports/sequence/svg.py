@@ -104,14 +104,16 @@ def draw_sequence(
     return Drawing(head, body, layout.width, height, layout)
 
 
-def sequence_svg(trace: Trace, caption: str = "", is_light: bool = False, title: Sequence[str] = ()) -> str:
+def sequence_svg(
+    trace: Trace, caption: str = "", is_light: bool = False, title: Sequence[str] = (), max_width: float = DESKTOP_WIDTH
+) -> str:
     """Return a standalone SVG that follows the viewer's dark mode setting, unless ``is_light``."""
     colors = ("colors.css",) if is_light else ("colors.css", "dark.css")
     styles = (*colors, "sequence/sequence.css")
     if timeline := Narrator.of(trace.model).timeline(trace):
         return timeline_svg(timeline, caption, styles, title)
 
-    drawing = draw_sequence(message_flow(trace), caption)
+    drawing = draw_sequence(message_flow(trace), caption, max_width=max_width)
     width = drawing.width
     height = _HEADER_HEIGHT + drawing.height
     body = element("g", drawing.body, transform=f"translate(0 {_HEADER_HEIGHT:g})")
