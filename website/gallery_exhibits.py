@@ -16,8 +16,7 @@ from pathlib import Path
 import conclave
 from conclave.base.cache import cache_directory, evict, read_cached, write_cached
 from conclave.base.cores import usable_cores
-from conclave.base.errors import ConclaveError
-from conclave.base.worker import WorkerKilled
+from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.worker_pool import WorkerPool
 from conclave.checking.dispatch import dispatch
 from conclave.checking.example_runs import find_example
@@ -82,7 +81,7 @@ def exhibits_of(questions: Iterable[Question]) -> dict[Question, Exhibit]:
         for index, question in enumerate(missing):
             try:
                 exhibits[question] = pool.result(index)
-            except (ConclaveError, WorkerKilled) as problem:
+            except Exception as problem:  # even a bug, whose traceback does not name the model
                 raise GalleryError(f"the gallery has no picture of {question.configuration}: {problem}") from None
             write_cached(_cache_file(question), json.dumps(asdict(exhibits[question])).encode())
     evict(cache_directory() / "gallery", re.compile("[0-9a-f]{64}"), _CACHE_BYTES)
@@ -118,7 +117,7 @@ def _exhibit(question: Question, memory: int) -> Exhibit:
     picture = result_picture(result)
     narrow_picture = result_picture(result, PHONE_WIDTH)
     if picture is None or narrow_picture is None:
-        raise ConclaveError("it has no run")
+        raise UsageError("it has no run")
     return Exhibit(
         verdicts={f"{one.sign} {one.property}": for_terminal(one.outcome.value + one.qualifier) for one in shown},
         assumptions=list(dict.fromkeys(assumed)),
@@ -139,7 +138,7 @@ def _check(question: Question, memory: int) -> Run:
     result = run_engine(request, EXPLORER).within_first_limits()
     for verdict in result.verdicts:
         if verdict.lacked_resources or verdict.outcome is Outcome.MODEL_ERROR:
-            raise ConclaveError(f"{verdict.property}: {verdict.outcome.value}: {for_terminal(verdict.reason)}")
+            raise UsageError(f"{verdict.property}: {verdict.outcome.value}: {for_terminal(verdict.reason)}")
     return simplify_traces(result)
 
 
@@ -148,7 +147,7 @@ def _counterexample(request: Request) -> Run:
     result = dispatch(request, EXPLORER)
     violations = tuple(verdict for verdict in result.with_traces if verdict.outcome is Outcome.VIOLATED)
     if not violations:
-        raise ConclaveError(f"no run violates {request.properties[0]}")
+        raise UsageError(f"no run violates {request.properties[0]}")
     return simplify_traces(replace(result, verdicts=violations), explain=(), may_search=False)
 
 
