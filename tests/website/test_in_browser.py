@@ -53,8 +53,15 @@ def test_search_finds_a_word_without_a_host(chromium: Browser, site: Path) -> No
     assert [address for address in chromium.requests() if not address.startswith(("file:", "data:"))] == []
 
 
+def test_search_lists_the_pages_for_users_first(chromium: Browser, site: Path) -> None:
+    pages = [link.partition("#")[0] for link, _ in search(chromium, site, "skew")]
+    assert pages.index("services.html") < pages.index("architecture.html")
+
+
 def test_search_finds_a_mark(chromium: Browser, site: Path) -> None:
-    assert {marked for _, marked in search(chromium, site, "◐")} == {"◐"}
+    results = search(chromium, site, "◐")
+    assert results[0][0].startswith("glossary.html#")
+    assert {marked for _, marked in results} == {"◐"}
     assert search(chromium, site, "(qqzzqq[") == []
 
 

@@ -1,4 +1,4 @@
-// Points each result of a search to the section that fits best, and adds an excerpt. See excerpts.py.
+// Ranks the results of a search, points each to its best section, and adds an excerpt. See excerpts.py.
 "use strict";
 
 document.addEventListener("DOMContentLoaded", () => {
@@ -15,6 +15,19 @@ document.addEventListener("DOMContentLoaded", () => {
     const counts = terms.map((term) => text.toLowerCase().split(term).length - 1);
     return 20 * inHeading.length + counts.reduce((sum, count) => sum + (count && 10 + Math.min(count, 9)), 0);
   }
+
+  // A definition is the likeliest aim of a search, and a model's source or a page for developers the least likely.
+  function weight(page) {
+    if (page === "glossary.html") return 3;
+    return /^(gallery\/|architecture|benchmarks|contributing|upgrading)/.test(page) ? 0.5 : 1;
+  }
+
+  // Sphinx gives the same score to all pages that have a word, and would list them by their titles.
+  Scorer.score = ([name, , , , points]) => {
+    const page = `${name}.html`;
+    const best = Math.max(0, ...(SECTIONS[page] ?? []).map(score));
+    return points + Math.min((weight(page) * best) / (10 * terms.length), 5);
+  };
 
   function excerpt(text) {
     const paragraph = document.createElement("p");
@@ -56,7 +69,7 @@ document.addEventListener("DOMContentLoaded", () => {
     const matches = Object.entries(SECTIONS).flatMap(([page, sections]) =>
       sections.filter(([, heading, text]) => pattern.test(`${heading} ${text}`)).map((section) => ({ page, section })),
     );
-    const rank = ({ page, section }) => score(section) + (page === "glossary.html" ? 100 : 0);
+    const rank = ({ page, section }) => score(section) * weight(page);
     for (const { page, section } of matches.sort((a, b) => rank(b) - rank(a))) {
       const link = list.appendChild(document.createElement("li")).appendChild(document.createElement("a"));
       const [first] = SECTIONS[page];
