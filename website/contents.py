@@ -35,5 +35,5 @@ def _sidebar() -> dict[str, list[str]]:
     reference = groups["Reference"]
     reference.insert(reference.index("reference") + 1, "names")
     reference.insert(reference.index("output") + 1, "json")
-    groups["Models"].append("gallery/index")
-    return {**groups, "Development": list(_OUTSIDE_DOCS)}
+    starts = groups.pop("Start")
+    return {"Start": starts, "Examples": ["gallery/index"], **groups, "Development": list(_OUTSIDE_DOCS)}

@@ -47,6 +47,14 @@ def search(chromium: Browser, site: Path, query: str) -> list[list[str]]:
     )
 
 
+def test_the_sidebar_begins_with_the_starts_and_the_gallery(chromium: Browser, site: Path) -> None:
+    visit(chromium, site / "index.html")
+    links = chromium.js("return [...document.querySelectorAll('.toctree-l1 > a')].map(a => a.getAttribute('href'))")
+    pages = [link.removesuffix(".html") for link in links]
+    assert pages[:5] == ["start-draw", "start-timeouts", "start-ci", "tutorial", "gallery/index"]
+    assert pages[-4:] == ["upgrading", "contributing", "architecture", "benchmarks"]
+
+
 def test_search_finds_a_word_without_a_host(chromium: Browser, site: Path) -> None:
     assert ["contributing.html#mutation-testing", "survivor"] in search(chromium, site, "survivor")
     assert chromium.errors() == []
@@ -59,9 +67,7 @@ def test_search_lists_the_pages_for_users_first(chromium: Browser, site: Path) -
 
 
 def test_search_finds_a_mark(chromium: Browser, site: Path) -> None:
-    results = search(chromium, site, "◐")
-    assert results[0][0].startswith("glossary.html#")
-    assert {marked for _, marked in results} == {"◐"}
+    assert search(chromium, site, "◐")[0] == ["glossary.html#marks", "◐"]
     assert search(chromium, site, "(qqzzqq[") == []
 
 
@@ -108,6 +114,7 @@ def test_the_terminals_characters_are_equally_wide_in_any_font(chromium: Browser
 def test_the_button_copies_a_command_without_its_prompt_and_output(chromium: Browser, site: Path) -> None:
     visit(chromium, site / "index.html")
     chromium.js("document.addEventListener('copy', () => { window.copied = document.activeElement.value })")
+    chromium.js("document.querySelector('.highlight-console').scrollIntoView({behavior: 'instant', block: 'center'})")
     chromium.click(".highlight-console .copybtn")
     first_command = chromium.text(".highlight-console pre").splitlines()[0]
     assert f"$ {chromium.js('return window.copied')}" == first_command

@@ -10,10 +10,14 @@ document.addEventListener("DOMContentLoaded", () => {
   // What to look for, the best first: the whole query, its words, and their stems.
   const terms = [...new Set([query, ...words, ...words.map((word) => stemmer.stemWord(word))])];
 
+  // The glossary and the lists of arguments define a word in the form "word: meaning".
+  const definitionIn = (text) => `. ${text.toLowerCase()}`.indexOf(`. ${query}: `);
+
   function score([, heading, text]) {
     const inHeading = terms.filter((term) => heading.toLowerCase().includes(term));
     const counts = terms.map((term) => text.toLowerCase().split(term).length - 1);
-    return 20 * inHeading.length + counts.reduce((sum, count) => sum + (count && 10 + Math.min(count, 9)), 0);
+    const inText = counts.reduce((sum, count) => sum + (count && 10 + Math.min(count, 9)), 0);
+    return 20 * inHeading.length + inText + (definitionIn(text) < 0 ? 0 : 20);
   }
 
   // A definition is the likeliest aim of a search, and a model's source or a page for developers the least likely.
@@ -32,9 +36,8 @@ document.addEventListener("DOMContentLoaded", () => {
   function excerpt(text) {
     const paragraph = document.createElement("p");
     const lower = text.toLowerCase();
-    const term = terms.find((term) => lower.includes(term)) ?? "";
-    const atWordStart = ` ${lower}`.indexOf(` ${term}`);
-    const at = atWordStart < 0 ? lower.indexOf(term) : atWordStart;
+    const term = terms.find((term) => lower.includes(term)) ?? "";  // only the heading may have it
+    const at = [definitionIn(text), ` ${lower}`.indexOf(` ${term}`), lower.indexOf(term)].find((place) => place >= 0);
     const start = at > BEFORE ? text.lastIndexOf(" ", at - BEFORE) + 1 : 0;
     const space = text.indexOf(" ", Math.max(start + LENGTH, at + term.length));
     const mark = document.createElement("mark");
