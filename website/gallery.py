@@ -22,8 +22,9 @@ from conclave.command.manual.gallery_relatives import (
     short_form_of,
     source_of,
 )
-from conclave.command.manual.gallery_suites import Question, first_question_of
+from conclave.command.manual.gallery_suites import Question, configurations_of, first_question_of, parameters_of
 from conclave.command.manual.gallery_verdicts import cell
+from conclave.semantics.results.verdict import BOUNDED_SIGN
 from website.gallery_exhibits import Exhibit, exhibits_of
 
 Exhibits = Mapping[Question, Exhibit]
@@ -136,6 +137,10 @@ def model_page(name: str, exhibits: Exhibits) -> str:
 
 
 def _run(question: Question, exhibit: Exhibit) -> Iterator[str]:
+    is_bounded = any(marked.startswith(BOUNDED_SIGN) for marked in exhibit.verdicts)
+    yield "That command has these verdicts" + (
+        f", and may widen the limits of a {BOUNDED_SIGN}:" if is_bounded else ":"
+    )
     yield "\n".join(f"- {cell(marked)}: {cell(outcome)}" for marked, outcome in exhibit.verdicts.items())
     if exhibit.assumptions:
         yield f"The proofs assume: {cell('; '.join(exhibit.assumptions))}."
@@ -210,7 +215,11 @@ def _five_algorithms(exhibits: Exhibits) -> Iterator[str]:
     for name in _classics():
         yield from ('<div class="algorithm">', f"**{link(name)}**", summary_text(name))
         if exhibits:
-            yield from (_comparison(name, exhibits), _figure(_election(name), is_narrow=True))
+            yield from (
+                _comparison(name, exhibits),
+                "\n".join(_remarks(name, exhibits)),
+                _figure(_election(name), is_narrow=True),
+            )
         yield "</div>"
     yield "</div>"
 
@@ -221,6 +230,19 @@ def _comparison(name: str, exhibits: Exhibits) -> str:
     rows = [["", *_COMPARED], ["---"] * (1 + len(_COMPARED))]
     rows += ([prop, *(_mark(prop, exhibit) for exhibit in columns)] for prop in _HEADLINES)
     return "\n".join(f"| {' | '.join(row)} |" for row in rows)
+
+
+def _remarks(name: str, exhibits: Exhibits) -> Iterator[str]:
+    """Yield what the proofs of an algorithm assume, and the reasons that its suite gives for not terminating."""
+    assumed = (one for parameters in _COMPARED.values() for one in exhibits[Question(name, parameters)].assumptions)
+    if text := "; ".join(dict.fromkeys(assumed)):
+        yield f"Assumed: {cell(text)}."
+    for column, parameters in _COMPARED.items():
+        reasons = (
+            one.because.get("termination") for one in configurations_of(name) if parameters_of(one) == parameters
+        )
+        if reason := next(filter(None, reasons), None):
+            yield f"✗ with {column}: {cell(reason.rstrip('.'))}."
 
 
 def _mark(name: str, exhibit: Exhibit) -> str:

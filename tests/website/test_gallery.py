@@ -60,7 +60,7 @@ def test_browsers_run_the_scripts_of_the_written_page(name: str, tmp_path: Path)
 def stand_ins() -> dict[Question, Exhibit]:
     """An exhibit for each question, without any check. Each property has its own mark."""
     verdicts = {"◐ uniqueness": "holds up to term 3", "✗ termination": "violated", "○ recovery": "holds, but vacuously"}
-    return dict.fromkeys(gallery._questions(), Exhibit(verdicts, picture="<svg/>", page="<p>"))
+    return dict.fromkeys(gallery._questions(), Exhibit(verdicts, ["synchrony"], picture="<svg/>", page="<p>"))
 
 
 def test_the_gallery_lists_every_challenge_with_its_command(stand_ins: dict[Question, Exhibit]) -> None:
@@ -74,7 +74,8 @@ def test_the_index_keeps_the_marks_and_limits_of_the_five_algorithms(stand_ins: 
     first = index_page(stand_ins).split("\n## ")[1]
     assert re.findall(r"\*\*\[`(.*?)`", first) == FIVE and first.count("<img") == 5
     assert first.count("| uniqueness | ◐ up to term 3 | ◐ up to term 3 |") == first.count("| termination | ✗ |") == 5
-    assert first.count("| recovery | ○ but vacuously |") == 5
+    assert first.count("| recovery | ○ but vacuously |") == first.count("Assumed: synchrony.") == 5
+    assert first.count("✗ with no fault: ") == 1 and first.count("✗ with one crash: ") == 3
 
 
 def test_no_two_checks_share_a_file(stand_ins: dict[Question, Exhibit]) -> None:
