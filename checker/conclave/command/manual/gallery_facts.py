@@ -82,7 +82,7 @@ def inherited_parameters(model: type[Any]) -> set[str]:
     """Return the parameters that the base classes of the language declare, such as ``n`` and the faults."""
     declared = model.declared_parameters
     names = {name for base in model.__mro__ if base.__module__.startswith(_ENVIRONMENT) for name in vars(base)}
-    return (names & declared.keys()) - {declared.present_name(declared.former)}
+    return names.intersection(declared) - {declared.present_name(declared.former)}
 
 
 def _is_written_in(model: type[Any], position: Position | None) -> bool:
