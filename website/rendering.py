@@ -51,7 +51,7 @@ _SHORT_CELL = 14
 """A cell of at most this many characters, such as "1 479 101", stays on one line."""
 
 _LONG_CELL = 60
-"""A cell of more characters keeps a minimum width."""
+"""A cell of more characters keeps a minimum width, if its table has more than two columns."""
 
 _BEFORE_SPHINX = 100
 """The priority of a hook that runs before Sphinx collects the pictures and headings of a page."""
