@@ -12,8 +12,8 @@ from conclave.checking import budgets
 from conclave.checking.example_runs import find_example
 from conclave.checking.loading.find_model import find_model, shipped_models
 from conclave.command.main import main
-from conclave.command.reports.run_picture import model_picture, result_picture
-from conclave.language.parameter_text import instantiate, parse_parameters
+from conclave.command.reports.run_picture import result_picture
+from conclave.language.parameter_text import instantiate, parse_parameters, shown_parameters
 from conclave.semantics.results.example import Example
 from conclave.semantics.results.verdict import Run
 
@@ -109,7 +109,8 @@ def test_the_search_ends_with_the_time() -> None:
 @pytest.mark.middle
 @pytest.mark.parametrize("name", shipped_models())
 def test_every_shipped_model_has_a_picture(name: str) -> None:
-    picture = model_picture(name, bound(name))
+    model = bound(name)
+    picture = result_picture(Run(model, name, shown_parameters(model), (), example=find_example(model)))
     assert picture is not None
     assert str(title_in(picture)).startswith(f"{name} n=")
     assert EXAMPLE in picture and 'class="box' in picture

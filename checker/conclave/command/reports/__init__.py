@@ -6,7 +6,7 @@
 * ``folding.py`` chooses the routine steps that a long run folds.
 * Diagrams: ``flow.py`` extracts what ``sequence/`` draws. Programs have a ``timeline/`` instead, and ``graphs/`` draws
   whole state graphs.
-* ``run_picture.py`` adds a title to a diagram. Its ``model_picture`` draws a run of any model, checked or not.
+* ``run_picture.py`` adds a title to a diagram.
 * Pages: ``run_page.py`` is the report, ``evidence.py`` its section for one verdict, and ``page.py`` the skeleton. All
   HTML and SVG is built with ``markup.py``, which escapes it. ``player.js`` steps through a trace.
 * The explorer: ``live/`` is the page on which one walks through a model, and ``standalone/`` is the same page with the

@@ -10,20 +10,6 @@ from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.trace_text import describe_loop
 
 
-def model_picture(name: str, model: Model, result: Run | None = None) -> str | None:
-    """Return the SVG that ``--picture`` writes, for any bound model: a run of ``result``, or else an example.
-
-    result: a check of the model, after ``simplify_traces``. An example needs none.
-    Only a program may have no picture.
-    """
-    from conclave.checking.example_runs import find_example
-
-    if result is not None and (picture := result_picture(result)):
-        return picture
-    example = find_example(model, result)
-    return None if example is None else _example_picture(title_of(name, model), example)
-
-
 def result_picture(result: Run, max_width: float = DESKTOP_WIDTH) -> str | None:
     """Return the SVG of the result's example or first counterexample, if it has one."""
     if result.example is not None:
@@ -45,7 +31,7 @@ def _configuration(result: Run, drawn: Model) -> str:
     return result.title if has_same_size else title_of(result.name, drawn)
 
 
-def _example_picture(title: str, example: Example, max_width: float = DESKTOP_WIDTH) -> str:
+def _example_picture(title: str, example: Example, max_width: float) -> str:
     lines = (title, example.heading)
     return f"{sequence_svg(example.trace, example_caption(example), title=lines, max_width=max_width)}\n"
 
