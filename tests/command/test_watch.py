@@ -111,6 +111,25 @@ def test_a_later_check_imports_none_of_conclave_and_reads_the_model_afresh(tmp_p
         assert "violated now: small (2 steps)" in third
 
 
+def test_a_result_after_a_save_is_cached_for_the_next_check(tmp_path: Path) -> None:
+    (tmp_path / "counter.py").write_text(MODEL)
+    (tmp_path / "sizes.py").write_text("SIZE = 3\n")
+    suite = tmp_path / "counter.toml"
+    suite.write_text('model = "counter.py"\n[[configuration]]\nname = "only"\n')
+    with watching(tmp_path, "check", "counter.toml") as process:
+        read_until(process, "waiting for")
+        for size in (2, 4):  # the second save comes after all imports
+            save(tmp_path / "sizes.py", f"SIZE = {size}\n")
+            assert f"{size} states" in read_until(process, "waiting for")
+        for _ in range(2):  # a check that begins within moments of a save is not cached
+            save(suite, suite.read_text() + "# a comment\n")
+            last = read_until(process, "waiting for")
+        assert "(1 as before)" in last
+
+        save(tmp_path / "sizes.py", "SIZE = 5\n")
+        assert "violated now: small" in read_until(process, "waiting for")
+
+
 def test_a_module_with_the_name_of_an_imported_one_is_read_as_without_watch(tmp_path: Path) -> None:
     """A search imports a library that imports ``glob``. A model is loaded first, so it gets its own."""
     (tmp_path / "counter.py").write_text(MODEL)

@@ -15,6 +15,8 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NoReturn
 
+from conclave.checking.loading.dependencies import note_fresh_fork
+from conclave.checking.loading.sibling_modules import package_of
 from conclave.command.common import EXIT_FAILED
 
 _EDITABLE = tuple(f"conclave.{package}." for package in ("models", "specs", "examples"))
@@ -87,6 +89,7 @@ class ForkedCommand:
 
         signal.signal(signal.SIGHUP, signal.SIG_DFL)
         importlib.invalidate_caches()
+        note_fresh_fork()
         atexit.register(self._list_modules)
         sys.argv[1:] = self._arguments
         self._main()
@@ -99,8 +102,6 @@ class ForkedCommand:
 
 def _hides_module(files: Collection[Path]) -> bool:
     """Return whether a file or its package has the name of an imported module, which a fork would take in its place."""
-    from conclave.checking.loading.sibling_modules import package_of
-
     modules = (file for file in files if file.suffix == ".py")
     names = {package_of(file.resolve())[0].partition(".")[0] or file.stem for file in modules}
     return not (names - {"conclave"}).isdisjoint(sys.modules)

@@ -31,6 +31,8 @@ from conclave.semantics.interpreter.subject import Traits
 
 _STARTED_NS = time.time_ns()
 """A time before any model was loaded."""
+_fresh_fork_ns = 0
+"""In a fork of ``--watch``, a later time before any file of the user's was loaded."""
 _CLOCK_SLACK_NS = 20_000_000
 """How far the clock of a file system may lag."""
 
@@ -164,6 +166,18 @@ def is_as_loaded(path: Path) -> bool:
 
 def are_untouched(paths: Iterable[Path]) -> bool:
     try:
-        return all(os.stat(path).st_ctime_ns <= _STARTED_NS - _CLOCK_SLACK_NS for path in paths)
+        return all(os.stat(path).st_ctime_ns <= _time_before_loading(path) - _CLOCK_SLACK_NS for path in paths)
     except FileNotFoundError:
         return False
+
+
+def _time_before_loading(path: Path) -> int:
+    if _fresh_fork_ns and not path.is_relative_to(_PACKAGE):
+        return _fresh_fork_ns
+    return _STARTED_NS
+
+
+def note_fresh_fork() -> None:
+    """Note that this process has inherited modules of Conclave, but none of the user's."""
+    global _fresh_fork_ns
+    _fresh_fork_ns = time.time_ns()
