@@ -69,13 +69,19 @@ def test_validity_of_which_nobody_speaks_may_be_vacuous(check):
     [
         (SEAT + RIGHTFUL.format("True"), ""),
         (SEAT + '\n    claims = ("validity",)\n', ""),
+        (SEAT + '\n    claims = with_probability_1("termination", besides=("validity",))\n', ""),
         (SEAT, 'only = ["validity"]'),
         (SEAT, 'expect.validity = "holds"'),
     ],
-    ids=["is_rightful", "claims", "only", "expect"],
+    ids=["is_rightful", "claims", "besides", "only", "expect"],
 )
 def test_validity_that_is_asked_for_may_not(check, source, keys):
     status, output = check(source, keys=keys)
+    assert status == 1 and "validity: expected holds, found that it holds only vacuously" in output
+
+
+def test_validity_that_the_command_asks_for_may_not(check):
+    status, output = check(SEAT, "--property", "validity")
     assert status == 1 and "validity: expected holds, found that it holds only vacuously" in output
 
 

@@ -35,7 +35,7 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.contradictions import contradictions
 from conclave.semantics.results.cutoffs import describe_cutoffs
-from conclave.semantics.results.election_properties import listed_claims, normalize_property_name, unclaimed_properties
+from conclave.semantics.results.election_properties import claims_by_name, normalize_property_name, unclaimed_properties
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Bound, Outcome, Run, Verdict
 
@@ -128,7 +128,7 @@ class _PropertyEntries:
         elif verdict.is_final and name not in self._named and name in unclaimed_properties(type(self._result.model)):
             yield replace(outcome, status=Status.UNRECORDED)  # only --property asks for it
         else:
-            yield from verdict_entries(self._config, self._result, verdict)
+            yield from verdict_entries(self._config, self._result, verdict, is_selected=name in self._selected)
 
     def _is_new(self, name: str) -> bool:
         """Return whether nobody asks for a property that the version which recorded the suite has left out."""
@@ -141,11 +141,13 @@ class _PropertyEntries:
         return model.crashes == 0 or is_lock
 
 
-def verdict_entries(configuration: Configuration, result: Run, verdict: Verdict) -> Iterator[Entry]:
+def verdict_entries(
+    configuration: Configuration, result: Run, verdict: Verdict, is_selected: bool = False
+) -> Iterator[Entry]:
     outcome = _outcome_entry(configuration, verdict)
     yield outcome
     if outcome.status is Status.MET:
-        yield from _detail_entries(configuration, result, verdict)
+        yield from _detail_entries(configuration, result, verdict, is_selected)
 
 
 def _required_proofs(configuration: Configuration, result: Run) -> Iterator[Entry]:
@@ -175,7 +177,7 @@ def _outcome_entry(configuration: Configuration, verdict: Verdict) -> Entry:
     return entry
 
 
-def _detail_entries(configuration: Configuration, result: Run, verdict: Verdict) -> Iterator[Entry]:
+def _detail_entries(configuration: Configuration, result: Run, verdict: Verdict, is_selected: bool) -> Iterator[Entry]:
     """Compare all else that is expected of a verdict whose outcome is as expected."""
     name = verdict.property
     yield from assumption_entries(configuration, result, verdict)
@@ -206,7 +208,8 @@ def _detail_entries(configuration: Configuration, result: Run, verdict: Verdict)
             actual = configuration.without_leader  # no figure of these versions included a tie
         yield compared(Topic.COST, WITHOUT_LEADER, configuration.without_leader, actual, name)
 
-    if verdict.vacuous and name not in configuration.vacuous and not _is_unasked_validity(configuration, result, name):
+    is_asked = is_selected or not _is_unasked_validity(configuration, result, name)
+    if verdict.vacuous and name not in configuration.vacuous and is_asked:
         actual = f'that it holds only vacuously: {verdict.vacuous}; if that is fine, write vacuous = ["{name}"]'
         yield compared(Topic.VACUITY, name, "holds", actual, name)
     if not verdict.vacuous and name in configuration.vacuous and verdict.outcome is Outcome.HOLDS:
@@ -218,7 +221,7 @@ def _is_unasked_validity(configuration: Configuration, result: Run, name: str) -
     if name != _VALIDITY or configuration.is_recorded or name in (*configuration.only, *configuration.expect):
         return False
     cls = type(result.model)
-    return issubclass(cls, Election) and cls.is_rightful is Election.is_rightful and name not in listed_claims(cls)
+    return issubclass(cls, Election) and cls.is_rightful is Election.is_rightful and not claims_by_name(cls, name)
 
 
 def checked_properties(result: Run) -> list[str]:

@@ -122,8 +122,13 @@ def listed_claims(cls: type[Model]) -> list[str]:
 
 
 def claims_stability(cls: type[Election]) -> bool:
+    return claims_by_name(cls, STABILITY)
+
+
+def claims_by_name(cls: type[Election], name: str) -> bool:
+    """Return whether ``cls`` lists a property of one word as a claim for every run."""
     claims = cls.claims.besides if isinstance(cls.claims, AlmostSure) else cls.claims
-    return isinstance(claims, tuple | list) and STABILITY in claims
+    return isinstance(claims, tuple | list) and name in claims
 
 
 def unclaimed_among(cls: type[Model], names: list[str]) -> list[str]:
