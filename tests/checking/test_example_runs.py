@@ -6,7 +6,7 @@ from xml.etree import ElementTree
 
 import pytest
 
-from conclave import Model, Range, Var, check, rule, when
+from conclave import Election, Model, Range, Var, check, rule, when
 from conclave.base.deadline import Deadline
 from conclave.checking import budgets
 from conclave.checking.example_runs import find_example
@@ -57,6 +57,20 @@ def test_the_leader_crashes_and_is_replaced(configuration: str) -> None:
     assert [example.trace.view(fault.before, "leader_of", node) for node in range(3)] == [2, 2, 2]
     assert followed(example)[:2] == [1, 1]
     assert example.shows == "leader 2 crashes, and node 1 replaces it"
+
+
+class Deputy(Election):
+    """The last node leads only while all nodes are up, so any crash deposes it."""
+
+    def is_leader(self, i: int) -> bool:
+        return i == (2 if all(self.is_alive(j) for j in self.Node) else 1)
+
+
+def test_the_node_that_is_said_to_crash_does() -> None:
+    example = find_example(Deputy(n=3, crashes=1))
+    assert example is not None
+    assert example.shows == "leader 2 crashes, and node 1 replaces it"
+    assert [str(step.step) for step in example.trace] == ["crash(i=2)"]
 
 
 def test_a_leader_that_cannot_be_replaced_does_not_crash() -> None:

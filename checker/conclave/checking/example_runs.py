@@ -168,7 +168,9 @@ class _Walk:
     def _with_crash(self, trace: Trace, node: int) -> Trace | None:
         for outcome in self._interpreter.outcomes(trace.states[-1], {"crash"}):
             if outcome.state is not None and node not in self.leaders(outcome.state):
-                return self._extended(trace, [outcome.step])
+                crashed = self._extended(trace, [outcome.step])
+                if crashed[-1].actor == node:  # the crash of another node may depose it, too
+                    return crashed
         return None
 
     def _extended(self, trace: Trace, steps: Sequence[Step]) -> Trace:
