@@ -94,6 +94,12 @@ def test_each_recorded_violation_is_shown_and_no_row_claims_a_proof(sections: di
             assert "✓" not in row
 
 
+def test_a_row_with_cuts_does_not_say_that_the_server_is_reachable(sections: dict[str, dict[str, str]]) -> None:
+    rows = sections["client-go"]["Recorded verdicts"].splitlines()
+    row = next(row for row in rows if "party_cuts=1 drift_rate=11%" in row)
+    assert "server is reachable unless a step finds it cut off;" in row
+
+
 def test_only_what_is_recorded_to_hold_is_said_to_hold_with_its_limits(tmp_path: Path) -> None:
     file = tmp_path / "suite.toml"
     file.write_text("""
@@ -112,7 +118,7 @@ def test_only_what_is_recorded_to_hold_is_said_to_hold_with_its_limits(tmp_path:
     assert row == (
         r"| a \| b: `n=3 initiators=0,1 asks_suspects=false` | ✗ broken: two lead. ? open: the horizon. "
         "? sampled: no violation found. ○ empty. "
-        "Holds: bounded (a later kind; while Term is at most 3 ahead of the lowest). Holds: sure. "
+        "Holds (a later kind; while Term is at most 3 ahead of the lowest): bounded. Holds: sure. "
         "Scope: at most 2 early timeouts. |"
     )
     assert "read what no real node can know" in assumed

@@ -39,7 +39,7 @@ _PHRASES: dict[AssumptionKind | LimitKind, str] = {
     AssumptionKind.OFFSETS: "only some clock offsets within the skew",
     AssumptionKind.SUSPENDS: "only some lengths of suspends",
     AssumptionKind.WHOLE_UNITS: "clocks show whole units",
-    AssumptionKind.REACHABLE: "{} is reachable",
+    AssumptionKind.REACHABLE: "{} is reachable unless a step finds it cut off",
     LimitKind.MODEL_ERRORS: "in runs without a model error",
     LimitKind.CAPACITY: "while each link has room",
     LimitKind.DUPLICATES: "duplicates only while a link has room",
@@ -109,8 +109,8 @@ def _proofs(configuration: Configuration, names: Sequence[str]) -> Iterator[str]
 
     for limits, group in groups.items():
         is_all = len(group) == len(configuration.properties) > 1 and not configuration.only
-        subject = f"All {len(group)} properties hold" if is_all else f"Holds: {', '.join(group)}"
-        yield f"{subject} ({limits})." if limits else f"{subject}."
+        scope = f" ({limits})" if limits else ""  # after a list, it would seem to be about the last name alone
+        yield f"All {len(group)} properties hold{scope}." if is_all else f"Holds{scope}: {', '.join(group)}."
     if shared:
         yield f"Scope: {'; '.join(shared)}."
 
