@@ -16,6 +16,7 @@ PACKAGE = Path(conclave.__file__).parent
 COUNTED = re.compile(
     r" (?:initial |reachable |random |further )?"
     r"(?:state|step|transition|node|edge|obligation|configuration|mutant|verdict|round|element|member|line)s\b"
+    r"(?! down\b)"  # in "a leader steps down", the word is a verb
 )
 
 ABOVE_ONE = {"checking/sizes/growth_text.py": "len(names) - 6"}
