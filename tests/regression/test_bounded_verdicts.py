@@ -91,7 +91,7 @@ def test_a_table_of_faults_marks_each_row(conclave: Command) -> None:
 
     rows = json.loads(conclave(f"{table} --json --wider 2 --suite s.toml"))["rows"]
     assert [row["bounded_by"] for row in rows] == [[], [{"kind": "stall", "text": "for stalls up to 400"}]]
-    assert "◐ 2 for stalls up to 400" in conclave("check s.toml --processes 1")
+    assert "◐ 1 holds for stalls up to 400" in conclave("check s.toml --processes 1")
     assert "--wider takes" in conclave(f"{table} --wider 0", EXIT_USAGE)
 
 
@@ -104,7 +104,7 @@ def test_a_table_from_python_takes_wider(conclave: Command) -> None:
 
 def test_a_suite_can_require_proofs(conclave: Command) -> None:
     write_suite('only = ["uniqueness"]')
-    assert f"◐ 2 {FIRST}" in conclave("check s.toml")
+    assert f"◐ 1 holds {FIRST}" in conclave("check s.toml")
     assert f"found that it holds {FIRST}" in conclave("check s.toml --require-proof", EXIT_FAILED)
 
     write_suite('only = ["uniqueness"]', "require_proof = true", "wider = 2")
