@@ -77,6 +77,6 @@ def test_each_report_of_a_suite_names_the_horizon(tmp_path, monkeypatch, capsys)
     (tmp_path / "suite.toml").write_text(f'model = "bully"\n[[configuration]]\nparameters = {parameters}\n')
     main(["check", "suite.toml", "--junit", "a.xml", "--summary", "a.md", "--report", "a.html"])
 
-    assert re.search(r"◐ \d+ while ", capsys.readouterr().out)
+    assert re.search(r"◐ \d+ hold while ", capsys.readouterr().out)
     for name in ("a.xml", "a.md", "a.html"):
         assert "holds while " in (tmp_path / name).read_text(), name
