@@ -30,6 +30,19 @@ TINY = 100_000
 
 MOST_STATES = 7000
 
+SHORT_TIMEOUTS = {
+    "etcd": {"heartbeat_interval": 1, "election_timeout": 5, "latency": 1},
+    "patroni-timed": {
+        "crashes": 1,
+        "ttl": 12,
+        "loop_wait": 3,
+        "retry_timeout": 3,
+        "promotion": 1,
+        "enforces_rule": False,
+    },
+}
+"""Parameters for the models whose suites have real timeouts, which are too many ticks for a search from disk."""
+
 
 def small() -> list[Configuration]:
     """Of each suite a configuration of which the size is recorded, or with ``--full`` several."""
@@ -71,8 +84,21 @@ def test_suites(one: Configuration, tmp_path: Path) -> None:
     assert not any(tmp_path.iterdir())
 
 
+@pytest.mark.middle
+@pytest.mark.parametrize("name", SHORT_TIMEOUTS)
+def test_short_timeouts_give_the_same_states_from_disk_as_in_memory(name: str, tmp_path: Path) -> None:
+    model = find_model(name)(n=2, **SHORT_TIMEOUTS[name])
+    on_disk = from_disk(model, tmp_path, "uniqueness")
+    in_memory = run_engine(Request(model, "model", ("uniqueness",), is_bounded=True))
+    assert on_disk.verdict("uniqueness").outcome is Outcome.HOLDS
+    assert on_disk.figures.states == in_memory.figures.states
+    assert on_disk.figures.transitions == in_memory.figures.transitions
+
+
 def test_models_of_the_suites_are_among_these(tmp_path: Path) -> None:
     for file in set(suite_files()) - {one.suite for one in small()}:
+        if file.stem in SHORT_TIMEOUTS:
+            continue
         model = find_model(read_suite(file).configurations[0].model)
         assert has_instants(model), file
         with refusing_instants(model):
