@@ -108,8 +108,8 @@ def test_suites_diff_and_faults_tell_the_failover(conclave, tmp_path):
     (tmp_path / "slower.py").write_text(MODEL.replace("Param(10)", "Param(20)").replace("Param(30)", "Param(60)"))
     suite.write_text(suite.read_text().replace("handover.py", "slower.py"))
     status, output = conclave("check handover.toml")
-    assert status == 1 and "without a leader: expected 20, found 40" in output
-    assert "without a leader: 20 → 40 (slower)" in conclave("diff handover.py slower.py")[1]
+    assert status == 1 and "without a leader after the last fault: expected 20, found 40" in output
+    assert "without a leader after the last fault: 20 → 40 (slower)" in conclave("diff handover.py slower.py")[1]
     assert '"time": 20' in conclave("faults ./handover.py --json")[1]
 
 

@@ -149,7 +149,10 @@ def test_a_box_without_a_safe_setting_fails() -> None:
 
 def test_the_failover_needs_no_safe_setting() -> None:
     safe = find_settings(HEARTBEAT, n=2, crashes=1, slow_links=0, stagger=(10, 50), seconds=900)
-    assert safe.statement() == ["violated in the whole box", "the longest time without a leader is stagger + 300"]
+    assert safe.statement() == [
+        "violated in the whole box",
+        "after the last fault, the longest time without a leader is stagger + 300",
+    ]
 
 
 def test_an_unfinished_cover_claims_only_its_proofs(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -93,9 +93,9 @@ def _worst_failover(result: Run) -> Example | None:
 
 def _worst_live_run(result: Run) -> Example | None:
     trace = None if result.outage is None else result.outage.trace()
-    if trace is None:
+    if trace is None or result.outage is None:
         return None
-    return Example(trace, f"the live run with the longest time without a leader ({result.outage})")
+    return Example(trace, f"the live run with the longest time without a leader ({result.outage.text})")
 
 
 def _example(trace: Trace, shows: str) -> Example:

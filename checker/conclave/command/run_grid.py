@@ -36,6 +36,7 @@ from conclave.semantics.requests.memory_limit import default_memory, parse_memor
 from conclave.semantics.results.covering import describe_limits
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
+from conclave.semantics.results.outage import AFTER_LAST_FAULT
 from conclave.semantics.results.verdict import VACUOUS_SIGN, Outcome, Verdict
 
 _ABOUT_ONE_RUN = ("plan", "all", "diagram", "debug", "save", "show", "hide", "why")
@@ -128,7 +129,7 @@ def _remarks(args: argparse.Namespace, grid: Grid) -> Iterator[str]:
     timed = [cell.run for cell in cells if cell.run is not None and cell.run.failover]
     if timed:
         unit = f" in {unit}" if (unit := time_unit_of(type(timed[0].model))) else ""
-        yield f"a number is the longest time without a leader{unit}, from the start or the last leader or fault"
+        yield f"a number is the longest time without a leader{unit}, {AFTER_LAST_FAULT}"
     if any(cell.run is not None and cell.run.failover and cell.run.failover.excludes_ties for cell in cells):
         yield "if nodes can time out together again and again, it leaves out the failovers in which they do"
 

@@ -116,8 +116,9 @@ def _outage_text(result: Run, diagram: bool) -> str:
     if trace is None or any(verdict.trace is trace for verdict in result.verdicts):
         return ""
     timeline = Narrator.of(trace.model).timeline(trace, True)
-    assert timeline is not None
-    return f"the longest time without a leader: {result.outage}{PARAGRAPH}{_format_timeline(timeline, True, diagram)}"
+    assert timeline is not None and result.outage is not None
+    run = _format_timeline(timeline, True, diagram)
+    return f"the longest time without a leader: {result.outage.text}{PARAGRAPH}{run}"
 
 
 def _failover_text(result: Run, everything: bool) -> str:

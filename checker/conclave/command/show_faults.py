@@ -13,7 +13,7 @@ from conclave.command.terminal import colorize, for_terminal, labeled, terminal_
 from conclave.regression.faults.rows import FaultRow, FaultTable
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.election_properties import MAIN_PROPERTIES
-from conclave.semantics.results.outage import Failover
+from conclave.semantics.results.outage import AFTER_LAST_FAULT, Failover
 from conclave.semantics.results.verdict import Outcome
 from conclave.semantics.traces.trace_text import printable
 
@@ -40,6 +40,7 @@ class FaultDisplay:
         print(f"{self._title}\n", flush=True)
         if self._has_outages and self._has_columns():
             print(f"    {self._columns('', '', _OUTAGE)}".rstrip())
+            print(f"    {self._columns('', '', AFTER_LAST_FAULT)}".rstrip())
         return self
 
     def __exit__(self, *problem: object) -> None:
@@ -81,7 +82,7 @@ class FaultDisplay:
             text = wrap_text(result, f"  {sign} {names}", len(names) + 4)
         else:
             names = f"{row.fault} ({row.switch_text})" if row.switches else row.fault
-            result += for_terminal(Text(f"; {_OUTAGE}: ", time, without_ties)) if row.outage else ""
+            result += for_terminal(Text(f"; {_OUTAGE}: ", row.outage_text)) if row.outage else ""
             text = wrap_text(f"{names}: {result}", f"  {sign} ", _INDENT)
 
         if row.violations:  # a command is never wrapped, so that it can be copied

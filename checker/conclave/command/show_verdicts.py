@@ -21,7 +21,7 @@ from conclave.semantics.results.election_properties import (
 )
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.model_properties import state_properties
-from conclave.semantics.results.outage import WITHOUT_TIES
+from conclave.semantics.results.outage import AFTER_LAST_FAULT, TIME_LIMIT, WITHOUT_TIES
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.results.weaker import WeakerAnswer, describe_delays, describe_weaker
 from conclave.semantics.traces.trace_text import format_length, printable
@@ -147,6 +147,8 @@ def mark(outcome: Outcome) -> str:
 def _proof_text(proof: Verdict, verbose: bool, unit: str | None) -> str:
     """Return the words after "holds"."""
     text = " with probability 1" if proof.is_almost_sure else ""
+    if proof.property == TIME_LIMIT:
+        text += f" {AFTER_LAST_FAULT}"
     if proof.excludes_ties:
         text += for_terminal(WITHOUT_TIES)
     if proof.bounded_by:

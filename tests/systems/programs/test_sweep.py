@@ -243,7 +243,7 @@ def test_a_run_without_a_successor_waits_to_be_asked_for_if_the_time_is_up(tmp_p
 def test_all_shows_the_run_without_a_leader(tmp_path, capsys):
     path = program(tmp_path, "def main(self):\n time.sleep(7)\n self.leader = 0")
     main(["run", str(path), "n=1", "--engine", "simulate", "--runs", "3", "--all"])
-    assert "the longest time without a leader: 7 s\n" in capsys.readouterr().out
+    assert "the longest time without a leader: 7 s after the last fault\n" in capsys.readouterr().out
 
 
 @pytest.mark.middle

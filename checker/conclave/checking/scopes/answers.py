@@ -162,8 +162,12 @@ def describe_answers(title: str, verdicts: Sequence[Verdict]) -> str:
         limits = [cutoff for cutoff in verdict.bounded_by if cutoff.kind is not CutoffKind.STALL]
         holding.setdefault(f" {describe_cutoffs(limits)}" if limits else "", []).append(verdict.property)
     clauses += [f"{join_with_and(names)} hold{'s' * (len(names) == 1)}{limit}" for limit, names in holding.items()]
-    clauses += [f"longest time without a leader: {one.failover}" for one in shown if one.failover is not None]
+    clauses += filter(None, map(_describe_failover, shown))
     return f"{title}: {'; '.join(clauses)}" if clauses else ""
+
+
+def _describe_failover(verdict: Verdict) -> str:
+    return "" if verdict.failover is None else f"longest time without a leader: {verdict.failover.text_in(None)}"
 
 
 def _is_branching(request: Request, verdict: Verdict) -> bool:
@@ -184,8 +188,7 @@ def _weaker_answer(scope: EasierScope, verdict: Verdict) -> WeakerAnswer:
         verdict = replace(verdict, assumptions=tuple(others))
     if scope.stall is not None:
         verdict = replace(verdict, bounded_by=tuple(c for c in verdict.bounded_by if c.kind is not CutoffKind.STALL))
-    figure = "" if verdict.failover is None else f"longest time without a leader: {verdict.failover}"
-    qualifier = "; ".join(filter(None, (verdict.short_qualifier, figure)))
+    qualifier = "; ".join(filter(None, (verdict.short_qualifier, _describe_failover(verdict))))
     return WeakerAnswer(scope.changes, verdict.outcome is Outcome.HOLDS, qualifier)
 
 

@@ -20,6 +20,7 @@ from conclave.engines.settings.polytope import Face, Polytope, point_of, satisfi
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.parameter_text import format_title
 from conclave.semantics.results.cutoffs import Cutoff, describe_cutoffs
+from conclave.semantics.results.outage import AFTER_LAST_FAULT
 from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, Verdict
 
 Faces = tuple[Face, ...]
@@ -170,7 +171,8 @@ class SafeSettings:
         else:
             lines = [f"{holds} in the whole box"]
         if self.failover:
-            lines.append(f"the longest time without a leader is {'then ' if self.clauses else ''}{self.failover.text}")
+            then = "then " if self.clauses else ""
+            lines.append(f"{AFTER_LAST_FAULT}, the longest time without a leader is {then}{self.failover.text}")
         return lines
 
     def details(self) -> dict[str, list[str]]:

@@ -13,6 +13,7 @@ from conclave.regression.suites.suite import NO_VIOLATION_FOUND, Configuration
 from conclave.semantics.results.assumptions import ON_TIME, AssumptionKind
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.outage import AFTER_LAST_FAULT
 from conclave.semantics.results.verdict import VACUOUS_SIGN, Outcome
 
 _ALL_PROOFS = "*"
@@ -92,7 +93,7 @@ def _sentences(configuration: Configuration) -> Iterator[str]:
     yield from _proofs(configuration, [name for name in holding if name not in vacuous])
 
     if configuration.without_leader:
-        yield f"Longest time without a leader: {configuration.without_leader}."
+        yield f"Longest time without a leader {AFTER_LAST_FAULT}: {configuration.without_leader}."
     if messages := (configuration.bounds or {}).get("messages"):
         yield f"Messages until agreement: {' to '.join(map(str, dict.fromkeys(messages)))}."
 

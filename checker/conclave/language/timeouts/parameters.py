@@ -38,7 +38,7 @@ TIME_PARAMETERS = {
         "longest time that a link stalls or a node is paused; 0: the sum of all timeouts",
     ),
     RESOLUTION: (AUTOMATIC, "length of a tick; 0: the greatest common factor of all durations"),
-    LEADER_WITHIN: (UNLIMITED, "longest time without a leader that the property 'leader within' allows"),
+    LEADER_WITHIN: (UNLIMITED, "longest time without a leader after the last fault that 'leader within' allows"),
 }
 """The default and the description of each parameter."""
 _SCALARS = (Parameter, FractionParameter)

@@ -31,6 +31,7 @@ from conclave.semantics.requests.checker import Checker
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import UNSTORED_KINDS, Assumption, AssumptionKind, gained
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.outage import AFTER_LAST_FAULT
 from conclave.semantics.results.scope_text import NO_FAULTS, Method, setting_of
 from conclave.semantics.results.verdict import Run
 from conclave.semantics.traces.trace_text import join_with_and
@@ -142,7 +143,8 @@ def changed_failover(old: Run, new: Run) -> Iterator[Figure]:
     if before is not None and after is not None and before != after:
         is_slower = before.is_exact and before.time is not None and (after.time is None or after.time > before.time)
         old_text, new_text = with_rounded_times(before.stored, after.stored)
-        yield Figure("longest time without a leader", old_text, f"{new_text} (slower)" if is_slower else new_text)
+        name = f"longest time without a leader {AFTER_LAST_FAULT}"
+        yield Figure(name, old_text, f"{new_text} (slower)" if is_slower else new_text)
 
 
 def with_measured_durations(change: VersionChange, old: Request, new: Request) -> VersionChange:

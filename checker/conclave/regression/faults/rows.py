@@ -161,7 +161,9 @@ class FaultRow:
 
     @property
     def outage_text(self) -> str:
-        return self.outage.text_in(self.time_unit) if isinstance(self.outage, Failover) else str(self.outage or "")
+        if isinstance(self.outage, Failover):
+            return self.outage.text_in(self.time_unit)
+        return "" if self.outage is None else self.outage.text
 
     @property
     def sign(self) -> str:

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from enum import Enum, auto
 
 from conclave.base.exact import with_rounded_times
+from conclave.semantics.results.outage import AFTER_LAST_FAULT
 from conclave.semantics.results.verdict import Outcome
 
 WITHOUT_LEADER = "longest time without a leader"
@@ -65,11 +66,13 @@ class Entry:
         return is_refuted and self.status is Status.DIFFERS
 
     def __str__(self) -> str:
+        subject = self.subject
         expected = self.expected
         actual = self.actual
         if self.subject == WITHOUT_LEADER:
             expected, actual = with_rounded_times(expected, actual)
-        return f"{self.subject}: expected {expected}, found {actual}"
+            subject += f" {AFTER_LAST_FAULT}"
+        return f"{subject}: expected {expected}, found {actual}"
 
 
 @dataclass(frozen=True)

@@ -13,6 +13,8 @@ from conclave.semantics.traces.trace import Trace
 NO_LIVE_LEADER = "no node leads in any live run"
 """The beginning of a note on programs."""
 TIME_LIMIT = "leader within"
+AFTER_LAST_FAULT = "after the last fault"
+"""Goes with each failover time and each limit on it, since neither counts the time during a fault."""
 WITHOUT_TIES = Phrase(" in periods without a tie", {Context.TERMINAL: ", unless nodes time out together"})
 _FORCED_TIES = Phrase("ties cannot be avoided", {Context.TERMINAL: "nodes cannot avoid timing out together"})
 
@@ -53,6 +55,11 @@ class Outage:
         return length if self.is_swept and not self.is_open else f"{length} or more"
 
     @property
+    def text(self) -> str:
+        """The time, and what it counts."""
+        return str(self) if self.is_stalled else f"{self} {AFTER_LAST_FAULT}"
+
+    @property
     def symptom(self) -> str:
         if not self.milliseconds:
             return "a run ends without a leader"
@@ -62,7 +69,7 @@ class Outage:
 
     @property
     def note(self) -> str:
-        length = f"{self}, {self.symptom}" if self.is_stalled else str(self)
+        length = f"{self}, {self.symptom}" if self.is_stalled else self.text
         return f"longest time without a leader in live runs: {length} (--all shows the run)"
 
     def as_dict(self) -> dict[str, Any]:
@@ -112,7 +119,9 @@ class Failover:
         return Text(self.length, self.caveat)
 
     def text_in(self, unit: str | None) -> str:
-        return Text(self.length_in(unit), self.caveat)
+        """Return the time, and what it counts."""
+        counted = "" if self.time is None else f" {AFTER_LAST_FAULT}"
+        return Text(self.length_in(unit), counted, self.caveat)
 
     def length_in(self, unit: str | None) -> str:
         return Text(self.length, f" {unit}" if unit and self.time is not None else "")
