@@ -22,11 +22,18 @@ from conclave.checking.time_method import Drift, time_method
 from conclave.engines.liveness.graph.csr import Int64Array
 from conclave.engines.search.disk.checkpoint import HAS_ZONES, Checkpoint, Identity, read_identity
 from conclave.engines.search.disk.files import RowFile
+from conclave.engines.zones.snapshots import FORMAT
 from conclave.semantics.requests.request import CHECKPOINT_SECONDS, Request
 from conclave.semantics.results.verdict import Run
 
 Snapshot = dict[str, Any]
 """An entry of the manifest. Its key "files" names the file of each array, and "work" says how far the search was."""
+
+_FORMAT_KEY = "format_of_zones"
+_NO_MATCH = (
+    "the checkpoint is of another model or of other options, or this version compiles the model differently, "
+    "so the search began anew"
+)
 
 _SEARCH_PER_SAVE = 9
 """Each save writes all zones. With this ratio, periodic saves take at most a tenth of the time."""
@@ -85,6 +92,11 @@ def _identity(request: Request) -> Identity:
     }
 
 
+def _format_of(content: Mapping[str, Any]) -> int | None:
+    """Return the format of the zones in a manifest. Version 0.13.0 wrote format 1 without its number."""
+    return content.get(_FORMAT_KEY, 1 if content.get("version") == "0.13.0" else None)
+
+
 class ZoneCheckpoint:
     """The snapshots in a directory. Raises ``UsageError`` if it is unusable, or belongs to another check."""
 
@@ -104,10 +116,10 @@ class ZoneCheckpoint:
 
         content = self._disk.content
         self._snapshots: dict[str, Snapshot] = {}
-        if content is not None and content["identity"]["conclave"] == identity["conclave"]:
+        if content is not None and _format_of(content) == FORMAT:
             self._snapshots = content["snapshots"]
         elif content is not None:
-            self.notes.append("the checkpoint has the zones of another version of Conclave, so the search began anew")
+            self.notes.append("another version of Conclave has saved zones in another format, so the search began anew")
         self._unclaimed = set(self._snapshots)
         self._has_match = False
 
@@ -179,7 +191,8 @@ class ZoneCheckpoint:
         names = {array: file.path.name for array, file in written.items()}
         snapshots = self._snapshots | {key: snapshot | {"files": names}}
         needed = [name for one in snapshots.values() for name in one["files"].values()]
-        self._disk.commit({"kind": "zones", "snapshots": snapshots}, [files[name] for name in needed])
+        content = {"kind": "zones", _FORMAT_KEY: FORMAT, "snapshots": snapshots}
+        self._disk.commit(content, [files[name] for name in needed])
         self._snapshots = snapshots
         for name in files.keys() - needed:
             files.pop(name).path.unlink()
@@ -189,7 +202,7 @@ class ZoneCheckpoint:
         is_open = self._is_cut_short or result.interrupted or result.lacked_resources or self._deadline.is_over
         self._is_done = not is_open
         if self._unclaimed and not self._has_match and not is_open:
-            self.notes.append("the checkpoint is of another model or of other options, so the search began anew")
+            self.notes.append(_NO_MATCH)
         if is_open and self._snapshots:
             self.notes.append(f"the same command goes on from the checkpoint in {self._disk.directory}")
         return replace(result, notes=(*result.notes, *dict.fromkeys(self.notes)))

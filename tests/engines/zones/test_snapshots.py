@@ -168,14 +168,23 @@ def test_another_automaton_gets_no_zones_even_if_its_source_is_unknown(directory
     assert any("began anew" in note for note in run.notes)
 
 
+def test_zones_resume_in_another_version(directory, monkeypatch):
+    model = timers(directory)
+    monkeypatch.setattr("conclave.engines.search.disk.checkpoint.VERSION", "0.99.0")
+    saved = checked(model, directory, 2).figures.states
+    monkeypatch.setattr("conclave.engines.search.disk.checkpoint.VERSION", "1.0.0")
+    monkeypatch.setattr("conclave.base.ray_cluster.version_digest", lambda: "other")
+    assert checked(model, directory).figures.resumed == saved
+
+
 @pytest.mark.parametrize(
     ("target", "value"),
-    [("base.ray_cluster.version_digest", "other"), ("engines.zones.snapshots.ResumableSpace.move_heap", False)],
+    [("checking.zone_checkpoint.FORMAT", 0), ("engines.zones.snapshots.ResumableSpace.move_heap", lambda *_: False)],
 )
 def test_another_layout_begins_anew(directory, monkeypatch, target, value):
     model = timers(directory)
     checked(model, directory, 2)
-    monkeypatch.setattr(f"conclave.{target}", lambda *_: value)
+    monkeypatch.setattr(f"conclave.{target}", value)
     run = checked(model, directory)
     assert run.figures.resumed is None and any("began anew" in note for note in run.notes)
     assert summary(run) == summary(checked(model))

@@ -1,7 +1,7 @@
 """Exposes the memory of a search of zones as named arrays, which a checkpoint writes and fills again.
 
 Records refer to each other by their addresses. A resumed search maps its heap at the same address, so a snapshot needs
-no knowledge of the records. It fits only the same version of Conclave, and a space with the same ``digest``.
+no knowledge of the records. It fits only the same ``FORMAT``, and a space with the same ``digest``.
 """
 
 import ctypes
@@ -22,6 +22,11 @@ from conclave.engines.zones.search import ZoneSearch, level_costs
 from conclave.engines.zones.space import ZoneSpace
 from conclave.semantics.native.assembly import ModuleBuilder
 from conclave.semantics.transitions.expr import Expr
+
+FORMAT = 1
+"""The number of what a snapshot's bytes mean: the records, the packing of matrices, the hash of locations, the arrays
+and the counters. Raise it with any change to these, and with a correction of the search that leaves saved zones wrong.
+``tests/released/test_saved_zones.py`` watches it."""
 
 _QUIET_ADDRESSES = range(1 << 44, 1 << 46, HUGE_PAGE)
 """Linux places a program and its mappings far from these, so they are free in the next process, too."""
