@@ -174,3 +174,26 @@ def test_what_cannot_work_is_refused(arguments, message, capsys) -> None:
 def test_python_refuses_a_count_that_is_no_number() -> None:
     with pytest.raises(UsageError, match="whole number"):
         check(models.Lock, counterexamples=True)
+
+
+EAGER = """
+from conclave import Election, Map, timeout, when
+
+class Eager(Election):
+    leads = Map(Election.Node, bool)
+
+    @timeout(i=Election.Node, after=100)
+    def claim(self, i):
+        when(not self.leads[i])
+        self.leads[i] = True
+
+    def is_leader(self, i):
+        return self.leads[i]
+"""
+
+
+@pytest.mark.parametrize("window", [50, 3], ids=["ticks", "zones"])
+def test_a_copy_in_which_no_node_starts_is_no_mistake(window: int, tmp_path: Path) -> None:
+    (tmp_path / "eager.py").write_text(EAGER)
+    several = listed(str(tmp_path / "eager.py"), "uniqueness", n=2, start_within=window)
+    assert ([one.uses for one in several.found], several.others) == ([("claim", "starts")], Others.NONE)

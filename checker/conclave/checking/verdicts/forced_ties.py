@@ -17,10 +17,12 @@ from conclave.engines.liveness.graph.labels import is_tick
 from conclave.engines.liveness.graph.scc import find_sccs
 from conclave.engines.liveness.graph.shortest_paths import paths_from
 from conclave.engines.liveness.run_graph import RunGraph
+from conclave.language.data.variant import variant_of
 from conclave.language.rules import RuleKind
 from conclave.language.timeouts.settling import tying_timeouts
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.horizon import HORIZON
+from conclave.semantics.results.limits import without_bars
 
 
 def states_with_forced_ties(runs: RunGraph) -> BoolArray:
@@ -37,7 +39,7 @@ def states_with_forced_ties(runs: RunGraph) -> BoolArray:
     in_loop_with_tie = np.isin(component, tied[tied == component[graph.targets[ties]]])
     region = in_loop_with_tie & ~graph.origins(graph.labeled(is_cut_off))
     forced = _Game(runs, graph.part(region, is_regular)).forces_forever(is_tie, region)
-    if runs.sink is None:
+    if runs.sink is None or _ends_only_at_bars(runs):
         return forced
 
     # A bound on the rounds leaves no loop. Near it, every run is cut off, so only the initial states tell.
@@ -46,6 +48,11 @@ def states_with_forced_ties(runs: RunGraph) -> BoolArray:
     game = _Game(runs, runs.graph.part(is_faultless, is_regular))
     forced[initial] |= game.forces(is_tie, game.forces_forever(is_cut_off, is_faultless))[initial]
     return forced
+
+
+def _ends_only_at_bars(runs: RunGraph) -> bool:
+    """A barred step ends runs on purpose, and is no bound on the rounds."""
+    return bool(variant_of(runs.model).barred) and not without_bars(runs.exploration.system.horizon)
 
 
 class Moves(NamedTuple):

@@ -11,6 +11,7 @@ from weakref import WeakKeyDictionary
 from conclave.base.errors import ModelMistake
 from conclave.language.classes.bytecode import is_environment_class
 from conclave.language.classes.overriding import variable_clashes
+from conclave.language.data.variant import variant_of
 from conclave.language.diagnostics.source_positions import class_position, is_checker_file, is_environment_file
 from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.faults.crashes import Crashes
@@ -127,6 +128,9 @@ def check_some_node_is_up(system: TransitionSystem) -> None:
     """Reject a model in which no node is ever up, since every property would hold vacuously."""
     model = system.model
     if not isinstance(model, Crashes) or type(model).is_alive is not Crashes.is_alive:
+        return
+    variant = variant_of(model)
+    if variant.barred or variant.removed_rules:  # the copy may lack the very step that starts a node
         return
 
     _, cells = system.places["alive"]
