@@ -3,6 +3,7 @@
 * ``test_spelling.py``: how a model is written changes nothing.
 * ``test_behavior.py``: what does not help an algorithm does not help its verdicts.
 * ``test_limits.py``: no wider limit refutes a ✓, and nothing within its printed scope refutes a ◐.
+* ``test_finer_ticks.py``: a finer tick, or giving the limit that a ◐ names, changes no verdict and no list of runs.
 * ``test_questions.py``: different questions about one model have consistent answers.
 * ``test_links.py``: what happens to a message in transit has the same meaning in every form of a link.
 * ``test_zones.py``: zones and ticks give the same answers.

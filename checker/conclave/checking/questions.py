@@ -9,14 +9,14 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any
 
-from conclave.base.exact import Time
+from conclave.base.exact import Time, exact
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.model import Model
 from conclave.language.parameter_text import parse_parameters
 from conclave.language.params import UNLIMITED
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, has_timeouts, has_unstated_budget, with_early_timeouts
 from conclave.language.timeouts.expansion import fairness_for_starvation
-from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, SLOW_LINKS, has_durations
+from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION, SLOW_LINKS, has_durations
 from conclave.language.timeouts.rivals import rival_timing
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
@@ -56,6 +56,15 @@ def with_longer_stall(model: Model, time: Time) -> Model:
     """Lengthen a default stall by ``time``."""
     variant = variant_of(model)
     return copy_model(model, variant=replace(variant, extra_stall=variant.extra_stall + time))
+
+
+def with_finer_tick(model: Model, tick: Time) -> Model:
+    """Return a copy with this tick and the same limits. Raise ``UsageError`` or ``ModelMistake`` if there is none."""
+    if not has_default_stall(model):
+        return copy_model(model, parameters={RESOLUTION: tick})
+    # The default stall ends with one tick, so it would shrink with the tick.
+    finer = copy_model(model, parameters={RESOLUTION: tick}, variant=replace(variant_of(model), extra_stall=0))
+    return with_longer_stall(finer, exact(longest_stall(model) - longest_stall(finer)))
 
 
 def first_question(model: Model) -> Model:

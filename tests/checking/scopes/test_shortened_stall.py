@@ -4,8 +4,7 @@ from fractions import Fraction
 
 import pytest
 
-from conclave.checking.further.near_ties import _with_tick
-from conclave.checking.questions import longest_stall
+from conclave.checking.questions import longest_stall, with_finer_tick
 from conclave.checking.scopes.sequence import EasierScope
 from conclave.language.data.variant import copy_model
 from conclave.language.timeouts.timing import timing_of
@@ -19,7 +18,7 @@ def shortened(rate):
 
 @pytest.mark.parametrize("rate", [0, Fraction(1, 100)])
 def test_near_ties_keep_it(rate):
-    assert longest_stall(_with_tick(shortened(rate), Fraction(1, 100))) == 5
+    assert longest_stall(with_finer_tick(shortened(rate), Fraction(1, 100))) == 5
 
 
 @pytest.mark.parametrize("changes", [{"resolution": Fraction(1, 100)}, {"drift_rate": 0}, {"longest": 1500}])

@@ -1,7 +1,8 @@
 """Finds the runs in which timers miss a tie by less than a tick.
 
 Ticks keep two timers that do not tie a whole tick further apart than time does. So what holds only without ties is
-checked again with a much finer tick.
+checked again with a much finer tick. That is a liveness property, a limit on the outages without a tie, and every
+property of a copy in which ties are barred.
 """
 
 from collections.abc import Iterator
@@ -19,13 +20,16 @@ from conclave.checking.asking.search import Check
 from conclave.checking.decision import has_run
 from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Figure, SkippedNearTies, if_cut_short
 from conclave.checking.further.tied_outages import known_figure
-from conclave.checking.questions import longest_stall, with_longer_stall
+from conclave.checking.questions import FIRST_BUDGET, with_finer_tick
 from conclave.checking.saved.replaying import replay_of_copy
 from conclave.checking.time_method import time_method
+from conclave.language.barring import TIE
 from conclave.language.data.lifted_bounds import replaces_bounds
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.model import Model
-from conclave.language.timeouts.parameters import LEADER_WITHIN, RESOLUTION
+from conclave.language.params import UNLIMITED
+from conclave.language.timeouts.budget import with_early_timeouts
+from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.outage import TIME_LIMIT, Failover
@@ -44,9 +48,9 @@ def near_ties(check: Check) -> Iterator[Evidence]:
     result = check.result
     model = result.model
     has_limit = bool(_assuming(check, AssumptionKind.UNTIED_OUTAGES))
-    names = _assuming(check, AssumptionKind.TIES_STOP)
+    names = _proved_without_ties(check)
     if has_limit:
-        names += [TIME_LIMIT, NO_STARVED_TIMEOUT.name]
+        names = [*dict.fromkeys([*names, TIME_LIMIT, NO_STARVED_TIMEOUT.name])]
     elif not names:
         return
     elif not _is_worthwhile(result):
@@ -74,6 +78,16 @@ def near_ties(check: Check) -> Iterator[Evidence]:
         answers += _answers(check, _search_finer(check, names, prefers_zones=False), names)
     yield from answers
     yield SkippedNearTies(_undecided(names, answers))
+    if not has_limit and _has_limit_inside_tick(check):  # the finer tick may still be too long to exceed it
+        yield SkippedNearTies([TIME_LIMIT])
+
+
+def _has_limit_inside_tick(check: Check) -> bool:
+    """Return whether *leader within* holds without ties, for a limit that is no whole number of ticks."""
+    model = check.result.model
+    if TIME_LIMIT not in _proved_without_ties(check):
+        return False
+    return bool(exact(model.parameters[LEADER_WITHIN]) % timing_of(model).resolution)
 
 
 def _undecided(names: list[str], evidence: list[Evidence]) -> list[str]:
@@ -102,6 +116,12 @@ def _answers(check: Check, found: Run | None, names: list[str]) -> Iterator[Evid
             yield Answer(verdict, Carries.RUNS | Carries.DOUBTS)
         elif has_run(verdict) and (replayed := replay_of_copy(check.result, found, verdict)) is not None:
             yield Answer(replayed, Carries.RUNS)
+
+
+def _proved_without_ties(check: Check) -> list[str]:
+    if TIE in variant_of(check.result.model).barred:
+        return [proof.property for proof in check.proofs]
+    return _assuming(check, AssumptionKind.TIES_STOP)
 
 
 def _assuming(check: Check, kind: AssumptionKind) -> list[str]:
@@ -137,12 +157,26 @@ def _keeps_limit(coarse: Failover | None, finer: Failover | None, limit: float) 
 
 
 def _search_finer(check: Check, names: list[str], prefers_zones: bool) -> Run | None:
-    model = check.widest_model  # a bound ends split votes early
     with suppress(ModelMistake, UsageError):  # a Timer allows no finer tick
+        model = _covered_model(check, names)
         has_zones = prefers_zones and _allows_zones(check, model, names)
-        tick = exact(timing_of(model).resolution) / (_PARTS_FOR_ZONES if has_zones else _PARTS_FOR_TICKS)
-        return _explore(check, _with_tick(model, tick), names, has_zones)
+        tick = exact(timing_of(model).resolution) / (_PARTS_FOR_ZONES if has_zones else _parts_for_ticks(model))
+        return _explore(check, with_finer_tick(model, tick), names, has_zones)
     return None
+
+
+def _covered_model(check: Check, names: list[str]) -> Model:
+    """Return the copy with all the runs that the proofs claim, beyond the bounds and with more early timeouts."""
+    covered = {check.early_timeouts.get(name, FIRST_BUDGET) for name in names}
+    budget = UNLIMITED if UNLIMITED in covered else max(covered)
+    return check.widest_model if budget == FIRST_BUDGET else with_early_timeouts(check.widest_model, budget)
+
+
+def _parts_for_ticks(model: Model) -> int:
+    """Leave room for all processes to time out within one tick, each at its own time."""
+    timers = (timer for timer in timing_of(model).timers.values() if timer.timeout.can_tie)
+    processes = {id(timer) if timer.process is None else timer.process.value for timer in timers}
+    return max(_PARTS_FOR_TICKS, len(processes))
 
 
 def _allows_zones(check: Check, model: Model, names: list[str]) -> bool:
@@ -156,11 +190,3 @@ def _explore(check: Check, model: Model, names: list[str], has_zones: bool) -> R
     max_states = max(budgets.NEAR_TIES_STATES, 4 * figures.states if figures else 0)
     variant = replace(variant_of(model), asks_only_untied=True)
     return finer.explore(copy_model(model, variant=variant), names, max_states)
-
-
-def _with_tick(model: Model, tick: float) -> Model:
-    """Return a copy with a finer tick. That shortens the default stall, but must not shorten a chosen one."""
-    if variant_of(model).extra_stall >= 0:
-        return copy_model(model, parameters={RESOLUTION: tick})
-    finer = copy_model(model, parameters={RESOLUTION: tick}, variant=replace(variant_of(model), extra_stall=0))
-    return with_longer_stall(finer, longest_stall(model) - longest_stall(finer))
