@@ -99,8 +99,6 @@ def test_a_failure_takes_the_place_of_the_value(saved: Path, capsys: pytest.Capt
     text = output(capsys, "replay", saved, "--show", "8//(x-2)")
     assert listed(text) == [f"8//(x-2): -8 → {failure}", f"8//(x-2): {failure} → 4"]
 
-    assert "10**5000: (no value: ValueError" in output(capsys, "replay", saved, "--show", "10**5000")
-
     plain = json.loads(output(capsys, "replay", saved, "--json"))
     data = json.loads(output(capsys, "replay", saved, "--json", "--show", "8//(x-2),x,'),'"))
     values = {"x": ["1", "2", "4"], "8//(x-2)": ["-8", {"error": "division by zero"}, "4"], "'),'": ["),"] * 3}

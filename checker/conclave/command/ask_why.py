@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-import io
 import shlex
-from collections.abc import Sequence
-from contextlib import redirect_stdout
-from dataclasses import dataclass
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import GaveUp
 from conclave.base.errors import UsageError
 
 if TYPE_CHECKING:
+    from conclave.engines.counterexamples.questions.answering import Answers
     from conclave.engines.counterexamples.questions.question import Question
     from conclave.language.model import Model
     from conclave.semantics.results.answers import Answer
@@ -51,23 +51,42 @@ def parse_questions(texts: Sequence[str], model: Model) -> list[Question]:
 def answer_questions(questions: Sequence[Question], verdict: Verdict | None) -> Replies:
     if not questions:
         return Replies()
-    from conclave.checking.shrinking import effort
     from conclave.engines.counterexamples.questions.answering import Answers
     from conclave.semantics.results.answers import Answer
 
     if verdict is None or verdict.trace is None:
         return Replies(None, tuple(Answer(one.text, "there is no counterexample to ask") for one in questions))
     run = Answers(verdict.trace)
-    answers = []
-    for question in questions:
-        try:
-            with redirect_stdout(io.StringIO()):  # The author's code may print.
-                answers.append(run.answer(question))
-        except GaveUp as problem:
-            answers.append(Answer(question.text, f"{problem}: write the run with --save, and ask conclave replay"))
-        except Exception as error:  # No failure may cost the verdict.
-            answers.append(Answer(question.text, effort.failure_note("this answer", verdict.property, error)))
-    return Replies(verdict.property, tuple(answers))
+    return Replies(verdict.property, tuple(_limited_answer(run, one, verdict.property) for one in questions))
+
+
+def _limited_answer(run: Answers, question: Question, name: str) -> Answer:
+    """Return as much of the answer as the limits allow."""
+    from conclave.semantics.interpreter.expression_limits import OUT_OF_TIME, evaluate_limited
+    from conclave.semantics.results.answers import Answer
+
+    answers, ending = evaluate_limited(partial(_growing_answers, run, question, name))
+    if not ending:
+        return answers[-1]
+    if ending == OUT_OF_TIME:
+        ending += "; give more with --seconds"
+    if not answers:
+        return Answer(question.text, f"no answer: {ending}")
+    return replace(answers[-1], text=f"{answers[-1].text} (without the lines behind it: {ending})")
+
+
+def _growing_answers(run: Answers, question: Question, name: str) -> Iterator[Answer]:
+    from conclave.checking.shrinking import effort
+    from conclave.semantics.results.answers import Answer
+
+    try:
+        if value := run.bare_value(question):
+            yield value
+        yield run.answer(question)
+    except (GaveUp, MemoryError):
+        raise
+    except Exception as error:  # No failure may cost the verdict.
+        yield Answer(question.text, effort.failure_note("this answer", name, error))
 
 
 def print_replies(replies: Replies, verbose: bool) -> None:

@@ -134,6 +134,7 @@ class _TerminalDisplay(ProgressDisplay):
         self._choice = choice
         self._line = StatusLine()
         self._pending: dict[str, Verdict] = {}
+        self._has_slow_values = False
         self.watch = self._show
 
     def on_verdict(self, verdict: Verdict) -> None:
@@ -145,7 +146,7 @@ class _TerminalDisplay(ProgressDisplay):
         is_long_check = time.perf_counter() - self._started >= _QUIET_CHECK_SECONDS
         if progress.seconds < _QUIET_SECONDS and not is_long_check:
             return
-        if self._pending and sys.stdout.isatty():
+        if self._pending and sys.stdout.isatty() and not self._has_slow_values:
             self._print_violations()
         self._line.show(progress_line(progress))
 
@@ -163,23 +164,35 @@ class _TerminalDisplay(ProgressDisplay):
     @unmetered()  # the budget of the search that reports its progress must not depend on the terminal
     def _print_violation(self, verdict: Verdict) -> None:
         from conclave.checking.shrinking.simplification import simplify_traces
-        from conclave.command.show import violations_text
 
         assert verdict.trace is not None
         self._line.show(f"{verdict.sign} {verdict.property}: preparing the counterexample")
         result = simplify_traces(Run(verdict.trace.model, "", {}, (verdict,)), may_search=not is_timed_run(verdict))
         shown = with_choice(result, self._choice).verdicts
-        text = violations_text(shown, self._everything, self._diagram, self._verbose)
-        if verdict.property in self.printed:
-            text = f"A simpler run violates {verdict.property}, too.\n\n{text}"
+        if self._choice.expressions and not self._has_quick_values(shown[0]):
+            self._has_slow_values = True  # the final report shows the run, so that the search keeps its time
+        else:
+            self._print_run(shown[0], result.verdicts[0])
+        if result.interrupted:  # a search with fewer faults has caught what is meant for this one
+            check_deadlines()
+            raise KeyboardInterrupt
+
+    def _has_quick_values(self, shown: Verdict) -> bool:
+        from conclave.semantics.traces.shown_values import has_quick_values
+
+        return not self._has_slow_values and shown.trace is not None and has_quick_values(shown.trace)
+
+    def _print_run(self, shown: Verdict, simplified: Verdict) -> None:
+        from conclave.command.show import violations_text
+
+        text = violations_text([shown], self._everything, self._diagram, self._verbose)
+        if shown.property in self.printed:
+            text = f"A simpler run violates {shown.property}, too.\n\n{text}"
 
         with deferring_first_ctrl_c():
             self.end()
             print(f"{text}\n\n{_GOES_ON}\n", flush=True)
-            self.printed[verdict.property] = result.verdicts[0]
-        if result.interrupted:  # a search with fewer faults has caught what is meant for this one
-            check_deadlines()
-            raise KeyboardInterrupt
+            self.printed[shown.property] = simplified
 
     def end(self) -> None:
         self._line.clear()

@@ -7,6 +7,7 @@ import sys
 from dataclasses import replace
 from pathlib import Path
 
+from conclave.base.deadline import Deadline
 from conclave.command.ask_why import answer_questions, parse_questions, print_replies, replies_as_dict
 from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands, add_why
@@ -27,6 +28,8 @@ def add_to(commands: Subcommands) -> None:
     )
     command.add_argument("--all", action="store_true", help="print the counterexample step by step")
     add_why(command)
+    command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds for --why and --show")
+    command.add_argument("--memory", metavar="SIZE", help="memory limit for --why and --show, such as 2G")
     command.add_argument("--json", action="store_true", help="print the result as JSON")
     command.add_argument("--diagram", action="store_true", help="print a sequence diagram")
     add_variable_options(command)
@@ -35,6 +38,16 @@ def add_to(commands: Subcommands) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
+    from conclave.semantics.interpreter.expression_limits import limiting_expressions
+    from conclave.semantics.requests.memory_limit import default_memory, parse_memory
+
+    with limiting_expressions() as limits:
+        limits.deadline = Deadline(args.seconds)
+        limits.memory = parse_memory(args.memory) if args.memory else default_memory()
+        return _replay(args)
+
+
+def _replay(args: argparse.Namespace) -> int:
     from conclave.checking.loading.find_model import find_model
     from conclave.checking.saved.fitting import MISFIT, why_misfit
     from conclave.checking.saved.replaying import replay_saved

@@ -53,6 +53,7 @@ from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import Scope
 from conclave.language.timeouts.parameters import start_window
 from conclave.language.timeouts.waits import has_drifting_timers
+from conclave.semantics.interpreter.expression_limits import ExpressionLimits, expression_limits, limiting_expressions
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.requests.widening import FACTORS, MAX_WIDER
 from conclave.semantics.results.election_properties import STABILITY
@@ -166,8 +167,8 @@ def _add_option(command: Any, option: Option[Any]) -> None:
 
 def run(args: argparse.Namespace) -> int:
     begun = time.perf_counter()
-    with recording() as entries, recording_activities() as activities:
-        status = _check(args)
+    with recording() as entries, recording_activities() as activities, limiting_expressions() as limits:
+        status = _check(args, limits)
     if args.plan:
         from conclave.command.show_plan import plan_table
 
@@ -177,7 +178,7 @@ def run(args: argparse.Namespace) -> int:
     return status
 
 
-def _check(args: argparse.Namespace) -> int:
+def _check(args: argparse.Namespace, limits: ExpressionLimits) -> int:
     from conclave.checking.asking.supervisor import Supervisor
     from conclave.checking.loading.find_model import find_model, violated_by_mistake
     from conclave.command.progress import load_kernels, progress_display
@@ -202,12 +203,15 @@ def _check(args: argparse.Namespace) -> int:
         from conclave.command.run_grid import run_grid
 
         return run_grid(args, model, grid, options)
-    choice = parse_choice(args, bound)
+    limits.deadline = deadline
+    limits.memory = memory
     questions = []
-    if args.why:
-        from conclave.command.ask_why import answer_questions, parse_questions
+    with deadline.paused():  # trying out a slow expression must not cost the search its time
+        choice = parse_choice(args, bound)
+        if args.why:
+            from conclave.command.ask_why import answer_questions, parse_questions
 
-        questions = parse_questions(args.why, bound)
+            questions = parse_questions(args.why, bound)
     debugger = None
     if args.debug:
         from conclave.semantics.traces.replayer import Replayer
@@ -255,12 +259,13 @@ def _check(args: argparse.Namespace) -> int:
         result = unless_ended(partial(_with_several, args, request, display), request, result)
     result = with_total_time(with_choice(result, choice), time.perf_counter() - args.started)
 
+    limits.is_interrupted |= result.interrupted
     PreviousCheck(args.last).report_changes({result.title: summarize(result)})
     try:
         with supervisor.supervising():
             printed = display.standing(result)
-            replies = answer_questions(questions, _asked(result, printed)) if questions else None
-            result = _print_with_advice(args, request, result, printed, replies)
+            answer = partial(answer_questions, questions, _asked(result, printed)) if questions else None
+            result = _print_with_advice(args, request, result, printed, answer)
     finally:  # write the files even if the reader of the output has left
         result = with_example(args, request, result, choice)
         write_run(args, result)
@@ -271,7 +276,8 @@ def _check(args: argparse.Namespace) -> int:
     if debugger is not None:
         _debug(result, debugger)
 
-    if result.holds and not result.interrupted and not (args.require_proof and result.bounded):
+    is_interrupted = result.interrupted or limits.is_interrupted
+    if result.holds and not is_interrupted and not (args.require_proof and result.bounded):
         return EXIT_OK
     return EXIT_FAILED
 
@@ -411,12 +417,20 @@ def _suggest_every_n(args: argparse.Namespace, request: Request, result: Run) ->
 
 @activity("output and advice")
 def _print_with_advice(
-    args: argparse.Namespace, request: Request, result: Run, printed: Collection[str], replies: "Replies | None"
+    args: argparse.Namespace,
+    request: Request,
+    result: Run,
+    printed: Collection[str],
+    answer: "Callable[[], Replies] | None",
 ) -> Run:
-    """Return the result with its advice as notes. A reader gets the verdicts before the advice is tried."""
+    """Return the result with its advice as notes. A reader gets the verdicts before answers and advice."""
     if not args.json:
-        _print(args, result, printed, replies)
+        _print(args, result, printed, None)
         sys.stdout.flush()
+
+    replies = None if answer is None else answer()
+    if expression_limits().is_interrupted:
+        result = replace(result, interrupted=True)
 
     known_notes = len(result.notes)
     if not result.holds:

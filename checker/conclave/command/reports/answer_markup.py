@@ -9,6 +9,7 @@ import io
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import redirect_stdout
+from functools import partial
 from itertools import product, takewhile
 
 from conclave.base.errors import UsageError
@@ -21,7 +22,9 @@ from conclave.command.reports.why_markup import findings_markup
 from conclave.engines.counterexamples.questions.answering import Answers
 from conclave.engines.counterexamples.questions.question import Question, parse_question
 from conclave.engines.counterexamples.slicing.events import Cell
+from conclave.semantics.interpreter.expression_limits import evaluate_limited, expression_limits
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.interpreter.user_expressions import UserExpression
 from conclave.semantics.results.answers import Section
 from conclave.semantics.results.finding_rows import without_details
 from conclave.semantics.results.verdict import Verdict
@@ -62,14 +65,25 @@ def _element(trace: Trace, name: str, element_id: str) -> Markup:
     rows = {row["name"] for row in table.as_data(trace.states)["rows"]}
     questions = [_question(cell.path, trace) for row in table.rows if row.name in rows for cell in row.cells]
 
-    effort = Effort(trace.model, name)
-    found: list[Markup] = []
-    with effort.on("the answers"), redirect_stdout(io.StringIO()):  # The author's code may print.
-        for answer in _answers(trace, list(filter(None, questions)), effort):
-            found.append(answer)
+    asked = [question for question in questions if question is not None and not _is_abandoned(question)]
+    compute = partial(_answers_and_failures, trace, name, asked)
+    parts = evaluate_limited(compute).items if trace.choice.expressions else list(compute())
+    found = [part for part in parts if isinstance(part, Markup)]
     topics = (element("span", "" if question is None else question.topic) for question in questions)
-    notes = map(paragraph, effort.failures)
+    notes = (paragraph(part) for part in parts if not isinstance(part, Markup))
     return element("div", *topics, *notes, compressed_markup(join(found)), id=element_id, hidden=True)
+
+
+def _is_abandoned(question: Question) -> bool:
+    return isinstance(question.subject, UserExpression) and question.subject.source in expression_limits().abandoned
+
+
+def _answers_and_failures(trace: Trace, name: str, questions: list[Question]) -> Iterator[Markup | str]:
+    """Yield the markup of each answer, and then the plain text of each failure."""
+    effort = Effort(trace.model, name)
+    with effort.on("the answers"), redirect_stdout(io.StringIO()):  # The author's code may print.
+        yield from _answers(trace, questions, effort)
+    yield from effort.failures
 
 
 def _question(path: str, trace: Trace) -> Question | None:

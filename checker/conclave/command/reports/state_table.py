@@ -16,6 +16,8 @@ from conclave.language.model import Model, State
 from conclave.language.tables import NumberedType
 from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.parties import node_type
+from conclave.semantics.interpreter.user_expressions import UserExpression
+from conclave.semantics.traces.shown_values import values_in
 from conclave.semantics.traces.shown_variables import shown_variables
 from conclave.semantics.traces.trace_text import budget_names, format_variable, one_line, printable, short_node_name
 from conclave.semantics.traces.variable_choice import ALL_VARIABLES, VariableChoice
@@ -73,6 +75,7 @@ class StateTable:
     """The table layout for the states of a model. The states of a ``run`` determine the rows of actors."""
 
     def __init__(self, model: Model, run: Sequence[State] = (), choice: VariableChoice = ALL_VARIABLES) -> None:
+        self._model = model
         self._choice = choice
         nodes = node_type(model)
         self.columns: tuple[str, ...] = ()
@@ -111,6 +114,9 @@ class StateTable:
         ``first`` holds each type's first value, which the page dims. Rows that never leave it are omitted, except for
         the algorithm's variables if ``is_whole``.
         """
+        for expression in self._choice.expressions:  # one worker computes all values, which the cells then find
+            values_in(expression, self._model, [*states, self.first])
+
         shown = [
             row
             for row in self.rows
@@ -137,10 +143,11 @@ class StateTable:
 
 
 def _expression_rows(model: Model, choice: VariableChoice) -> Iterator[TableRow]:
-    from conclave.semantics.traces.shown_values import value_reader
+    def read(expression: UserExpression, state: State) -> object:
+        return values_in(expression, model, [state])[0]
 
     for expression in choice.expressions:
-        cell = TableCell(one_line(expression.text), _ComputedType(), value_reader(expression, model))
+        cell = TableCell(one_line(expression.text), _ComputedType(), partial(read, expression))
         yield TableRow(cell.path, (), (cell,), is_expression=True)
 
 

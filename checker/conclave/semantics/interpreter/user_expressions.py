@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from enum import Enum
 from functools import partial
+from itertools import islice
 from types import MethodType
 from typing import Any
 
@@ -24,12 +25,15 @@ from conclave.language.instants import is_reading, with_readable_instants
 from conclave.language.model import Model, State
 from conclave.language.network import NetworkView
 from conclave.language.timers import has_instants
+from conclave.semantics.interpreter.expression_limits import evaluate_briefly
 from conclave.semantics.interpreter.expression_names import SELF, Qualifier, describe_parameters, outer_names, types_in
 from conclave.semantics.interpreter.instrumented import instrumentation
 from conclave.semantics.interpreter.interpreter import as_model_error
+from conclave.semantics.interpreter.shortening import is_huge, magnitude, shortened, shortened_items, with_magnitudes
 from conclave.semantics.interpreter.subject import Traits
 
 _FILE = "<expression>"
+_ATOMS = (bool, int, float, str)
 _SCOPES = (ast.Lambda, ast.ListComp, ast.SetComp, ast.DictComp, ast.GeneratorExp)
 
 
@@ -77,11 +81,16 @@ def parse_expression(text: str, model: Model) -> UserExpression:
             raise UsageError("an expression may only read the state: leave out :=, yield and await")
         tree = Qualifier(model).visit(tree)
         expression = UserExpression(text, ast.unparse(tree))
-        _try_out(expression, model)
+        _compile(expression.source, model)
     except SyntaxError as error:
         raise UsageError(f"this is no Python expression: {error.msg}") from None
     except (RecursionError, MemoryError):
         raise UsageError("the expression is nested too deeply: make it a method of the model") from None
+
+    # An expression that takes long is no mistake, and must not keep the search waiting.
+    state = next(model.initial_states())
+    for mistake in evaluate_briefly(lambda: islice(_mistakes(expression, model, state), 1)).items:
+        raise UsageError(mistake)
     return expression
 
 
@@ -100,14 +109,13 @@ def _compile(source: str, model: Model) -> Callable[[Any], Any]:
     return function
 
 
-def _try_out(expression: UserExpression, model: Model) -> None:
-    """Evaluate in an initial state, and raise ``UsageError`` for a failure that does not depend on the state."""
-    state = next(model.initial_states())
+def _mistakes(expression: UserExpression, model: Model, state: State) -> Iterator[str]:
+    """Evaluate in one state, and yield the failures that do not depend on the state."""
     try:
         _value(expression.function(model), model, state)
     except Exception as error:
         if _is_mistake(error, model):
-            raise UsageError(_as_fault(error, model).problem) from None
+            yield _as_fault(error, model).problem
 
     for part in _closed_parts(expression.tree):
         function = _compile(ast.unparse(part), model)
@@ -117,8 +125,9 @@ def _try_out(expression: UserExpression, model: Model) -> None:
             continue
         except Exception as error:
             with instrumentation(type(model)).applied():
-                if not locations_read(model, state, partial(function, model)):
-                    raise UsageError(_as_fault(error, model).problem) from None
+                reads_state = bool(locations_read(model, state, partial(function, model)))
+            if not reads_state:
+                yield _as_fault(error, model).problem
 
 
 def _closed_parts(node: ast.AST) -> Iterator[ast.expr]:
@@ -160,6 +169,8 @@ def _value(function: Callable[[Any], Any], model: Model, state: State) -> Any:
 
 def _settled(value: Any) -> Any:
     """Return a value that no longer reads the model's state. Raise ``_NoValue`` for what is no data."""
+    if type(value) in _ATOMS:
+        return value
     if isinstance(value, MethodType):
         name = value.__name__
         if not isinstance(value.__self__, Model):
@@ -197,7 +208,8 @@ def _as_fault(error: Exception, model: Model) -> ModelFault:
         return ModelFault(error.problem, error.position)
     fault = as_model_error(error)
     position = None if fault.position is None or fault.position.file == _FILE else fault.position
-    return ModelFault(with_readable_instants(fault.problem) if has_instants(model) else fault.problem, position)
+    problem = shortened(with_magnitudes(fault.problem))
+    return ModelFault(with_readable_instants(problem) if has_instants(model) else problem, position)
 
 
 def declared_type(node: ast.expr, model: Model) -> Type | None:
@@ -248,8 +260,10 @@ def _format(model: Model, typ: Type | None, value: Any) -> str:
         return repr(value)
     if isinstance(value, Enum):
         return str(value.name)
+    if isinstance(value, int) and is_huge(value):
+        return magnitude(value)
     if type(value) is list:
-        return f"[{', '.join(map(part, value))}]"
+        return f"[{shortened_items(map(part, value), len(value))}]"
     if typ is not None:
         try:
             return typ.show(to_plain(typ, value, is_compared=True))
@@ -257,14 +271,17 @@ def _format(model: Model, typ: Type | None, value: Any) -> str:
             return _format(model, None, value)
 
     if type(value) is dict:
-        return "{" + ", ".join(f"{part(key)}: {part(entry)}" for key, entry in value.items()) + "}"
+        entries = (f"{part(key)}: {part(entry)}" for key, entry in value.items())
+        return "{" + shortened_items(entries, len(value)) + "}"
     if type(value) in (set, frozenset):
-        return "{" + ", ".join(sorted(map(part, value), key=lambda text: (len(text), text))) + "}"
+        members = sorted(map(part, value), key=lambda text: (len(text), text))
+        return "{" + shortened_items(members, len(value)) + "}"
     if type(value) is tuple:
-        return f"({', '.join(map(part, value))})"
-    if record := next((one for one in types_in(model) if getattr(one, "cls", None) is type(value)), None):
+        return f"({shortened_items(map(part, value), len(value))})"
+    types = () if type(value) in _ATOMS else types_in(model)
+    if record := next((one for one in types if getattr(one, "cls", None) is type(value)), None):
         return _format_fields(model, record, value)
-    text = value if isinstance(value, str) else repr(value)
+    text = shortened(value if isinstance(value, str) else repr(value))
     if not has_instants(model):
         return text
     if isinstance(value, int) and is_reading(-value):

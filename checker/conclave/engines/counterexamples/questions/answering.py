@@ -5,7 +5,6 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
-from conclave.base.errors import ModelFault
 from conclave.base.numerals import plural
 from conclave.engines.counterexamples.questions.listing import Listing
 from conclave.engines.counterexamples.questions.question import Question, RulePattern, cell_named, parts_of
@@ -19,16 +18,20 @@ from conclave.engines.counterexamples.slicing.origins import cells_read
 from conclave.engines.counterexamples.slicing.wording import Wording
 from conclave.language.data.types import BoolType, MapType
 from conclave.semantics.interpreter.expression_names import SELF, outer_names
+from conclave.semantics.interpreter.shortening import shortened, with_magnitudes
 from conclave.semantics.interpreter.user_expressions import UserExpression
 from conclave.semantics.results.answers import Answer, Section
-from conclave.semantics.results.deciding_lines import Finding
+from conclave.semantics.results.deciding_lines import DecidingLine, Finding, Reading
 from conclave.semantics.results.finding_rows import without_details
+from conclave.semantics.traces.shown_values import ShownValue, value_in
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import format_step
 
 _MAX_CELLS = 4
 """Of more cells that an expression reads, only those with the latest writes are explained."""
 _MAX_FURTHER = 5
+_MAX_READINGS = 100
+_MAX_READING_LENGTH = 200
 _FILE = "<question>"
 
 
@@ -41,6 +44,7 @@ class Answers:
         self._values = ValueAnswers(self._listing)
         self._rules = RuleAnswers(self._listing, self._values)
         self._functions: dict[UserExpression, Callable[[Any], Any]] = {}
+        self._shown: dict[tuple[UserExpression, int], ShownValue] = {}
 
     def answer(self, question: Question) -> Answer:
         steps = len(self._trace)
@@ -48,6 +52,14 @@ class Answers:
             return Answer(question.text, f"there is no step {question.step}: the run has {plural(steps, 'step')}")
         answer = self._answer(question, steps if question.step is None else question.step)
         return replace(answer, further=tuple(self._further(answer))[:_MAX_FURTHER])
+
+    def bare_value(self, question: Question) -> Answer | None:
+        """Return the value of an expression without the lines behind it, which take far longer. Else return None."""
+        steps = len(self._trace)
+        if not isinstance(question.subject, UserExpression) or (question.step or 0) > steps:
+            return None
+        at = min(steps if question.step is None else question.step, len(self._trace.states) - 1)
+        return Answer(question.text, self._value_text(question.topic, question.subject, at), at)
 
     def _answer(self, question: Question, number: int) -> Answer:
         subject = question.subject
@@ -87,21 +99,23 @@ class Answers:
         assert subject is not None
         return max(self._wording.writer(cell, at).number for cell in self._entries(subject))
 
-    def _of_expression(self, question: Question, expression: UserExpression, at: int) -> Answer:
-        state = self._trace.states[at]
-        try:
-            outcome = f"= {expression.formatter(self._model)(expression.evaluator(self._model)(state))}"
-            text = f"{question.topic} {outcome} {describe_state(at)}"
-        except ModelFault as fault:
-            text = f"{question.topic} fails {describe_state(at)}: {fault.problem}"
+    def _value_text(self, topic: str, expression: UserExpression, at: int) -> str:
+        if (expression, at) not in self._shown:
+            self._shown[expression, at] = value_in(expression, self._model, self._trace.states[at])
+        value = self._shown[expression, at]
+        if value.is_error:
+            return f"{topic} fails {describe_state(at)}: {value.text}"
+        return f"{topic} = {value.text} {describe_state(at)}"
 
+    def _of_expression(self, question: Question, expression: UserExpression, at: int) -> Answer:
+        text = self._value_text(question.topic, expression, at)
         values = self._read_by(expression, at)
-        lines = tuple(line for line in self._listing.of_values(values, at) if line.position.file != _FILE)
+        lines = tuple(_short_line(line) for line in self._listing.of_values(values, at) if line.position.file != _FILE)
         cells = cells_read(values)
         sections = list(self._of_cells(cells, at))
         if lines or len(cells) != 1:
             parts = [part for value in values for part in value.sources]  # the only value is that of the function
-            readings = "; ".join(map(str, self._wording.readings(parts, at)))
+            readings = "; ".join(map(str, _short_readings(self._wording.readings(parts, at))))
             fact = Finding("these lines compute it", lines) if lines else Finding(readings or "no variable")
             sections.insert(0, Section("what it reads", (fact,)))
         return Answer(question.text, text, at, tuple(sections))
@@ -150,3 +164,23 @@ class Answers:
                 if not (is_explained and written == self._wording.writer(cell, end).number):
                     questions.setdefault((cell, written), f"{reading.name}@{at}")
         return [questions[key] for key in sorted(questions, key=lambda key: not key[1])]
+
+
+def _short_line(line: DecidingLine) -> DecidingLine:
+    note = shortened(with_magnitudes(line.note))
+    return replace(line, readings=_short_readings(line.readings), note=note)
+
+
+def _short_text(text: str) -> str:
+    return shortened(with_magnitudes(text), _MAX_READING_LENGTH)
+
+
+def _short_readings(readings: Sequence[Reading]) -> tuple[Reading, ...]:
+    """An expression may compute any number of values, of any size. Those with an origin are parts of the state."""
+    shown = [
+        one if one.origin else replace(one, name=_short_text(one.name), value=_short_text(one.value))
+        for one in readings[:_MAX_READINGS]
+    ]
+    if rest := len(readings) - len(shown):
+        shown.append(Reading(plural(rest, "more value"), "…"))
+    return tuple(shown)
