@@ -26,8 +26,9 @@ def test_all_that_is_written_passes(folder: Path, capsys: pytest.CaptureFixture[
     assert {path.name for path in folder.iterdir()} == names
     assert "class LoudestVoice(Election):" in (folder / "loudest_voice.py").read_text()
     assert main(["check", "loudest_voice.toml", "--processes", "1"]) == 0
+    configurations = (folder / "loudest_voice.toml").read_text().count("\n[[configuration]]")
     done = subprocess.run([sys.executable, "-m", "pytest", "-q"], capture_output=True, text=True, timeout=120)
-    assert done.returncode == 0 and "3 passed" in done.stdout, done.stdout
+    assert done.returncode == 0 and f"{3 + configurations} passed" in done.stdout, done.stdout
     checked = subprocess.run([sys.executable, "-m", "ruff", "check", "--isolated", "--select=I,F", "--line-length=120"])
     assert checked.returncode == 0
 
@@ -77,7 +78,9 @@ def test_a_bare_check_runs_the_new_suites(folder: Path, capsys: pytest.CaptureFi
     assert "pyproject.toml    extended" in output and output.count("  conclave check\n") == 2
     assert main(["check", "--only", "one lost message, with more time", "--processes", "1", "--json"]) == 0
     assert [result["suite"] for result in json.loads(capsys.readouterr().out)] == ["routers", "switches"]
+    assert (folder / "pyproject.toml").read_text() == '[tool.conclave]\nsuites = ["**/*.toml"]\n'
 
+    (folder / "pyproject.toml").write_text('[tool.conclave]\nsuites = ["routers.toml", "switches.toml"]\n')
     (folder / "routers.toml").unlink()
     assert main(["check"]) == 2
     assert "pyproject.toml: there is no suite file routers.toml" in capsys.readouterr().err
@@ -90,11 +93,11 @@ def test_a_bare_check_runs_the_new_suites(folder: Path, capsys: pytest.CaptureFi
 @pytest.mark.parametrize(
     ("before", "after"),
     [
-        ('[project]\nname = "x" # é', '[project]\nname = "x" # é\n\n[tool.conclave]\nsuites = ["mine.toml"]\n'),
-        ("\ufeff[tool.a]\r\n", '\ufeff[tool.a]\r\n\r\n[tool.conclave]\r\nsuites = ["mine.toml"]\r\n'),
+        ('[project]\nname = "x" # é', '[project]\nname = "x" # é\n\n[tool.conclave]\nsuites = ["**/*.toml"]\n'),
+        ("\ufeff[tool.a]\r\n", '\ufeff[tool.a]\r\n\r\n[tool.conclave]\r\nsuites = ["**/*.toml"]\r\n'),
         (
             "[tool.conclave]\nseconds = 5  # enough\n\n[tool.b]\n",
-            '[tool.conclave]\nseconds = 5  # enough\nsuites = ["mine.toml"]\n\n[tool.b]\n',
+            '[tool.conclave]\nseconds = 5  # enough\nsuites = ["**/*.toml"]\n\n[tool.b]\n',
         ),
         (
             '[tool.conclave]\nsuites = [\n    "bully",  # theirs\n]\n',
@@ -138,7 +141,7 @@ def test_a_project_above_is_not_hidden(folder: Path, below: Path, capsys: pytest
 
     (below / "pyproject.toml").write_text('[project]\nname = "y"\n')
     assert main(["new", "yours"]) == 0
-    assert defaults_in(folder) == {"suites": ["specs/mine.toml", "specs/yours.toml"]}
+    assert defaults_in(folder) == {"suites": ["**/*.toml"]}
 
 
 @pytest.mark.parametrize("above", ["another repository", "the home folder", "conclave"])
@@ -152,4 +155,4 @@ def test_a_file_of_others_stays(folder: Path, below: Path, monkeypatch: pytest.M
 
     assert main(["new", "mine"]) == 0
     assert (folder / "pyproject.toml").read_text() == text
-    assert defaults_in(below) == {"memory": "1G", "suites": ["mine.toml"]}
+    assert defaults_in(below) == {"memory": "1G", "suites": ["**/*.toml"]}

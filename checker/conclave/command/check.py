@@ -76,9 +76,11 @@ def add_to(commands: Subcommands) -> None:
 def run(args: argparse.Namespace) -> int:
     from conclave.command.progress import load_kernels
     from conclave.command.show_suites import SuiteTable, comparison_as_dict, describe_unchecked, result_as_dict
+    from conclave.command.unlisted_suites import describe_unlisted
     from conclave.regression.suites.check_suites import check_all, require_properties
     from conclave.regression.suites.comparison_files import comparison_files, evaluate_comparisons, read_comparisons
     from conclave.regression.suites.result_cache import check_changed
+    from conclave.regression.suites.suite import select_suites
 
     started = time.perf_counter()
     check_targets(args)
@@ -86,7 +88,10 @@ def run(args: argparse.Namespace) -> int:
         raise UsageError("--record writes what is found of all properties: leave --property out")
     if args.processes is not None and args.processes < 1:
         raise UsageError(f"--processes takes a number of at least 1, not {args.processes}")
-    configurations, left_out = _select_configurations(args)
+    files = select_suites(args.suites)
+    configurations, left_out = _select_configurations(args, files)
+    unlisted = _unlisted(args, files)
+    left_out = left_out._replace(unlisted=describe_unlisted(unlisted, is_checked=args.has_named_suites))
     require_properties(configurations, args.property)
     if args.cluster and args.processes:
         raise UsageError("a cluster checks as many configurations at once as it has processors: leave --processes out")
@@ -116,12 +121,15 @@ def run(args: argparse.Namespace) -> int:
     declared = [comparison for file in comparison_files() for comparison in read_comparisons(file)]
     comparisons = evaluate_comparisons(declared, results)
     try:
-        write_suites(args, results, describe_unchecked(results, left_out))
+        write_suites(args, results, describe_unchecked(results, left_out), unlisted)
     finally:  # print the results even if a report cannot be written
         if table is not None:
             table.print_summary(results, comparisons, left_out, time.perf_counter() - started)
         else:
-            print(json.dumps([*map(result_as_dict, results), *map(comparison_as_dict, comparisons)], indent=2))
+            # An entry of a new kind would break the scripts that read the list.
+            remark = {"unlisted_suites": unlisted} if unlisted else {}
+            entries = [result_as_dict(result) | remark for result in results]
+            print(json.dumps([*entries, *map(comparison_as_dict, comparisons)], indent=2))
     announce_report(args)
 
     if args.record:
@@ -131,6 +139,15 @@ def run(args: argparse.Namespace) -> int:
     if any(r.mistake and not r.refused_since for r in results):
         return EXIT_USAGE
     return EXIT_OK if as_expected else EXIT_FAILED
+
+
+def _unlisted(args: argparse.Namespace, files: Sequence[Path]) -> list[str]:
+    """Return the suites that a check without arguments passes over: all of them for such a check, or those recorded."""
+    from conclave.command.unlisted_suites import suites_beside, unlisted_among
+
+    if not args.has_named_suites:
+        return suites_beside(files)
+    return unlisted_among(files) if args.record else []
 
 
 def _suite_options(args: argparse.Namespace, processes: int, configurations: int) -> SuiteOptions:
@@ -169,13 +186,13 @@ def _report_changes_first(checks: Iterator[SuiteResult], previous: PreviousCheck
         yield from results
 
 
-def _select_configurations(args: argparse.Namespace) -> tuple[list[Configuration], LeftOut]:
+def _select_configurations(args: argparse.Namespace, files: Sequence[Path]) -> tuple[list[Configuration], LeftOut]:
     """Return the configurations to check, and count the others. Raise ``UsageError`` if none is left."""
     from conclave.command.show_suites import LeftOut
     from conclave.regression.suites.check_suites import selected_properties
-    from conclave.regression.suites.suite import read_suite, select_suites
+    from conclave.regression.suites.suite import read_suite
 
-    listed = [config for file in select_suites(args.suites) for config in read_suite(file).configurations]
+    listed = [config for file in files for config in read_suite(file).configurations]
     chosen = [config for config in listed if (args.only or "").lower() in f"{config.model} {config.name}".lower()]
     if args.property:
         chosen = [config for config in chosen if selected_properties(config, args.property)]

@@ -16,6 +16,7 @@ import tomlkit
 from conclave.base.errors import UsageError
 from conclave.base.replace_file import replace_file
 from conclave.command.defaults import PROJECT_FILE, find_defaults
+from conclave.regression.suites.discovery import ALL_SUITES, is_pattern, suites_matching
 from conclave.regression.suites.toml_values import read_toml
 
 _BYTE_ORDER_MARK = "\ufeff"
@@ -51,15 +52,20 @@ def _is_conclave(path: Path) -> bool:
 
 
 def add_suite(path: Path, suite: Path) -> None:
-    """List a suite in the project file ``path``. Raise ``UsageError``, and change nothing, if that is impossible."""
+    """List a suite in the project file ``path``. Raise ``UsageError``, and change nothing, if that is impossible.
+
+    A new list gets a pattern, so that later suites need no entry.
+    """
     entry = suite.relative_to(path.parent).as_posix()
     source, table = find_defaults(path.parent)
     values = read_toml(path) if path.exists() else {}
     if source != path:  # the new table hides the one above, so it takes over the limits
         table = {key: value for key, value in table.items() if key != "suites"}
     listed = table.get("suites", [])
-    if any(path.parent / name == suite for name in listed):
+    if any(_covers(path, name, suite) for name in listed):
         return
+    if not listed and _covers(path, ALL_SUITES, suite):
+        entry = ALL_SUITES
 
     try:
         original = path.read_bytes().decode() if path.exists() else ""
@@ -69,6 +75,10 @@ def add_suite(path: Path, suite: Path) -> None:
         replace_file(path, text)
     except OSError as problem:
         raise UsageError(f"{path} cannot be written: {problem.strerror}") from None
+
+
+def _covers(project: Path, entry: str, suite: Path) -> bool:
+    return project.parent / entry == suite or (is_pattern(entry) and suite in suites_matching(project.parent, entry))
 
 
 def _with_table(original: str, values: dict[str, Any], table: dict[str, Any]) -> str | None:

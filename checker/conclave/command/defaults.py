@@ -4,7 +4,7 @@
     seconds = 60                    # as --seconds
     memory = "4G"                   # as --memory
     threads = 2                     # as --threads
-    suites = ["specs/mine.toml"]    # for conclave check; paths are relative to this file
+    suites = ["specs/mine.toml"]    # for conclave check; paths and patterns are relative to this file
 
 The file is looked up in the working directory and its parents. The command line takes precedence.
 """
@@ -29,9 +29,14 @@ _KEYS: dict[str, tuple[tuple[type, ...], str]] = {
 def with_defaults(args: argparse.Namespace) -> argparse.Namespace:
     """Fill unset arguments from ``pyproject.toml``. Raise ``UsageError`` if its table is invalid."""
     path, table = find_defaults(Path.cwd())
+    args.has_named_suites = bool(getattr(args, "suites", None))
     for key, value in table.items():
-        if getattr(args, key, value) in (None, []):
-            setattr(args, key, [_relative_suite(path, name) for name in value] if key == "suites" else value)
+        if not hasattr(args, key) or getattr(args, key) not in (None, []):
+            continue
+        if key == "suites":
+            args.suites = [name for entry in value for name in listed_suites(path, entry)]
+        else:
+            setattr(args, key, value)
     return args
 
 
@@ -63,10 +68,15 @@ def _validate(table: Any, path: Path) -> None:
             raise UsageError(f"{path}: [tool.conclave] {key} = {value!r}; it is {expected}")
 
 
-def _relative_suite(project: Path, suite: str) -> str:
-    """Make the path of a suite relative to the working directory. Shipped names are unchanged."""
-    if not suite.endswith(".toml"):
-        return suite
-    if not os.path.exists(project.parent / suite):
-        raise UsageError(f"{project}: there is no suite file {suite}; correct suites in [tool.conclave]")
-    return os.path.relpath(project.parent / suite)
+def listed_suites(project: Path, entry: str) -> list[str]:
+    """Return the suites of an entry, relative to the working directory. Shipped names are unchanged."""
+    if not entry.endswith(".toml"):
+        return [entry]
+    if os.path.exists(project.parent / entry):
+        return [os.path.relpath(project.parent / entry)]
+    from conclave.regression.suites.discovery import is_pattern, suites_matching
+
+    files = suites_matching(project.parent, entry) if is_pattern(entry) else []
+    if not files:
+        raise UsageError(f"{project}: there is no suite file {entry}; correct suites in [tool.conclave]")
+    return [os.path.relpath(file) for file in files]

@@ -69,7 +69,7 @@ def _list_in_project(suite: str) -> dict[str, str]:
     from conclave.command.default_suites import add_suite, project_file
 
     path = project_file(Path.cwd())
-    purpose = "lists the suite for conclave check"
+    purpose = "lists the suites for conclave check"
     if path.exists():
         purpose = f"extended: [tool.conclave] {purpose}"
     add_suite(path, Path.cwd() / suite)

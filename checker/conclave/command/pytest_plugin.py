@@ -1,8 +1,8 @@
 """A pytest plugin: ``pytest my_suite.toml`` runs one test per configuration.
 
-A suite may take minutes, so only files named on the command line or in ``testpaths`` are collected, not whole
-directories. The report names the suites that are passed over. pytest loads this plugin in every project, so it imports
-Conclave only once it meets a suite.
+A suite may take minutes, so only files named on the command line or in ``testpaths`` are collected, and in a directory
+those that a pattern in ``[tool.conclave]`` matches. The report names the suites that are passed over. pytest loads this
+plugin in every project, so it imports Conclave only once it meets a suite or that table.
 """
 
 from __future__ import annotations
@@ -56,6 +56,17 @@ class _Collection:
             for entry in self._config.getini("testpaths")
         }
 
+    @cached_property
+    def _matched(self) -> set[Path]:
+        """The suites that the patterns in ``[tool.conclave]`` match."""
+        if (project := _project(self._config.rootpath)) is None:
+            return set()
+        from conclave.regression.suites.discovery import is_pattern, suites_matching
+
+        folder, entries = project
+        patterns = filter(is_pattern, entries)
+        return {Path(os.path.abspath(file)) for pattern in patterns for file in suites_matching(folder, pattern)}
+
     def pytest_collect_file(self, file_path: Path, parent: pytest.Collector) -> pytest.Collector | None:
         """Other TOML files are left to other plugins."""
         if file_path.suffix.lower() != ".toml":
@@ -63,9 +74,27 @@ class _Collection:
         self._seen.add(file_path)
         if any(file_path in paths for paths in (self._arguments, *self._testpaths.values())):
             return SuiteFile.from_parent(parent, path=file_path) if _looks_like_suite(file_path) else None
-        if any(folder in file_path.parents for folder in self._arguments) and _has_configurations(file_path):
-            self._remarks[f"{os.path.relpath(file_path)} is not checked; name it, for example in testpaths"] = None
+        if not any(folder in file_path.parents for folder in self._arguments) or not _is_unnamed_suite(file_path):
+            return None
+        if file_path in self._matched:
+            return SuiteFile.from_parent(parent, path=file_path)
+        self._pass_over(file_path)
         return None
+
+    def _pass_over(self, suite: Path) -> None:
+        self._remarks[f"{os.path.relpath(suite)} is not checked; name it, for example in testpaths"] = None
+
+    def _pass_over_uncollected(self, collected: set[Path]) -> None:
+        """Without arguments, name the project's suites that lie outside ``testpaths``."""
+        if self._config.getoption("file_or_dir", None) or self._config.invocation_params.dir != self._config.rootpath:
+            return
+        if (project := _project(self._config.rootpath)) is None:
+            return
+        from conclave.regression.suites.discovery import ALL_SUITES, suites_matching
+
+        for suite in suites_matching(project[0], ALL_SUITES):
+            if suite not in collected:
+                self._pass_over(suite)
 
     @pytest.hookimpl(tryfirst=True)  # before -k and the like select
     def pytest_collection_modifyitems(self, session: pytest.Session, items: list[pytest.Item]) -> None:
@@ -76,6 +105,7 @@ class _Collection:
         for entry, paths in self._testpaths.items():
             if entry.lower().endswith(".toml") and not paths:
                 self._remarks[f"testpaths names {entry}, but there is no such file"] = None
+        self._pass_over_uncollected({item.path for item in items})
         getattr(self._config, "workeroutput", {})[__name__] = list(self._remarks)
 
     @pytest.hookimpl(optionalhook=True)
@@ -88,9 +118,30 @@ class _Collection:
             terminalreporter.write_line(f"conclave: {remark}", yellow=True)
 
 
-def _has_configurations(path: Path) -> bool:
+def _project(root: Path) -> tuple[Path, list[str]] | None:
+    """Return the folder of the ``[tool.conclave]`` that applies, and its ``suites``; None without a valid table."""
+    if not any(_contains(folder / "pyproject.toml", rb"tool\.conclave") for folder in (root, *root.parents)):
+        return None
+    from conclave.base.errors import UsageError
+    from conclave.command.defaults import find_defaults
+
+    with suppress(UsageError):
+        file, table = find_defaults(root)
+        return (file.parent, table.get("suites", [])) if file.name else None
+    return None
+
+
+def _is_unnamed_suite(path: Path) -> bool:
+    if not _contains(path, rb"(?m)^[\s\[\"']*(configuration|model)\b"):
+        return False
+    from conclave.regression.suites.discovery import is_own_suite
+
+    return is_own_suite(path)
+
+
+def _contains(path: Path, pattern: bytes) -> bool:
     with suppress(OSError):
-        return re.search(rb"(?m)^\s*\[\[\s*configuration\s*\]\]", path.read_bytes()) is not None
+        return re.search(pattern, path.read_bytes()) is not None
     return False
 
 

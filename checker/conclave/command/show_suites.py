@@ -39,10 +39,14 @@ _SIGNS = {"less": "<", "equal": "=", "more": ">", "unknown": "?"}
 
 
 class LeftOut(NamedTuple):
-    """The numbers of configurations that are not checked: large ones, and those that the options do not choose."""
+    """The numbers of configurations that are not checked: large ones, and those that the options do not choose.
+
+    unlisted: a clause about the suites that the project does not list, if there are any.
+    """
 
     large: int
     unchosen: int
+    unlisted: str = ""
 
 
 class SuiteTable:
@@ -257,7 +261,7 @@ def describe_unchecked(results: Sequence[SuiteResult], left_out: LeftOut) -> str
         parts.append(f"not covered by the suite: {plural(verdicts, 'verdict')}")
     if assumptions := {entry.actual for entry in unrecorded if entry.topic is Topic.LIMITS}:
         parts.append(f"not recorded: {plural(len(assumptions), 'assumption')}")
-    return join_clauses(*parts)
+    return join_clauses(*parts, left_out.unlisted)
 
 
 def _show_unrecorded(results: Sequence[SuiteResult], is_recording: bool) -> None:

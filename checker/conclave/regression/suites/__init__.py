@@ -12,6 +12,7 @@ Start with ``suite.py`` (the format) and ``check_suites.py``, which takes each c
 
 With ``--record``, ``record.py`` writes the results back, through ``toml_editing.py``. ``comparison_files.py`` compares
 the costs of two configurations. ``grid.py`` makes configurations of the ranges on a command line.
+``discovery.py`` finds the suites of a project.
 
 If a change alters recorded verdicts, raise ``RULES_VERSION`` in ``suite.py``. Keep the earlier form of a property for
 ``earlier_questions.py``, give a new reason for *unknown* its ``Stop.since``, or else add a function to ``excuses.py``.
