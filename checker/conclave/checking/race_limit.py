@@ -52,6 +52,7 @@ def with_zones_for_races(request: Request, engine: str) -> Request:
     if method.obstacles:
         cause, way_round = method.obstacles[0]
         raise UsageError(f"--races needs zones, but {cause}: {way_round}")
+    timing_of(request.model).require_ticks()
     raise UsageError("--races needs a model of rules with durations: give its timeouts after=, or leave --races out")
 
 

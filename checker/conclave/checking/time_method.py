@@ -114,7 +114,9 @@ def _has_automaton(request: Request, engine: str) -> bool:
     model = request.model
     if engine in METHODS and (request.question.is_beside_explorer or not Traits.of(model).has_editable_rules):
         return False
-    return has_waits(model) and not timing_of(model).too_long
+    # Short timers are left to single ticks, but only zones can count races.
+    counts_races = request.policy.races is not None and has_phases(model)
+    return (has_waits(model) or counts_races) and not timing_of(model).too_long
 
 
 def _preferred(request: Request, engine: str, is_fine: bool) -> Primary:

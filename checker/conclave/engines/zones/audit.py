@@ -9,7 +9,7 @@ from contextlib import suppress
 from functools import cache
 from itertools import chain, takewhile
 from random import Random
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, NoReturn
 
 import numpy as np
 
@@ -21,7 +21,7 @@ from conclave.engines.search.search import NoConcreteRun
 from conclave.engines.zones.automaton import Kind, Move
 from conclave.engines.zones.concrete import ConcreteRun
 from conclave.engines.zones.kernels_locations import Edge, FoldedEdge
-from conclave.engines.zones.kernels_matrix import Location
+from conclave.engines.zones.kernels_matrix import MAX_CLOCKS, Location
 from conclave.engines.zones.schedule import Event, valuation_after
 from conclave.engines.zones.search import (
     ZoneSearch,
@@ -57,6 +57,12 @@ class Visit(NamedTuple):
     valuation: Int64Array
     sources: Sequence[Words] = ()
     """The locations that the run has left since its last visit."""
+    failure: str = ""
+    """If a step fails here, the discrepancy for a search that has come here and has met no failure."""
+
+
+class _StepFails(Exception):
+    """A walk has come to a model error, or to a link that is too small. The search may have left out the way there."""
 
 
 def random_walk(search: ZoneSearch, model: Model, seed: int) -> list[Visit]:
@@ -70,7 +76,7 @@ def random_walk(search: ZoneSearch, model: Model, seed: int) -> list[Visit]:
     kind = _FoldedWalk if search.space.automaton.is_folded else _Walk
     walk = kind(search, model, random.choice(initial_locations(search.space).tolist()), random)
     # A walk ends if obsolete messages need more room or hold a counter back, or if a gap has another width.
-    with suppress(FullLink, NoConcreteRun, Undecided):
+    with suppress(FullLink, NoConcreteRun, Undecided, _StepFails):
         for _ in range(walk.length):
             if walk.is_at_goal:
                 break
@@ -89,7 +95,9 @@ def audit_zones(search: ZoneSearch, walks: Iterable[list[Visit]]) -> None:
 
     if search.omits_races:  # from there on, a run may have too many races
         walks = ([*takewhile(follows_all_moves, walk)] for walk in walks)
-    for state, valuation, _ in chain.from_iterable(walks):
+    for state, valuation, _, failure in chain.from_iterable(walks):
+        if failure:
+            raise AuditError(failure)
         location = space.kernels.location_of(space.fields, state)
         if not space.kernels.find_cover(search.fields, location, point_dbm(valuation)):
             values = space.system.decode(space.native.layout.unpack(state))
@@ -136,7 +144,8 @@ class _Walk:
         if outcome is None:
             return
         if outcome.fault is not None:
-            self._require(bool(self._space.system.ignored), f"{outcome.step} fails")
+            if not self._space.system.ignored:
+                self._end_at_failure(f"{outcome.step} fails")
         elif rules[outcome.step.rule].timing is Pace.TICK:
             longest = run.next_deadline or max(self._ticks_to_cuts().values(), default=1)
             self._wait(self._random.choice([longest, longest, self._random.randint(1, longest)]))
@@ -233,7 +242,8 @@ class _Walk:
         return found is not None and expected is not None and found.state == expected.state
 
     def _labels(self) -> list[int]:
-        self._require(self._space.kernels.find_labels(self._space.fields, self._location) != 0, "no step fails")
+        if not self._space.kernels.find_labels(self._space.fields, self._location):
+            self._end_at_failure("no step fails")
         return [*map(int, self._space.array(self._location.labels, self._location.fanout, np.int32))]
 
     def _follow(self, successor: int, label: int) -> bool:
@@ -243,6 +253,9 @@ class _Walk:
             return False
         address = space.kernels.edge_of(space.fields, self._location, successor, self._search.fields.is_symmetric)
         edge = space.record(Edge, address)
+        if space.record(Location, edge.target).clocks == MAX_CLOCKS:
+            self._search.abandon()  # the new location must not stop a later stage of races
+            raise Undecided("the walk has more clocks than a zone")
         if not self._matches_run(edge):
             return False
         self._run.follow([Event(0, edge)])
@@ -278,12 +291,9 @@ class _Walk:
 
     def _compare(self) -> None:
         """Record the visit, and check the location and some compiled predicates against the model's state."""
-        space = self._space
-        system = space.system
+        system = self._space.system
         run = self._run
-        state = space.array(self._location.state, space.fields.words, np.uint64)
-        self.visits.append(Visit(state, self._valuation.copy(), self._sources))
-        self._sources = []
+        self._visit()
 
         cells = run.cells
         if not self._is_renamed and not system.ignored:
@@ -302,9 +312,21 @@ class _Walk:
                 actual = bool(run.interpreter.evaluate(predicate.python, run.state))
                 self._require(actual == bool(value), f"{predicate.name} is {actual}")
 
+    def _visit(self, failure: str = "") -> None:
+        state = self._space.array(self._location.state, self._space.fields.words, np.uint64)
+        self.visits.append(Visit(state, self._valuation.copy(), self._sources, failure))
+        self._sources = []
+
+    def _end_at_failure(self, fact: str) -> NoReturn:
+        self._visit(self._discrepancy(fact))
+        raise _StepFails
+
     def _require(self, condition: bool, fact: str) -> None:
         if not condition:
-            raise AuditError(f"after {self._run.trace()!r}, {fact} in the model's Python, but not in its zones")
+            raise AuditError(self._discrepancy(fact))
+
+    def _discrepancy(self, fact: str) -> str:
+        return f"after {self._run.trace()!r}, {fact} in the model's Python, but not in its zones"
 
 
 class _FoldedWalk(_Walk):

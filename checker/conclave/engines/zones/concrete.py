@@ -28,7 +28,7 @@ from conclave.language.model import Model, State
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import SLOW_LINKS_LEFT
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timeouts.waits import ticks_of, wait
+from conclave.language.timeouts.waits import has_waits, ticks_of, wait
 from conclave.language.timers import START_OF_RUN, has_instants
 from conclave.language.truncation import BOUNDARY
 from conclave.semantics.interpreter.clocked_steps import Moment
@@ -84,6 +84,7 @@ class ConcreteRun:
         self._steps: list[Step] = []
         self._loop_start: int | None = None
         self._tick = wait(model, 1).rule
+        self._has_waits = has_waits(model)
         self._states = [self._initial]
         self._moments: dict[State, Moment] = {}
         self._cells: dict[State, CellState] = {}
@@ -248,7 +249,7 @@ class ConcreteRun:
         The model has no step for the time in which nothing waits.
         """
         while ticks and self._is_waiting:
-            passed = min(ticks, self.next_deadline or ticks)
+            passed = min(ticks, self.next_deadline or ticks) if self._has_waits else 1
             ticks -= passed
             self._take([wait(self._model, passed)])
             may_join = self._phases is None  # ``with_waits`` knows which changes of a ``Timer`` matter

@@ -83,7 +83,6 @@ FAIL = 3
 # When a move is no race (``races.py``). The turn of a delivery is positive.
 ANY_TURN = 0
 LAST_TURN = -1
-CROSSING_TURN = -2  # the last, unless the crossing has begun, which makes a location urgent
 
 
 class ZoneRound(Struct, lines=True):
@@ -178,8 +177,6 @@ def turn_of(zones: ZoneSet, location: Location, label: int) -> int:
     """Return the turn of a move in a location."""
     place = zones.pending_at[label]
     if place != 0 and description_of(zones.space, location)[place] == 0:
-        return ANY_TURN
-    if zones.turn[label] == CROSSING_TURN and location.is_urgent != 0:
         return ANY_TURN
     return zones.turn[label]
 

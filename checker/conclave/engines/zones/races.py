@@ -2,7 +2,7 @@
 
 A delivery is *pending* if time waits for it, so one from a stalled link is not. Normally a location takes its first
 pending delivery, and timeouts wait until none is left. Any other pending delivery, or a timeout before it, is a *race*.
-All other moves, such as faults, are always taken.
+All other moves are always taken: faults, even an early timeout, and the silent moves within a wait, such as crossings.
 
 Stage 0 of a search takes no race. Stage k + 1 takes all races in the locations that stage k has reached. By induction,
 each run with at most k races follows a path of the graph of stage k. So do some runs with more.
@@ -14,7 +14,7 @@ import numpy as np
 
 from conclave.engines.liveness.graph.csr import Int64Array
 from conclave.engines.zones.automaton import Automaton, Kind
-from conclave.engines.zones.kernels_search import ANY_TURN, CROSSING_TURN, LAST_TURN
+from conclave.engines.zones.kernels_search import ANY_TURN, LAST_TURN
 from conclave.language.rules import RuleKind
 
 
@@ -27,9 +27,7 @@ def race_tables(automaton: Automaton) -> dict[str, Int64Array]:
     messages: dict[tuple[int, int | None], int] = {}
     for label, move in enumerate(automaton.moves):
         queue = move.block.queue
-        if move.kind is Kind.CROSSING:
-            turn[label] = CROSSING_TURN
-        elif move.kind is Kind.STEP and move.rule.expiry is not None:
+        if move.kind is Kind.STEP and move.rule.expiry is not None and not move.is_fault:
             turn[label] = LAST_TURN
         elif move.kind is Kind.STEP and move.rule.kind is RuleKind.RECEIVE and queue is not None:
             # All ways to handle one message share a turn.
