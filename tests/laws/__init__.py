@@ -7,6 +7,7 @@
 * ``test_questions.py``: different questions about one model have consistent answers.
 * ``test_links.py``: what happens to a message in transit has the same meaning in every form of a link.
 * ``test_zones.py``: zones and ticks give the same answers.
+* ``test_waits.py``: splitting a wait changes no verdict, no count of races, and no fact about a run.
 * ``test_drift.py``: a time that nothing reads refutes no proof, and ``diff`` sees whatever changes the line "covered".
 * ``test_endings.py``: a check that is ended at any point keeps the violations that it has found.
 

@@ -2,7 +2,21 @@
 
 import pytest
 
-from conclave import Election, Map, Network, Param, Range, Var, check, invariant, reachable, receive, timeout, when
+from conclave import (
+    Election,
+    Map,
+    Network,
+    Param,
+    Range,
+    Timer,
+    Var,
+    check,
+    invariant,
+    reachable,
+    receive,
+    timeout,
+    when,
+)
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking.adapters.explorer.zones import stages
 from conclave.checking.adapters.explorer.zones.stages import StagedCheck
@@ -90,6 +104,33 @@ class Counts(Broadcast):
         self.rounds += 1
 
 
+class Fragile(Broadcast):
+    """Fails in the third overtaking, which most random runs have."""
+
+    overtakers = Var(Range(3))
+
+
+class ShortLease(Election):
+    n = Param(2)
+    slow_links = Param(0)
+    latency = Param(1)
+    lease_time = Param(10)
+    lease = Timer(Election.Node, most=10, initial=10)
+    net = Network(Election.Node, carries=None)
+
+    @timeout(i=Election.Node, after=3)
+    def beat(self, i):
+        when(i == 0)
+        self.net.send(0, 1, None)
+
+    @receive(net)
+    def on_beat(self, i, sender, message):
+        self.lease[i] = self.lease_time
+
+    def is_leader(self, i):
+        return i == 0 or self.lease[i] == 0
+
+
 def test_each_overtaking_message_is_a_race() -> None:
     found = [marks(Broadcast, "orderly", "termination", "overtaken", slow_links=0, races=k) for k in range(3)]
     assert found == ["◐◐?", "◐◐✓", "✗✗✓"]
@@ -97,6 +138,20 @@ def test_each_overtaking_message_is_a_race() -> None:
 
 def test_a_timeout_before_a_delivery_is_a_race() -> None:
     assert [marks(Broadcast, "timely", n=2, patience=5, slow_links=0, races=k) for k in (0, 1)] == ["◐", "✗"]
+
+
+def test_an_early_timeout_is_a_fault_and_no_race() -> None:
+    assert marks(Broadcast, "timely", n=2, slow_links=0, early_timeouts=1, races=0) == "✗"
+
+
+def test_a_model_error_beyond_the_races_is_no_bug_of_the_search() -> None:
+    assert [marks(Fragile, "timely", n=6, slow_links=0, races=k) for k in (0, 1)] == ["◐", "◐"]
+
+
+def test_a_short_timer_has_races_and_single_ticks() -> None:
+    assert marks(ShortLease, "uniqueness", lease_time=10, races=0) in "✓◐"
+    trace = check(ShortLease, properties=["uniqueness"], lease_time=2, races=0, threads=1).verdict("uniqueness").trace
+    assert trace.depth == len(trace) > 2
 
 
 def test_a_timeout_during_a_stall_is_none() -> None:

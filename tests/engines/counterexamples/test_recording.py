@@ -143,10 +143,10 @@ def test_each_start_of_a_timer() -> None:
     timers = timing_of(history.model).timers
     enabling = history.recording(2).writes[0]
     restart = history.recording(5).restarts[0]
-    assert history.timer_start(timers["stand", 1], 4) == (0, StartCause.INITIAL, None, 200, 300, 300)
-    assert history.timer_start(timers["stand", 1], 6) == (5, StartCause.RESTART, restart, 200, 300, 0)
-    assert history.timer_start(timers["beat", 0], 3) == (2, StartCause.ENABLED, enabling, 100, 100, 100)
-    assert history.timer_start(timers["beat", 0], 5) == (4, StartCause.EXPIRY, None, 100, 100, 0)
+    assert history.timer_start(timers["stand", 1], 4) == (0, StartCause.INITIAL, None, 200, 300, 300, None)
+    assert history.timer_start(timers["stand", 1], 6) == (5, StartCause.RESTART, restart, 200, 300, 0, None)
+    assert history.timer_start(timers["beat", 0], 3) == (2, StartCause.ENABLED, enabling, 100, 100, 100, None)
+    assert history.timer_start(timers["beat", 0], 5) == (4, StartCause.EXPIRY, None, 100, 100, 0, None)
     assert history.timer_start(timers["beat", 0], 6) is None
 
 

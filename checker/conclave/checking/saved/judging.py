@@ -21,10 +21,9 @@ from conclave.semantics.results.engine_names import REPLAY
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder
-from conclave.semantics.traces.inner_states import with_inner_states
 from conclave.semantics.traces.random_loops import needs_trap, repeats_ties
 from conclave.semantics.traces.replay import ReplayError
-from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace import Trace, with_inner_states
 
 _MAX_STATES = 300
 """So many states after the end of a run are searched for a goal that has to stay reachable."""

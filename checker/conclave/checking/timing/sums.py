@@ -5,9 +5,11 @@ message. Following these constraints backwards gives a *chain* of waits. If a st
 step wrote during such a wait, as a poll does, then the chain goes on from that writer.
 """
 
+from bisect import bisect_left, bisect_right
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
+from itertools import accumulate
 from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
@@ -18,7 +20,7 @@ from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import RuleTimer
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timeouts.waits import has_waits, wait
+from conclave.language.timeouts.waits import has_waits, ticks_of, wait
 from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.clocked_steps import Moment
 from conclave.semantics.interpreter.growth import loop_key
@@ -26,7 +28,7 @@ from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.waiting import due_steps
 from conclave.semantics.traces.replay import trace_step
 from conclave.semantics.traces.time_axis import TimeAxis
-from conclave.semantics.traces.trace import Trace, TraceStep
+from conclave.semantics.traces.trace import Trace, TraceStep, with_inner_states
 
 LATENCY = "latency"
 LATE_MESSAGE = "late message"
@@ -74,7 +76,12 @@ def moment_of(interpreter: Interpreter, state: State) -> Moment:
 
 
 class Chains:
-    def __init__(self, trace: Trace) -> None:
+    """Works on a copy of a trace whose steps end where time starts a timer or enables a rule."""
+
+    def __init__(self, given: Trace) -> None:
+        taken = {step.rule.name: step.rule for step in given if not (step.received or step.is_fault_of_environment)}
+        trace = with_inner_states(given, [], list(taken.values()))
+        self._given_numbers = _given_numbers(given, trace)
         self._trace = trace
         self._timing = timing_of(trace.model)
         self._interpreter = Interpreter(trace.model)
@@ -84,6 +91,11 @@ class Chains:
 
     def to(self, number: int, first: int = 0) -> list[Wait]:
         """Return the waits from step ``first`` to a step. The first of them may be only a part of one."""
+        given = self._given_numbers
+        chain = self._chain(bisect_right(given, number) - 1, bisect_right(given, first) - 1)
+        return [one._replace(start=given[one.start], end=given[one.end]) for one in chain]
+
+    def _chain(self, number: int, first: int) -> list[Wait]:
         chain: list[Wait] = []
         ends = set[int]()
         writers = {first}
@@ -174,6 +186,12 @@ class Chains:
                 if change.place in ended:
                     return step.number, change.variable, None
         return 0, next(iter(ended.values()), "waiting"), None
+
+
+def _given_numbers(given: Trace, split: Trace) -> list[int]:
+    """Return for each step number of a split trace, and for 0, the number of the step of which it is a part."""
+    ends, part_ends = ([*accumulate((ticks_of(one.step) for one in run), initial=0)] for run in (given, split))
+    return [bisect_left(ends, end) for end in part_ends]
 
 
 def continued(

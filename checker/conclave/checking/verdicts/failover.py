@@ -31,9 +31,8 @@ from conclave.semantics.interpreter.clocked_steps import is_owed_a_leader
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.outage import Failover
-from conclave.semantics.traces.inner_states import with_inner_states
 from conclave.semantics.traces.replay import ReplayError, replay
-from conclave.semantics.traces.trace import Trace, with_waits
+from conclave.semantics.traces.trace import Trace, with_inner_states, with_waits
 
 LEADERLESS = Atom("a leader is owed", is_owed_a_leader)
 

@@ -28,6 +28,7 @@ from conclave.engines.counterexamples.confirm import (
     reachability_goal,
     shortest_bad_prefix,
     shrink_to_bad_prefix,
+    split_for_formula,
 )
 from conclave.engines.counterexamples.why_temporal import (
     describe_true,
@@ -382,6 +383,7 @@ def confirm_violation(
     if needs_trap(prop, trace) and not is_trapped:
         raise ReplayError(f"a loop with random choices may have probability 0, and does not refute {prop.name}")
     if trace.loop_start is not None:
+        trace = split_for_formula(trace, formula)
         confirm_lasso(trace, formula)
         trace = shrink_to_bad_prefix(trace, formula)
     elif not is_ctl(formula):

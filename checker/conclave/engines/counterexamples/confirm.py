@@ -39,14 +39,14 @@ from conclave.language.model import Model, Rule, State
 from conclave.language.rules import Fairness, FairnessGroup, RuleKind
 from conclave.language.steps import Argument, Step
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timeouts.waits import has_phases, tick_of
+from conclave.language.timeouts.waits import tick_of
 from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.clocked_steps import has_stalled_link
 from conclave.semantics.interpreter.growth import closes_loop, map_numbers
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.traces.absolute_counters import loop_growth
 from conclave.semantics.traces.replay import ReplayError, replay
-from conclave.semantics.traces.trace import Trace, with_waits
+from conclave.semantics.traces.trace import Trace, with_inner_states, with_waits
 
 MAX_SHRINK_STEPS = 40
 """Longer prefixes are not shrunk by deleting steps."""
@@ -179,12 +179,8 @@ def predicates_of(formula: Formula) -> list[Callable[[Any], Any]]:
     return [*map(atom_function, atoms_of(formula).values())]
 
 
-def _with_inner_states(trace: Trace, formula: Formula) -> Trace:
+def split_for_formula(trace: Trace, formula: Formula) -> Trace:
     """Split the waits in which time may change an atom, or in a lasso which steps are owed."""
-    if not has_phases(trace.model):
-        return trace
-    from conclave.semantics.traces.inner_states import with_inner_states
-
     fair = [] if trace.loop_start is None else [rule for rule in trace.model.rules if rule.is_fair]
     return with_inner_states(trace, predicates_of(formula), fair)
 
@@ -194,7 +190,7 @@ def confirm_lasso(trace: Trace, formula: Formula) -> ObservedRun:
     _require_ticks(trace, formula)
     if has_instants(trace.model):
         _require_endless_time(trace, formula)
-    if (detailed := _with_inner_states(trace, formula)) is not trace:
+    if (detailed := split_for_formula(trace, formula)) is not trace:
         _observed_lasso(detailed, formula)
     return _observed_lasso(trace, formula)
 
@@ -238,7 +234,7 @@ def _observed_lasso(trace: Trace, formula: Formula) -> ObservedRun:
 def shortest_bad_prefix(trace: Trace, formula: Formula) -> Trace:
     """Find the shortest bad prefix of a trace by binary search, or raise ``ReplayError`` if there is none."""
     _require_ticks(trace, formula)
-    trace = _with_inner_states(trace, formula)
+    trace = split_for_formula(trace, formula)
     length = bad_prefix_length(observe_atoms(trace, formula), formula)
     if length is None:
         raise ReplayError(f"the run that is to refute {formula} does not")

@@ -24,6 +24,7 @@ from conclave.language.formulas.formula import Always, Formula, is_ctl, is_propo
 from conclave.language.model import Model, State
 from conclave.language.properties import Property, Scope
 from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.interpreter.inside_waits import inner_states
 from conclave.semantics.interpreter.interpreter import Interpreter, Message
 from conclave.semantics.interpreter.swarm import run_without_faults
 from conclave.semantics.results.refutation import holds_at_end
@@ -208,7 +209,7 @@ class Counterfactual:
 
     def _satisfies(self, run: list[RunPoint]) -> bool:
         if self.is_invariant:
-            return len(self.trace) > 0 and not any(self.is_bad(new.state, old.state) for old, new in pairwise(run))
+            return len(self.trace) > 0 and not any(self._is_violated_by(old.state, new) for old, new in pairwise(run))
 
         if not self.goal.tests:
             return False
@@ -217,6 +218,16 @@ class Counterfactual:
         if isinstance(self.prop, Property):  # it says nothing about a run that does not end
             return is_attained or any(True for _ in self.schedule(longer))
         return is_attained and (not self.is_safety or all(self.goal.met_in(p.state) for p in (*run, *longer.points)))
+
+    def _is_violated_by(self, before: State, point: RunPoint) -> bool:
+        """Return whether a step violates the invariant. In a changed run, that may begin and end within a wait."""
+        assert isinstance(self.prop, Property) and point.step is not None
+        if self.is_bad(point.state, before):
+            return True
+        if self.prop.is_about_steps:
+            return False
+        inner = inner_states(self._interpreter, before, point.step, predicates=[self.prop.function])
+        return any(self.is_bad(state) for _, state in inner)
 
     def _normalize(self, state: State, form: Callable[[Model], State] = normal_form) -> State:
         """Bring the counters of a state into ``form``, if the trace shows their actual values."""

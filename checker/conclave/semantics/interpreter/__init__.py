@@ -7,6 +7,7 @@ Start with ``interpreter.py``. Every other back end is tested against it, and it
   ``clocked_steps.py`` adds durations, and ``partial_sends.py`` lets a crash cut a step short.
 * ``Timer`` and ``Instant``: ``timer_waits.py`` divides a wait where a comparison changes, which ``readings.py`` finds.
   Its numbers derive from ``int_proxy.py``.
+  ``inside_waits.py`` gives the states within a wait.
   ``endless_time.py`` shows that a lasso repeats although its clocks advance.
 * Growing numbers: ``gaps.py`` defines their saturated form, and ``number_slots.py`` finds them in a state.
 * Searches without the compiler: ``pruning_interpreter.py`` skips steps that are known to be disabled, from what

@@ -1,15 +1,12 @@
-"""The states within a wait, which matter if a ``Timer`` changes a guard or a predicate there."""
+"""Replays a run of single ticks as waits, which end at the inner states that matter."""
 
 from collections.abc import Sequence
-from dataclasses import replace
 
-from conclave.language.classes.bound_rules import Rule
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
-from conclave.language.timeouts.waits import has_phases, is_wait, join_ticks, ticks_of, wait
-from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.language.timeouts.waits import has_phases, join_ticks
 from conclave.semantics.traces.replay import replay
-from conclave.semantics.traces.trace import StatePredicate, Trace
+from conclave.semantics.traces.trace import StatePredicate, Trace, with_inner_states
 
 
 def replay_in_waits(
@@ -28,31 +25,3 @@ def replay_in_waits(
     from conclave.semantics.interpreter.timer_waits import leadership
 
     return with_inner_states(trace, [leadership, *predicates], [rule for rule in model.rules if loop and rule.is_fair])
-
-
-def with_inner_states(trace: Trace, predicates: Sequence[StatePredicate], rules: Sequence[Rule] = ()) -> Trace:
-    """Split each wait where one of the predicates or the guard of one of the rules may change."""
-    model = trace.model
-    if not has_phases(model) or not any(is_wait(taken.step) for taken in trace):
-        return trace
-    interpreter = Interpreter(model)
-    steps = []
-    loop_start = trace.loop_start
-    for taken in trace:
-        state = taken.before
-        rest = taken.step
-        while is_wait(rest):
-            ticks = interpreter.stretches.until_change(state, rules, predicates)
-            if ticks is None or ticks >= ticks_of(rest):
-                break
-            outcome = interpreter.perform(state, wait(model, ticks))
-            assert outcome is not None and outcome.state is not None, "the whole wait has been replayed"
-            steps.append(outcome.step)
-            state = outcome.state
-            rest = wait(model, ticks_of(rest) - ticks)
-        steps.append(rest)
-        if taken.number == trace.loop_start:
-            loop_start = len(steps)
-    if len(steps) == len(trace):
-        return trace
-    return replace(trace, steps=replay(model, trace.initial, steps).steps, loop_start=loop_start)

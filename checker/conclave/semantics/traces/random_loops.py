@@ -4,10 +4,13 @@ from conclave.language.classes.marks import mark_value
 from conclave.language.formulas.formula import Formula, always_eventually, step
 from conclave.language.model import Model, Rule
 from conclave.language.properties import TemporalProperty
+from conclave.language.rules import Pace
 from conclave.language.timeouts.clock import RuleTimer
-from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.timing import Timing, timing_of
+from conclave.semantics.interpreter.clocked_steps import Moment
+from conclave.semantics.interpreter.inside_waits import inner_states
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace import Trace, TraceStep
 
 
 def chooses_at_random(rule: Rule) -> bool:
@@ -35,17 +38,28 @@ def random_durations_in_loop(trace: Trace) -> list[str]:
     timers = drawn_timers(trace.model)
     if trace.loop_start is None or not timers:
         return []
-    clocked = Interpreter(trace.model).clocked
+    interpreter = Interpreter(trace.model)
+    clocked = interpreter.clocked
     assert clocked is not None
-    names = []
+    drawn = {timer.timeout.rule.name for timer in timers}
+    rules = [rule for rule in trace.model.rules if rule.name in drawn]
+    names: list[str] = []
     for taken in trace.steps[trace.loop_start :]:
-        now = clocked.moment(taken.before)
-        expired = clocked.clock.timer_of(taken.rule, taken.step.arguments)
-        for timer in filter(now.runs, timers):
-            shortest, longest = now.duration(timer)
-            if shortest < longest and (timer is expired or now.waited(timer) > shortest):
-                names.append(timer.timeout.rule.name)
+        inner = [state for _, state in inner_states(interpreter, taken.before, taken.step, rules)]
+        for now in map(clocked.moment, [taken.before, *inner]):
+            names += (timer.timeout.rule.name for timer in timers if _needs_draw(taken, now, timer, clocked.clock))
     return list(dict.fromkeys(names))
+
+
+def _needs_draw(taken: TraceStep, now: Moment, timer: RuleTimer, clock: Timing) -> bool:
+    """Return whether a step goes on from a moment only if chance has drawn certain durations for a timer."""
+    if not now.runs(timer):
+        return False
+    shortest, longest = now.duration(timer)
+    expires = timer is clock.timer_of(taken.rule, taken.step.arguments)
+    # The tick that takes a timer beyond its shortest duration may also stop it, so that no state shows that.
+    advances = taken.rule.timing is Pace.TICK and now.counts(timer)
+    return shortest < longest and (expires or now.waited(timer) + advances > shortest)
 
 
 def draws_in_loop(trace: Trace) -> list[str]:

@@ -17,7 +17,7 @@ from conclave.language.model import Model, Rule, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
 from conclave.language.tables import NumberedType
-from conclave.language.timeouts.waits import has_phases, has_waits, tick_of, ticks_of, wait
+from conclave.language.timeouts.waits import has_phases, has_waits, is_wait, tick_of, ticks_of, wait
 from conclave.semantics.interpreter.interpreter import Interpreter, Message
 from conclave.semantics.interpreter.parties import node_type
 from conclave.semantics.traces.shown_variables import shown_variables
@@ -164,10 +164,15 @@ def with_waits(trace: Trace, predicates: Sequence[StatePredicate] = ()) -> Trace
     """Make one step of the ticks in a row, unless a loop begins between them.
 
     A ``Timer`` also ends a wait if it changes who leads, one of the predicates, or in a loop the enabled steps.
+    A given wait is split where the leaders or the predicates change.
     """
     model = trace.model
     if not has_waits(model):
         return trace
+    if has_phases(model):
+        from conclave.semantics.interpreter.timer_waits import leadership
+
+        trace = with_inner_states(trace, [leadership, *predicates])
 
     tick = tick_of(model).name
     steps: list[TraceStep] = []
@@ -200,6 +205,38 @@ def _look_alike(model: Model, one: State, other: State, predicates: Sequence[Sta
         return all(evaluate(predicate, one) == evaluate(predicate, other) for predicate in (leadership, *predicates))
     except ModelFault:
         return False
+
+
+def with_inner_states(trace: Trace, predicates: Sequence[StatePredicate], rules: Sequence[Rule] = ()) -> Trace:
+    """Split each wait where one of the predicates or the guard of one of the rules may change."""
+    model = trace.model
+    if not has_phases(model) or not any(is_wait(taken.step) for taken in trace):
+        return trace
+    interpreter = Interpreter(model)
+    steps: list[TraceStep] = []
+    loop_start = trace.loop_start
+    for taken in trace:
+        for part in _parts(interpreter, taken, rules, predicates):
+            steps.append(replace(part, number=len(steps) + 1))
+        if taken.number == trace.loop_start:
+            loop_start = len(steps)
+    return trace if len(steps) == len(trace) else replace(trace, steps=tuple(steps), loop_start=loop_start)
+
+
+def _parts(
+    interpreter: Interpreter, taken: TraceStep, rules: Sequence[Rule], predicates: Sequence[StatePredicate]
+) -> Iterator[TraceStep]:
+    """Yield the shorter waits in which only the last tick changes an answer, or else the step itself."""
+    from conclave.semantics.interpreter.inside_waits import changes_within
+
+    model = interpreter.model
+    rest = taken
+    for ticks, state in changes_within(interpreter, taken.before, taken.step, rules, predicates):
+        changes = DeferredChanges(model, rest.before, state)
+        yield replace(rest, step=wait(model, ticks), state=state, changes=changes, fault=None)
+        later_changes = () if rest.state is None else DeferredChanges(model, state, rest.state)
+        rest = replace(rest, step=wait(model, ticks_of(rest.step) - ticks), before=state, changes=later_changes)
+    yield rest
 
 
 def changes_between(model: Model, before: State, after: State) -> tuple[Change, ...]:

@@ -1,8 +1,12 @@
-"""Answers a question about a rule: what it did when it ran, and what keeps it from running in a state."""
+"""Answers a question about a rule: what it did when it ran, and what keeps it from running in a state.
+
+The steps that the run has taken are grouped by their branches. A step that it could take is recorded in the state that
+is asked about; if a guard is false, the run is followed back, through its waits, to the last point that passed it.
+"""
 
 from collections.abc import Iterator, Sequence
 from functools import partial
-from itertools import islice
+from itertools import islice, pairwise, takewhile
 
 from conclave.base.errors import Beyond, Disabled
 from conclave.base.numerals import plural
@@ -11,8 +15,8 @@ from conclave.engines.counterexamples.questions.question import RulePattern
 from conclave.engines.counterexamples.questions.values import ValueAnswers
 from conclave.engines.counterexamples.slicing.cells import cell_value
 from conclave.engines.counterexamples.slicing.events import Cell
-from conclave.engines.counterexamples.slicing.history import StartCause
-from conclave.engines.counterexamples.slicing.obstacles import describe_state
+from conclave.engines.counterexamples.slicing.history import Point, StartCause
+from conclave.engines.counterexamples.slicing.obstacles import describe_state, describe_times
 from conclave.language.data.read_tracking import locations_read
 from conclave.language.data.types import Plain
 from conclave.language.data.values import to_view
@@ -60,7 +64,9 @@ class RuleAnswers:
         timer = next(one for one in timers if pattern.matches(one.timeout.rule, Step(pattern.name, one.arguments)))
         if (start := self._history.timer_start(timer, at)) is not None:
             return start.number
-        return next((k for k in range(at, 0, -1) if self._history.timer_start(timer, k - 1)), 0)
+        points = self._history.points_back(self._history.rule_of(timer), self._history.point(at))
+        stops = (later.at for later, earlier in pairwise(points) if self._history.timer_start_at(timer, earlier))
+        return next(stops, 0)
 
     # The steps that the run has taken.
 
@@ -116,7 +122,7 @@ class RuleAnswers:
         state = self._trace.states[at]
         recording = self._history.recorder.step(state, step)
         if (guard := recording.false_guard) is not None:
-            return Finding(f"{name} is disabled {self._since(step, at)}", self._listing.of_guard(guard, at))
+            return Finding(f"{name} is disabled {self._since(rule, step, at)}", self._listing.of_guard(guard, at))
         if isinstance(recording.obstacle, Beyond):
             return Finding(f"{name} would pass a bound of the model")
         if isinstance(recording.obstacle, Disabled):
@@ -126,19 +132,31 @@ class RuleAnswers:
         timer = self._history.timer_of(step)
         if timer is not None and (start := self._history.timer_start(timer, at)) is not None:
             needed = str(start.longest) if start.shortest == start.longest else f"{start.shortest} to {start.longest}"
-            since = f"step {start.number}" if start.number else "the start"
-            text = f"{name} passes its guards, and its timer has run for {start.waited} of {needed} since {since}"
+            text = (
+                f"{name} passes its guards, and its timer has run for {start.waited} of {needed} since {start.origin}"
+            )
             return Finding(text, (*self._values.obstacles.duration(timer, start.number), *lines))
         if not self._history.recorder.is_enabled(state, step):
             return Finding(f"{name} passes its guards, but the model's timing holds it back", lines)
         is_optional = self._trace.loop_start is not None and not rule.is_fair
         return Finding(f"{name} is enabled{', and has no fairness' if is_optional else ''}", lines)
 
-    def _since(self, step: Step, at: int) -> str:
-        """Say since when a step has been disabled, by whichever guard."""
-        while at and isinstance(self._history.recorder.step(self._trace.states[at - 1], step).obstacle, Disabled):
-            at -= 1
-        return f"since step {at}" if at else "from the start"
+    def _since(self, rule: Rule, step: Step, at: int) -> str:
+        """Say since when a step has been disabled, by whichever guard. If time has done that, say when it was not."""
+
+        def passes_guards(point: Point) -> bool:
+            return not isinstance(self._history.recorder.step(point.state, step).obstacle, Disabled)
+
+        points = self._history.points_back(rule, self._history.point(at))
+        change = next(((later, earlier) for later, earlier in pairwise(points) if passes_guards(earlier)), None)
+        if change is None:
+            return "from the start"
+        since, last = change
+        if not self._history.is_reached_by_time(since):
+            return f"since step {since.at}"
+        *_, first = takewhile(passes_guards, self._history.points_back(rule, last))
+        was = "was enabled" if rule.expiry is None else "passed its guards"
+        return f"since time {since.time}, in step {since.at}; it {was} {describe_times(first, last)}"
 
     def _hindrance(self, rule: Rule, step: Step, at: int) -> str:
         """Say what disables a step if no guard of the author does: its node, its budget, or a guard of Conclave."""

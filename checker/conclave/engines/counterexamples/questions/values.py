@@ -79,7 +79,7 @@ class ValueAnswers:
                 text += f"restarts in step {start.number}, {self._wording.trigger(start.number)}"
                 lines += self._listing.of_effect(start.effect, start.number)
             else:
-                text += f"runs from step {start.number}" if start.number else "runs from the start"
+                text += f"runs from {start.origin}"
             yield Finding(text, lines)
 
     def _writes(self, cell: Cell, at: int) -> Iterator[Finding]:

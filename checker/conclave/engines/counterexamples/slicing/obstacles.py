@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from copy import copy
 from dataclasses import replace
 from functools import partial
-from itertools import chain, islice
+from itertools import chain, islice, pairwise
 
 from conclave.base.work import EXAMINED_LINE, portion, spend
 from conclave.engines.counterexamples.false_parts.scope import stored_names
@@ -34,7 +34,7 @@ from conclave.engines.counterexamples.slicing.events import (
     Write,
     inputs_of,
 )
-from conclave.engines.counterexamples.slicing.history import StartCause
+from conclave.engines.counterexamples.slicing.history import Point, StartCause
 from conclave.engines.counterexamples.slicing.possible_effects import EffectKind, PossibleEffect, possible_effects
 from conclave.engines.counterexamples.slicing.skipping import skipping_branch
 from conclave.engines.counterexamples.slicing.wording import (
@@ -396,12 +396,14 @@ class Obstacles:
             yield Obstacle(text, node=actor, kind=Kind.ABSENCE, subject=("down", actor), step=self._before_step)
             return
 
-        recordings = {at: self._history.recorder.step(self._trace.states[at], step) for at in self._period}
-        guards = {at: recording.false_guard for at, recording in recordings.items() if recording.false_guard}
-        enabled = [at for at, recording in recordings.items() if recording.obstacle is None]
+        points = self._history.points(line.rule, self._period)
+        recordings = {point: self._history.recorder.step(point.state, step) for point in points}
+        guards = {point: recording.false_guard for point, recording in recordings.items() if recording.false_guard}
+        enabled = [point for point, recording in recordings.items() if recording.obstacle is None]
         if enabled:
+            last = enabled[-1]
             timer = self._history.timer_of(step)
-            branch = skipping_branch(self._addressing, aim, line, recordings[enabled[-1]])
+            branch = skipping_branch(self._addressing, aim, line, recordings[last])
             if timer is not None:
                 for obstacle in self._of_timer(could, timer, actor):
                     # An expiry is of no help if the step then skips the line.
@@ -413,11 +415,13 @@ class Obstacles:
                 kind = Kind.GUARD if is_forever else Kind.ABSENCE
                 named = self._before_step or self._during_step
                 yield Obstacle(text, [_unexecuted(line)], actor, kind, subject=str(step), step=named)
+            elif window := self._last_window(recordings):
+                text = f"{could} is not taken while it is enabled, {describe_times(window[0], window[-1])}"
+                named = self._before_step or window[-1].at
+                yield Obstacle(text, [_unexecuted(line)], actor, Kind.GUARD, subject=str(step), step=named)
             if branch is not None:
-                text = (
-                    f"if {step} runs {describe_state(enabled[-1])}, it {_omission(aim, line, recordings[enabled[-1]])}"
-                )
-                yield replace(self._stopped(text, branch, step, enabled[-1]), node=actor, step=enabled[-1])
+                text = f"if {step} runs {_describe_point(last)}, it {_omission(aim, line, recordings[last])}"
+                yield replace(self._stopped(text, branch, step, last.at), node=actor, step=last.at)
         elif not guards:
             is_paused = self._events.is_paused(self._last_state, actor)
             how = "suspended" if self._events.is_suspended(self._last_state, actor) else "paused"
@@ -425,17 +429,29 @@ class Obstacles:
             text = f"{could} {reason} {self._at_end}"
             yield Obstacle(text, [_unexecuted(line)], actor, Kind.GUARD, subject=str(step), step=self._before_step)
 
-        latest = {_decision(guard): at for at, guard in guards.items()}
-        for at in latest.values():
+        latest = {_decision(guard): point for point, guard in guards.items()}
+        for point in latest.values():
             varies = bool(enabled) or len(latest) > 1
-            when = describe_state(at) if varies else self._during
-            obstacle = self._stopped(f"{could} is disabled {when}", guards[at], step, at)
-            obstacle.step = self._before_step or (at if varies else self._during_step)
-            yield replace(obstacle, node=actor, kind=Kind.ABSENCE if is_trivial(guards[at]) else obstacle.kind)
+            when = _describe_point(point) if varies else self._during
+            obstacle = self._stopped(f"{could} is disabled {when}", guards[point], step, point.at)
+            obstacle.step = self._before_step or (point.at if varies else self._during_step)
+            yield replace(obstacle, node=actor, kind=Kind.ABSENCE if is_trivial(guards[point]) else obstacle.kind)
+
+    def _last_window(self, recordings: dict[Point, Recording]) -> list[Point]:
+        """Return the last points in a row at which a step is enabled until time disables it, if there are any."""
+        points = list(recordings)
+        is_enabled = [recording.obstacle is None for recording in recordings.values()]
+        for end in range(len(points) - 1, 0, -1):
+            if is_enabled[end - 1] and not is_enabled[end] and self._history.is_reached_by_time(points[end]):
+                first = next((k for k in range(end - 1, 0, -1) if not is_enabled[k - 1]), 0)
+                return points[first:end]
+        return []
 
     def _of_timer(self, could: str, timer: RuleTimer, actor: Plain) -> Iterator[Obstacle]:
         """Yield the lines that restart a timer in the period, or else the time that it has left."""
-        starts = [start for at in self._period if (start := self._history.timer_start(timer, at))]
+        points = self._history.points(self._history.rule_of(timer), self._period)
+        start_at = {point: self._history.timer_start_at(timer, point) for point in points}
+        starts = [start for start in start_at.values() if start]
         if not starts:
             return
         oldest = max(starts, key=lambda start: start.waited)
@@ -453,12 +469,14 @@ class Obstacles:
             lines = self._lines_of(effect, number)
             yield Obstacle(text, lines, actor, Kind.SETBACK, further, step=self._before_step or number)
         if not restarts:
-            since = f"step {oldest.number}" if oldest.number else "the start"
             lines = self.duration(timer, oldest.number)
             if oldest.effect is not None:
                 note = "starts the timer" if isinstance(oldest.effect, Write) else ""
                 lines.append(replace(self._wording.effect(oldest.effect, oldest.number), note=note))
-            text = f"{could} its timer has run for {oldest.waited} of {needed} since {since}"
+            text = f"{could} its timer has run for {oldest.waited} of {needed} since {oldest.origin}"
+            stops = (later for one, later in pairwise(start_at) if start_at[one] == oldest and not start_at[later])
+            if (stop := next(filter(self._history.is_reached_by_time, stops), None)) is not None:
+                text = f"{progress}: it runs from {oldest.origin}, and stops at time {stop.time}"
             named = self._before_step or oldest.number
             kind = Kind.SETBACK if oldest.waited else Kind.ABSENCE
             yield Obstacle(text, lines, actor, kind, starts_with_main=True, step=named)
@@ -598,6 +616,14 @@ def _name(rule: Rule, step: Step) -> str:
 
 def describe_state(at: int) -> str:
     return f"after step {at}" if at else "at the start"
+
+
+def _describe_point(point: Point) -> str:
+    return f"at time {point.time}" if point.is_inner else describe_state(point.at)
+
+
+def describe_times(first: Point, last: Point) -> str:
+    return f"at time {first.time}" if first.time == last.time else f"from time {first.time} to {last.time}"
 
 
 def _decision(branch: Branch) -> object:

@@ -178,8 +178,7 @@ class Wording:
         start = self.timer_start(number)
         if start is None:
             return ""
-        since = f"step {start.number}" if start.number else "the start"
-        return f" (timer ran {start.waited} from {since})"
+        return f" (timer ran {start.waited} from {start.origin})"
 
 
 def reads_state(branch: Branch) -> bool:
