@@ -22,7 +22,7 @@ from conclave import Bool, Election, Map, Optional, Param, Var, fault, lemma, ov
 
 
 class Patroni(Election, survives="crashes=1 restarts=1 party_cuts=1"):
-    """The member that holds the lock in etcd is the primary.
+    """The member that holds the lock in the DCS is the primary.
 
     Leaves out: replication lag, and all durations: the lock may expire as soon as its owner stops renewing it. etcd
     itself does not fail; with ``party_cuts=1``, one member cannot reach it. ``patroni-timed`` has the timeouts and the
@@ -47,7 +47,7 @@ class Patroni(Election, survives="crashes=1 restarts=1 party_cuts=1"):
     sees = Map(Election.Node, Optional(Election.Node))  # who holds the lock, as the agent knows
 
     def acts(self, i: int) -> bool:
-        """Whether an agent runs and reaches etcd."""
+        """Whether an agent runs and reaches the DCS."""
         return self.alive[i] and not self.is_hanging[i] and not self.is_cut_off[i]
 
     @rule(i=Election.Node)
@@ -91,14 +91,14 @@ class Patroni(Election, survives="crashes=1 restarts=1 party_cuts=1"):
 
     @fault(i=Election.Node)
     def outage(self, i: int) -> None:
-        """A member does not reach etcd, and takes no writes any more (Demoting self (offline))."""
+        """A member does not reach the DCS, and takes no writes any more (Demoting self (offline))."""
         when(self.acts(i))
         self.is_cut_off[i] = True
         self.writes[i] = False
 
     @rule(i=Election.Node)
     def outage_ends(self, i: int) -> None:
-        """A member reaches etcd again."""
+        """A member reaches the DCS again."""
         when(self.is_cut_off[i] and not self.is_hanging[i])
         self.is_cut_off[i] = False
 
@@ -127,7 +127,7 @@ class Patroni(Election, survives="crashes=1 restarts=1 party_cuts=1"):
 
     @lemma
     def only_the_owner_writes(self) -> bool:
-        """A database takes writes only while its agent runs, reaches etcd and owns the lock.
+        """A database takes writes only while its agent runs, reaches the DCS and owns the lock.
 
         Nobody else gets the lock from an agent that renews it.
         """

@@ -2,12 +2,17 @@
 
 import argparse
 import json
+from dataclasses import replace
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands, add_model
 from conclave.command.write_reports import add_outputs, announce_report, check_targets, write_run
+
+if TYPE_CHECKING:
+    from conclave.language.model import Model
 
 
 def add_to(commands: Subcommands) -> None:
@@ -52,6 +57,13 @@ def _expand(path: str) -> list[str]:
     return sorted(str(file) for file in Path(path).rglob("[!.]*") if file.is_file())
 
 
+def _refuse_timed_parameters(assignments: list[str], timed: "type[Model]", used: "type[Model]", name: str) -> None:
+    """Raise ``UsageError`` for a parameter that only the timed model has, since it would have no effect."""
+    for parameter in (assignment.partition("=")[0] for assignment in assignments):
+        if parameter in timed.declared_parameters and parameter not in used.declared_parameters:
+            raise UsageError(f"these logs are explained with {name}, which has no durations: leave out {parameter}")
+
+
 def run(args: argparse.Namespace) -> int:
     from conclave.checking.loading.find_model import find_model
     from conclave.command.follow import follow
@@ -60,7 +72,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.language.data.sizes import with_large_sizes
     from conclave.language.parameter_text import instantiate, parse_parameters
     from conclave.systems.logs.event import Logs
-    from conclave.systems.logs.explain import Explanation, explain, parameters_for
+    from conclave.systems.logs.explain import SHIPPED, Explanation, explain, parameters_for
     from conclave.systems.logs.files import LogFiles
 
     check_targets(args)
@@ -72,19 +84,30 @@ def run(args: argparse.Namespace) -> int:
         raise UsageError("name a log for each node, such as a.log b.log c.log")
 
     model = find_model(args.model)
-    given = parse_parameters(model, [arg for arg in args.logs if arg not in paths])
+    assignments = [arg for arg in args.logs if arg not in paths]
+    size = parse_parameters(model, [one for one in assignments if one.partition("=")[0].strip() == "n"]).get("n")
+
+    def is_replaced(logs: Logs) -> bool:
+        return model.__module__ == f"{SHIPPED}{logs.timed_model}"
 
     def explain_logs(logs: Logs) -> Explanation:
-        return explain(with_large_sizes(instantiate(model, parameters_for(model, logs, given))), logs, args.missing)
+        used = model
+        if is_replaced(logs):
+            used = find_model(logs.model)
+            _refuse_timed_parameters(assignments, model, used, logs.model)
+            note = f"{logs.model} explains these logs in place of {args.model}: no timeout or other duration is checked"
+            logs = replace(logs, notes=(note, *logs.notes))
+        parameters = parameters_for(used, logs, parse_parameters(used, assignments))
+        return explain(with_large_sizes(instantiate(used, parameters)), logs, args.missing)
 
-    modules = [base.__module__ for base in model.__mro__ if base.__module__.startswith("conclave.models.")]
-    logs = LogFiles(files, args.group, [module.rpartition(".")[2] for module in modules], given.get("n"))
+    modules = [base.__module__ for base in model.__mro__ if base.__module__.startswith(SHIPPED)]
+    logs = LogFiles(files, args.group, [module.rpartition(".")[2] for module in modules], size)
     if args.follow:
         explanation = follow(logs, explain_logs)
     else:
         with showing_activity(args.model, lambda: f"{plural(logs.entry_count, 'line')} about elections", args.json):
             explanation = explain_logs(logs.read())
-    result = explanation_result(explanation, args.model)
+    result = explanation_result(explanation, explanation.logs.model if is_replaced(explanation.logs) else args.model)
 
     write_run(args, result)
     if args.json:

@@ -25,7 +25,7 @@ def possible_addresses(log_format: LogFormat, members: MemberLogs) -> Candidates
     nameless = {address for address in addresses if "@" not in address}
     return {
         name: {address for address in addresses if _is_named(address, name)}
-        or nameless - set(log_format.peers(members.entries[name], members.all_fields))
+        or nameless - {*log_format.peers(members.entries[name], members.all_fields), *members.mentioned.get(name, ())}
         for name in sorted(members.ambiguous)
     }
 

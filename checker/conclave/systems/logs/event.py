@@ -135,6 +135,8 @@ class Logs:
     """The input of the protocol rules; None for logs in the ``steps`` format."""
     model: str = ""
     """The shipped model of the system."""
+    timed_model: str = ""
+    """The shipped model of the system's timeouts, if any."""
     notes: tuple[str, ...] = ()
     needs_order: bool = False
     """Whether the steps of the shipped model depend on the state of other nodes, so that wrong clocks matter."""

@@ -37,6 +37,8 @@ from conclave.systems.logs.search import Interleaving, SearchPoint, TraceSearch
 from conclave.systems.logs.step_matcher import StepMatcher, StuckEvent
 from conclave.systems.logs.value_matching import NodeNames, check_event
 
+SHIPPED = "conclave.models."
+
 RARE_FAULTS = ("duplicates", "partitions", "broken_links", "cut_links", "party_cuts", "pauses", "hangs", "drift")
 """Faults that are off by default: logs cannot distinguish them from wrong suspicions and lost messages."""
 
@@ -136,11 +138,14 @@ class _Attempt:
 def parameters_for(model: type[Model], logs: Logs, chosen: Mapping[str, Any]) -> dict[str, Any]:
     """Choose model parameters: ``n`` from the logs, and unlimited faults unless the logs or ``chosen`` set them."""
     unknown = [name for name in logs.parameters if name not in model.declared_parameters]
-    if unknown:
+    modules = [base.__module__ for base in model.__mro__]
+    is_other = logs.model and modules[0].startswith(SHIPPED) and f"{SHIPPED}{logs.model}" not in modules
+    if unknown or is_other:
         file = next((event.lines[0].file for log in logs.nodes.values() for event in log if event.lines), "a log")
+        lack = "does not have its steps" if is_other else f"has no parameter {unknown[0]}"
         raise UsageError(
-            f"these are logs of another system: {file} is one of {logs.format}, and {model.__name__} has no parameter "
-            f"{unknown[0]}. Leave out the logs of other programs, or name another model"
+            f"these are logs of another system: {file} is one of {logs.format}, and {model.__name__} {lack}. "
+            f"Use conclave explain {logs.model}, or leave out the logs of other programs"
         )
 
     faults = {name: UNLIMITED for name, param in model.declared_parameters.items() if param.unlimited}
@@ -165,7 +170,7 @@ def explain(model: Model, logs: Logs, missing: int = 0) -> Explanation:
         for event in log:
             check_event(matcher.model, matcher.names, event)
 
-    is_shipped = type(model).__module__ == f"conclave.models.{logs.model}"
+    is_shipped = type(model).__module__ == f"{SHIPPED}{logs.model}"
     violations: list[Breach] = []
     evidence = logs.evidence
     if is_shipped and evidence is not None:

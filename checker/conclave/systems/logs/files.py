@@ -6,7 +6,7 @@ member (``members.py``), and parsed by the format. A line that seems to concern 
 in ``Logs.unread``, so that such logs are never accepted. A later call reads only the new lines, for ``--follow``.
 """
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import pairwise, product
 
@@ -14,7 +14,7 @@ from conclave.base.errors import UsageError
 from conclave.semantics.traces.trace_text import join_with_and
 from conclave.systems.logs.acts import ActKind
 from conclave.systems.logs.event import Logs
-from conclave.systems.logs.format import IRRELEVANT, UNREAD, ByFile, LogEntry, LogFormat, formats
+from conclave.systems.logs.format import IRRELEVANT, UNREAD, ByFile, LogEntry, LogFormat, Mention, Mentions, formats
 from conclave.systems.logs.lines import LineReader
 from conclave.systems.logs.log_line import Line
 from conclave.systems.logs.members import group_by_member, read_all_members
@@ -39,6 +39,8 @@ class _LogFile:
     format: LogFormat | None = None
     entries: list[LogEntry] = field(default_factory=list)
     unread: list[Line] = field(default_factory=list)
+    mentions: set[tuple[str, str, Mention]] = field(default_factory=set)
+    """Each mention with the name of the format that has found it, and the origin of its line."""
 
     def read(self, to_end: bool) -> None:
         """Parse the new lines. The first line about elections determines the format."""
@@ -52,6 +54,7 @@ class _LogFile:
     def _parse(self, line: Line) -> None:
         is_known = False
         parsable_by = () if line.is_malformed else self.candidates
+        self.mentions.update((known.name, line.origin, one) for known in parsable_by for one in known.mentions(line))
         for log_format in parsable_by:
             match = log_format.find(line)
             if match is not None and match[0] != IRRELEVANT:
@@ -82,7 +85,11 @@ class LogFiles:
     ) -> None:
         self.group = group
         self.size = size
-        candidates = [known for known in formats() if not models or not known.model or known.model in models]
+        candidates = [
+            known
+            for known in formats()
+            if not models or not known.model or known.model in models or known.timed_model in models
+        ]
         self.files = {name: _LogFile(LineReader(name), candidates) for name in names}
 
     @property
@@ -101,7 +108,8 @@ class LogFiles:
 
         by_file, backward = _oldest_first({name: file.entries for name, file in matched.items()})
         prepared = log_format.prepare(by_file) if log_format.prepare else by_file
-        members = group_by_member(log_format, self._select_group(prepared))
+        group = self._choose_group(prepared)
+        members = group_by_member(log_format, _entries_of(prepared, group), _mentions_of(log_format, matched, group))
         if not members.entries:
             raise self._unknown_format(next(iter(matched)))
 
@@ -130,6 +138,7 @@ class LogFiles:
             logs,
             format=log_format.name,
             model=log_format.model,
+            timed_model=log_format.timed_model,
             relevant=sum(len(file.entries) for file in matched.values()) + len(unread),
             total=sum(file.reader.total for file in self.files.values()),
             unread=unread,
@@ -179,8 +188,8 @@ class LogFiles:
             notes.append(f"read {join_with_and(backward)} backward: the newest line comes first")
         return notes
 
-    def _select_group(self, by_file: ByFile) -> ByFile:
-        """Keep the entries that concern the chosen group or all groups."""
+    def _choose_group(self, by_file: ByFile) -> str | None:
+        """Return the group that the user has named, or else the only one."""
         groups = dict.fromkeys(e.fields["group"] for lines in by_file.values() for e in lines if e.fields.get("group"))
         if self.group and self.group not in groups:
             known = ", ".join(groups) or "no groups"
@@ -194,9 +203,7 @@ class LogFiles:
                 f"Choose one: --group {next(iter(groups))}"
             )
 
-        chosen = (None, self.group or next(iter(groups), None))
-        kept = {file: [e for e in entries if e.fields.get("group") in chosen] for file, entries in by_file.items()}
-        return {file: entries for file, entries in kept.items() if entries}
+        return self.group or next(iter(groups), None)
 
     def _unknown_format(self, file: str) -> NothingKnown:
         lines = [line for source in self.files.values() for line in source.unread]
@@ -217,6 +224,21 @@ class LogFiles:
         for file in self.files.values():
             if len(file.entries) > 2 * FOLLOW_WINDOW:
                 del file.entries[:-FOLLOW_WINDOW]
+
+
+def _entries_of(files: ByFile, group: str | None) -> ByFile:
+    """Keep the entries that concern this group or all groups."""
+    kept = {file: [e for e in entries if e.fields.get("group") in (None, group)] for file, entries in files.items()}
+    return {file: entries for file, entries in kept.items() if entries}
+
+
+def _mentions_of(log_format: LogFormat, files: Mapping[str, _LogFile], group: str | None) -> Mentions:
+    mentions: dict[tuple[str, str], set[Mention]] = {}
+    for name, file in files.items():
+        for format_name, origin, mention in file.mentions:
+            if format_name == log_format.name and mention.group in (None, group):
+                mentions.setdefault((name, origin), set()).add(mention)
+    return mentions
 
 
 def _must_have_logged(logs: Logs, members: Collection[str]) -> bool:

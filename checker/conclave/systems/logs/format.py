@@ -10,12 +10,13 @@ without timestamps, prefixes, colors or JSON wrappers. A new format needs:
    and the logs are never accepted. The pattern ``IRRELEVANT`` matches the harmless ones.
 4. ``read``: turns the ``LogEntry`` list of each member into an ``Event`` for each step.
 5. ``Logs.evidence``: the same lines as acts (``acts.py``), in a separate module. Only acts can prove a violation.
+6. ``mentions``: the members that other lines name, such as those about replication, so that all are counted.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache
 from importlib import import_module
@@ -50,18 +51,37 @@ ByFile = Mapping[str, Sequence[LogEntry]]
 
 
 @dataclass(frozen=True)
+class Mention:
+    """A member that a line names, whether or not the line is a step.
+
+    is_running: whether the line shows that a message of the member has arrived.
+    group: the election group that the line is about, if it says so.
+    """
+
+    name: str
+    is_running: bool = False
+    group: str | None = None
+
+
+Mentions = Mapping[tuple[str, str], Collection[Mention]]
+"""The mentions by file, and by the origin of their lines."""
+
+
+@dataclass(frozen=True)
 class MemberLogs:
     """The entries of a system's logs, grouped by member.
 
     missing: members that the logs mention but that have no log.
     ids: for each name, the identifier that the member uses for itself.
     down: the missing members from which no message has arrived.
+    mentioned: for each member, the others that its log mentions.
     """
 
     entries: Mapping[str, Sequence[LogEntry]]
     missing: tuple[str, ...] = ()
     ids: Mapping[str, str] = field(default_factory=dict)
     down: tuple[str, ...] = ()
+    mentioned: Mapping[str, Collection[str]] = field(default_factory=dict)
 
     @property
     def all_entries(self) -> list[LogEntry]:
@@ -93,6 +113,19 @@ def finder(patterns: Mapping[str, str]) -> Callable[[Line], tuple[str, Fields] |
     return find
 
 
+def mention_finder(*patterns: str) -> Callable[[Line], Iterator[Mention]]:
+    """Return the ``mentions`` of a format. A pattern has the group ``sender`` or ``target``, and may have ``group``."""
+    compiled = [re.compile(pattern) for pattern in patterns]
+
+    def mentions(line: Line) -> Iterator[Mention]:
+        for pattern in compiled:
+            if match := pattern.search(line.message):
+                fields = match.groupdict()
+                yield Mention(fields.get("sender") or fields["target"], "sender" in fields, fields.get("group"))
+
+    return mentions
+
+
 @dataclass(frozen=True)
 class LogFormat:
     """A log format. The module docstring describes the main fields.
@@ -103,6 +136,10 @@ class LogFormat:
     nobody: names that denote no member.
     has_member_names: whether the logged IDs are names that people chose, which say more than those of the files.
     model: the shipped model of the system.
+    timed_model: the shipped model of the system's timeouts, if any. ``model`` explains the logs in its place.
+    mentions: the members that a line names beyond the groups of ``members``. The line must have a keyword.
+    needs_mentions: given all entries, whether the mentions count. They do not if they may name members without a
+        vote, and the entries list the voters.
     prepare: adds fields that depend on other lines, such as ``group``.
     peers: for systems whose logs may be anonymous; given one log and the fields of all, yields the addresses that
         cannot be its writer's.
@@ -122,6 +159,9 @@ class LogFormat:
     prepare: Callable[[ByFile], ByFile] | None = None
     peers: Callable[[Sequence[LogEntry], Sequence[Fields]], Iterable[str]] | None = None
     older: Mapping[str, str] = field(default_factory=dict)
+    timed_model: str = ""
+    mentions: Callable[[Line], Iterable[Mention]] = lambda _: ()
+    needs_mentions: Callable[[Sequence[LogEntry]], bool] = lambda _: True
 
     def older_version(self, line: Line) -> str:
         """Return the unsupported version in whose wording a line is, or an empty string."""

@@ -19,7 +19,7 @@ IMPLIED = "no line shows its election"
 
 _OWN_DECISIONS = (
     "handed over", "was stopped", "was deleted", "was reset", "left the cluster", "could not renew its lock",
-    "did not reach etcd",
+    "did not reach the DCS",
 )  # fmt: skip
 """With any other reason for stepping down, a leader may only be noticing that it was replaced long ago."""
 

@@ -16,7 +16,7 @@ from conclave.base.numerals import plural
 from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.addresses import guess_owners, known_owners, possible_addresses, possible_owners, with_owners
 from conclave.systems.logs.event import FactKind, Logs
-from conclave.systems.logs.format import UNNAMED, ByFile, Fields, LogEntry, LogFormat, MemberLogs
+from conclave.systems.logs.format import UNNAMED, ByFile, Fields, LogEntry, LogFormat, MemberLogs, Mentions
 from conclave.systems.logs.lines import stem
 
 MAX_IMPLIED_SIZE = 15
@@ -49,7 +49,7 @@ def _split_by_writer(files: ByFile, labels: Mapping[str, str]) -> dict[str, dict
     return parts
 
 
-def group_by_member(log_format: LogFormat, files: ByFile) -> MemberLogs:
+def group_by_member(log_format: LogFormat, files: ByFile, mentions: Mentions) -> MemberLogs:
     """Group the entries by their writer, and replace logged IDs by member names.
 
     A file may hold several members, and a member may have several files.
@@ -68,10 +68,24 @@ def group_by_member(log_format: LogFormat, files: ByFile) -> MemberLogs:
     mentioned = _names_in(all_fields, log_format.members)
     acting = _names_in(all_fields, sender_groups)
 
+    # Without ``peers``, nothing tells whether a mention means the writer of an anonymous log.
+    logs = MemberLogs(by_member)
+    if (logs.ambiguous and log_format.peers is None) or not log_format.needs_mentions(logs.all_entries):
+        mentions = {}
+    others = [mention for found in mentions.values() for mention in found]
+    mentioned |= {names.get(one.name, one.name) for one in others}
+    acting |= {names.get(one.name, one.name) for one in others if one.is_running}
+
     missing = sorted(mentioned - set(by_member) - set(log_format.nobody))
     ids = {name: member for member, name in names.items()} | {name: name for name in missing}
     down = tuple(name for name in missing if name not in acting)
-    return MemberLogs(dict(sorted(by_member.items())), tuple(missing), ids, down)
+    peers = {name: _mentioned_by(entries, mentions) for name, entries in by_member.items()}
+    return MemberLogs(dict(sorted(by_member.items())), tuple(missing), ids, down, peers)
+
+
+def _mentioned_by(entries: Sequence[LogEntry], mentions: Mentions) -> set[str]:
+    sources = {(entry.line.file, entry.line.origin) for entry in entries}
+    return {mention.name for source in sources for mention in mentions.get(source, ())}
 
 
 def _names_in(all_fields: Sequence[Fields], groups: Sequence[str]) -> set[str]:

@@ -7,14 +7,23 @@ logs grow between elections; the lines about votes show how up to date they are.
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
 from conclave.semantics.traces.trace_text import join_with_and
 from conclave.systems.logs.event import RESTARTED, SEEN, FactKind, Logs
 from conclave.systems.logs.event_parser import RAFT, RaftParser, build_logs, parse_members
-from conclave.systems.logs.format import IRRELEVANT, Fields, LogFormat, MemberLogs, finder
+from conclave.systems.logs.format import (
+    IRRELEVANT,
+    Fields,
+    LogEntry,
+    LogFormat,
+    MemberLogs,
+    Mention,
+    finder,
+    mention_finder,
+)
 from conclave.systems.logs.formats.etcd_acts import clusters, evidence
 from conclave.systems.logs.log_line import Line
 
@@ -62,6 +71,29 @@ RELEVANT = re.compile(
 )
 RAFT_SOURCE_FILES = re.compile(r"raft/(?:raft|node)\.go|zap_raft\.go")
 """Identifies a truncated line that has lost its message."""
+
+
+PEER_ID = r"[0-9a-f]{8,16}\b"
+_mentions_in_text = mention_finder(
+    rf"(?:[mM]sgApp|MsgTimeoutNow)\w*\b.* from (?P<sender>{PEER_ID})",
+    rf"(?:leadership to|forwarding to leader|forgetting leader|progress of|replication messages to|send message to"
+    rf"|snapshot.* to|connection with peer|health check for peer|streaming with peer) (?P<target>{PEER_ID})",
+    rf"peer (?P<target>{PEER_ID}) became (?:in)?active",
+)
+CONNECTION = re.compile(r"peer became|streaming connection|prober detected|(?:started|added) remote peer")
+"""The lines of the transport about a member. Others may be about a stranger."""
+
+
+def _mentions(line: Line) -> Iterator[Mention]:
+    yield from _mentions_in_text(line)
+    peer = line.fields.get("remote-peer-id") or line.fields.get("peer-id")
+    if isinstance(peer, str) and CONNECTION.search(line.message):
+        yield Mention(peer)
+
+
+def _lacks_voters(entries: Sequence[LogEntry]) -> bool:
+    """A configuration lists all voters, and a candidate asks them all. Any other peer is then a learner."""
+    return not any(entry.name == "ask" or entry.fields.get("voters") for entry in entries)
 
 
 def _is_relevant(line: Line) -> bool:
@@ -429,6 +461,9 @@ FORMAT = LogFormat(
     members=("me", "sender", "leader", "vote", "voters", "target", "former"),
     addressed=("voters", "target", "former"),
     model="raft",
+    timed_model="etcd",
+    mentions=_mentions,
+    needs_mentions=_lacks_voters,
     older={
         "etcd before 2.0, which Conclave does not read": (
             r": (?:(?:state|leader) changed from '.*' to '.*'|term #\d+ started)\."

@@ -24,6 +24,7 @@ from conclave.systems.logs.formats.hashicorp_lines import (
     STOP,
     find,
     is_relevant,
+    mentions,
     peer_addresses,
     with_leaders_as_writers,
 )
@@ -396,4 +397,5 @@ FORMAT = LogFormat(
     peers=lambda log, _: peer_addresses(log),
     prepare=with_leaders_as_writers,
     older=OLDER,
+    mentions=mentions,
 )

@@ -46,6 +46,8 @@ class _CandidacyTracker:
         """The majority that a line about the pre-vote of this candidacy has named."""
         self.unreachable: set[str] = set()
         self.denied: set[str] = set()
+        self.silent: set[str] = set()
+        """The IDs of the voters that it has failed to contact, since its role or the configuration has changed."""
 
     def acts(self) -> Iterator[Act]:
         for index, entry in enumerate(self.entries):
@@ -55,6 +57,12 @@ class _CandidacyTracker:
             if majority := fields.get("votesNeeded") or fields.get("needed"):
                 self.majority = int(majority)
                 yield Act(ActKind.SIZE, entry.line, needed=self.majority)
+
+            if entry.name in ("start", "configure", "follow", "lead"):
+                self.silent = set()
+            elif entry.name == "contact" and "server-id" in fields:
+                self.silent.add(fields["server-id"])
+                yield Act(ActKind.SIZE, entry.line, voters=len(self.silent) + 1)
 
             # Each kind of line belongs to at most one of the two.
             term = int(fields["term"]) if fields.get("term") else None

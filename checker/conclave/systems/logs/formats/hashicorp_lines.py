@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from conclave.systems.logs.format import IRRELEVANT, ByFile, Fields, LogEntry
+from conclave.systems.logs.format import IRRELEVANT, ByFile, Fields, LogEntry, Mention
 from conclave.systems.logs.log_line import Line
 
 MESSAGES = {
@@ -105,6 +105,7 @@ FIELD = re.compile(r'([\w-]+)=("[^"]*"|\S*)')
 ME = re.compile(r"Node at (?P<me>\S+) \[\w+\]")
 RELEVANT = re.compile(r"vote|elect|term\b|leader|candidate|follower|quorum|configuration", re.IGNORECASE)
 VOTER = re.compile(r"Suffrage:Voter ID:\S* Address:(?P<address>[^\s}]+)")
+PEER = re.compile(r"\{Voter (?:[^\s{}]+ )?([^\s{}]+)\}")
 NUMBERS = ("term", "tally", "votesNeeded", "needed")
 PROGRAM = re.compile(r"\b(nomad|server|storage)\.raft\b")
 GROUPS = {"server": "consul", "storage": "vault"}
@@ -178,12 +179,31 @@ def find(line: Line) -> tuple[str, Fields] | None:
             fields["id"] = fields.pop("sender")
         if name == "ask":
             fields["target"] = fields["address"]
-        if program := PROGRAM.search(line.fields.get("@module") or line.message):
-            fields["group"] = GROUPS.get(program[1], program[1])
+        if group := _group(line):
+            fields["group"] = group
 
         voters = " ".join(VOTER.findall(fields.get("servers", "")))
         return name, fields | match.groupdict() | {"voters": voters}
     return None
+
+
+def _group(line: Line) -> str | None:
+    program = PROGRAM.search(line.fields.get("@module") or line.message)
+    return GROUPS.get(program[1], program[1]) if program else None
+
+
+def mentions(line: Line) -> Iterator[Mention]:
+    """Yield the voters in any line of the library, and the servers that only a voter can be."""
+    parts = _split_line(line)
+    if parts is None:
+        return
+    message, fields = parts
+    for address in PEER.findall(" ".join([message, *fields.values()])):
+        yield Mention(address, group=_group(line))
+    if message == "duplicate requestVote from" and ":" in fields.get("candidate", ""):
+        yield Mention(fields["candidate"], is_running=True, group=_group(line))
+    if message == "starting leadership transfer" and fields.get("address"):
+        yield Mention(fields["address"], group=_group(line))
 
 
 def is_relevant(line: Line) -> bool:

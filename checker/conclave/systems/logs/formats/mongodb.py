@@ -13,7 +13,16 @@ from conclave.systems.logs.event import HEARD, FactKind, Logs
 from conclave.systems.logs.event_parser import RAFT, RaftParser, build_logs, parse_members
 from conclave.systems.logs.format import Fields, LogEntry, LogFormat, MemberLogs
 from conclave.systems.logs.formats.mongodb_acts import evidence
-from conclave.systems.logs.formats.mongodb_lines import KEYWORDS, NUMBERED, OLDER, find, is_relevant, prepare
+from conclave.systems.logs.formats.mongodb_lines import (
+    KEYWORDS,
+    NUMBERED,
+    OLDER,
+    find,
+    is_relevant,
+    mentions,
+    needs_mentions,
+    prepare,
+)
 
 
 class _MongoParser(RaftParser):
@@ -318,4 +327,6 @@ FORMAT = LogFormat(
     peers=_peer_addresses,
     prepare=prepare,
     older=OLDER,
+    mentions=mentions,
+    needs_mentions=needs_mentions,
 )

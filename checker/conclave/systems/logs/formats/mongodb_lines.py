@@ -1,11 +1,11 @@
 """Parses MongoDB's JSON lines by their ``id``, and resolves member numbers to addresses."""
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from conclave.systems.logs.format import IRRELEVANT, ByFile, Fields, LogEntry
+from conclave.systems.logs.format import IRRELEVANT, ByFile, Fields, LogEntry, Mention
 from conclave.systems.logs.log_line import Line
 
 IDS = {
@@ -45,8 +45,10 @@ PREFIXES = {
 KEYWORDS = (
     "ELECTION", "Updating term", "Updated term", "tate transition", "new primary", "Stepping down from primary",
     "MongoDB starting", "SERVER RESTARTED", "relinquishing", "replica set config", "Handing off", "Found self",
-    " REPL ", "] replSet ",
+    " REPL ", "] replSet ", "Member is ", "Heartbeat failed",
 )  # fmt: skip
+_ABOUT_PEERS = {"Member is ": "hostAndPort", "Heartbeat failed": "target"}
+"""The beginnings of the lines that only name a member, each with the attribute that does."""
 OLDER = {
     "MongoDB before 4.4; Conclave reads only the JSON logs of later versions": (
         r"(?:\b[IWEFD]\d? +(?:REPL|ELECTION) +\[[^]]*\]|\] replSet) .*(?i:elect|vote|primary|\bterm\b)"
@@ -76,10 +78,27 @@ def find(line: Line) -> tuple[str, Fields] | None:
         return None
 
 
+def mentions(line: Line) -> Iterator[Mention]:
+    """Yield the members in a line about heartbeats, or in the status that comes with a request for a vote."""
+    attrs = line.fields.get("attr")
+    if not isinstance(attrs, Mapping) or "ctx" not in line.fields:
+        return
+    for start, key in _ABOUT_PEERS.items():
+        if line.message.startswith(start) and isinstance(attrs.get(key), str):
+            yield Mention(attrs[key])
+    yield from (Mention(address) for _, address in _MEMBERS.findall(str(attrs.get("replicaSetStatus", ""))))
+
+
+def needs_mentions(entries: Sequence[LogEntry]) -> bool:
+    """A configuration says who votes. A number may stand for any address."""
+    has_numbers = any(entry.fields.get("sender", "").startswith(NUMBERED) for entry in entries)
+    return not has_numbers and not any(entry.name == "config" for entry in entries)
+
+
 def is_relevant(line: Line) -> bool:
     # Every line of MongoDB has the field ``ctx``. A truncated line has no parsed fields, so its text decides.
     is_ours = '"ctx"' in line.text if line.is_malformed else "ctx" in line.fields
-    return is_ours and any(word in line.text for word in KEYWORDS)
+    return is_ours and any(word in line.text for word in KEYWORDS if word not in _ABOUT_PEERS)
 
 
 def _extract_fields(name: str, attrs: Mapping[str, Any], message: str) -> Fields:

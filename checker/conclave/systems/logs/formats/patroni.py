@@ -14,7 +14,7 @@ from conclave.language.params import UNLIMITED
 from conclave.semantics.traces.trace_text import printable
 from conclave.systems.logs.event import MAYBE_RESTART, RESTARTED, Fact, FactKind, Logs
 from conclave.systems.logs.event_parser import EventParser, build_logs
-from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry, LogFormat, MemberLogs, finder
+from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry, LogFormat, MemberLogs, finder, mention_finder
 from conclave.systems.logs.formats.patroni_acts import HANG_SECONDS, REASONS, STEPS_DOWN, evidence
 from conclave.systems.logs.log_line import Line
 
@@ -54,6 +54,7 @@ PATTERNS = {
 KEYWORDS = (
     "no action", "Lock owner", "thread_", "promoted self", "initialized a new", "session lock", "emoting", "eader key",
     "ost lock", "ost leader", "leader lock", "DCS is not", "obtain lock", "health", "not allowed to",
+    "Got response from", "Request failed to", "Wal position of",
 )  # fmt: skip
 RELEVANT = re.compile(r"promoted self|no action\b|Demoting|Leader key|Lock owner")
 HOLDS = ("take", "resume", "lead")
@@ -302,5 +303,11 @@ FORMAT = LogFormat(
     nobody=("None",),
     has_member_names=True,
     model="patroni",
+    timed_model="patroni_timed",
+    mentions=mention_finder(
+        r"Got response from (?P<sender>\S+) http",
+        r"Wal position of (?P<sender>\S+) is ahead",
+        r"Request failed to (?P<target>\S+): (?:GET|POST) http",
+    ),
     prepare=lambda files: {file: list(_with_leaders(entries)) for file, entries in files.items()},
 )

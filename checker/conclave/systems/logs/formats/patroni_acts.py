@@ -17,7 +17,7 @@ REASONS = {
 }
 
 STEPS_DOWN = {
-    **dict.fromkeys(("offline", "DCS is not"), "did not reach etcd"),
+    **dict.fromkeys(("offline", "DCS is not"), "did not reach the DCS"),
     **dict.fromkeys(("demote", "failed to update"), "could not renew its lock"),
     "do not have": "had lost the lock",
     "release": "handed over",

@@ -19,7 +19,7 @@ from urllib.parse import unquote
 
 from conclave.systems.logs.event import FactKind, Logs
 from conclave.systems.logs.event_parser import RAFT, RaftParser, build_logs, parse_members
-from conclave.systems.logs.format import IRRELEVANT, ByFile, Fields, LogEntry, LogFormat, MemberLogs, finder
+from conclave.systems.logs.format import IRRELEVANT, ByFile, Fields, LogEntry, LogFormat, MemberLogs, Mention, finder
 from conclave.systems.logs.formats.rabbitmq_acts import STEPS_DOWN, evidence
 from conclave.systems.logs.log_line import Line
 
@@ -52,6 +52,21 @@ _match = finder(PATTERNS)
 RELEVANT = re.compile(QUEUE + r".*(?:vote|candidate|leader|\bterm\b|election)", re.IGNORECASE)
 
 
+PEER = re.compile(
+    rf"{QUEUE}.*(?:Requesting|Asking leader|append_entries_rpc from|info_rpc from|requested but member) {SERVER}"
+)
+"""The lines that are no steps, and name a leader or another voter."""
+
+
+def _group(fields: Fields) -> str:
+    return str(fields["queue"]) if fields["vhost"] == "/" else f"{fields['vhost']}/{fields['queue']}"
+
+
+def _mentions(line: Line) -> Iterator[Mention]:
+    if match := PEER.search(line.message):
+        yield Mention(match["sender"], group=_group(match.groupdict()))
+
+
 def _find(line: Line) -> tuple[str, Fields] | None:
     match = _match(line)
     if match is None:
@@ -64,8 +79,7 @@ def _find(line: Line) -> tuple[str, Fields] | None:
         vhost, _, queue = fields["cluster"].partition("_")
         fields = {**fields, "vhost": unquote(vhost), "queue": queue}
     if fields.get("queue"):
-        group = fields["queue"] if fields["vhost"] == "/" else f"{fields['vhost']}/{fields['queue']}"
-        return (IRRELEVANT if name == "others" else name), {**fields, "group": group}
+        return (IRRELEVANT if name == "others" else name), {**fields, "group": _group(fields)}
     return name, fields
 
 
@@ -373,4 +387,5 @@ FORMAT = LogFormat(
     model="raft",
     peers=lambda log, _: (entry.fields["sender"] for entry in log if entry.fields.get("sender")),
     prepare=_only_queues,
+    mentions=_mentions,
 )

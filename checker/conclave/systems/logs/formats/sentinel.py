@@ -19,7 +19,17 @@ from conclave.language.params import UNLIMITED
 from conclave.semantics.traces.trace_text import join_with_and
 from conclave.systems.logs.event import MAYBE_RESTART, FactKind, Logs
 from conclave.systems.logs.event_parser import EventParser, build_logs, parse_members
-from conclave.systems.logs.format import IRRELEVANT, UNNAMED, ByFile, Fields, LogEntry, LogFormat, MemberLogs, finder
+from conclave.systems.logs.format import (
+    IRRELEVANT,
+    UNNAMED,
+    ByFile,
+    Fields,
+    LogEntry,
+    LogFormat,
+    MemberLogs,
+    finder,
+    mention_finder,
+)
 from conclave.systems.logs.formats.sentinel_acts import evidence
 from conclave.systems.logs.log_line import Line
 
@@ -436,4 +446,8 @@ FORMAT = LogFormat(
     peers=_peer_ids,
     prepare=prepare,
     older=OLDER,
+    mentions=mention_finder(
+        rf"(?:-sdown|\+sentinel-address-(?:switch|update)) sentinel (?P<target>{ID}) \S+ \d+{AT_GROUP}",
+        rf"\+sentinel-address-switch {PRIMARY} ip \S+ port \d+ for (?P<target>{ID})",
+    ),
 )

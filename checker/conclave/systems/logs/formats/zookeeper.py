@@ -7,7 +7,7 @@ is placed at the processing. Level INFO shows only who leads; the votes need lev
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -17,7 +17,7 @@ from conclave.language.params import UNLIMITED
 from conclave.semantics.traces.trace_text import join_with_and
 from conclave.systems.logs.event import HEARD, MAYBE_RESTART, RESTARTED, Event, FactKind, Logs, merge_value
 from conclave.systems.logs.event_parser import EventParser, parse_members
-from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry, LogFormat, MemberLogs, finder
+from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry, LogFormat, MemberLogs, Mention, finder
 from conclave.systems.logs.formats.zookeeper_acts import evidence, parse_hex
 from conclave.systems.logs.log_line import Line
 
@@ -63,8 +63,15 @@ KEYWORDS = (
     "supporters", "election address", "Hierarchical", "Oracle",
 )  # fmt: skip
 RELEVANT = re.compile(r"Notification:|Adding vote|Updating propos|Sending Notif|leave FLE|New election|proposed leader")
+SUPPORTERS = re.compile(r"Have quorum of supporters, sids: ([][\d, ]+)")
 MYID = re.compile(r"\[myid[:=](\d+)\]")
 _match = finder(PATTERNS)
+
+
+def _supporters(line: Line) -> Iterator[Mention]:
+    """Yield the voters that a new leader lists."""
+    if listed := SUPPORTERS.search(line.message):
+        yield from (Mention(name, is_running=True) for name in re.findall(r"\d+", listed[1]))
 
 
 def _find(line: Line) -> tuple[str, Fields] | None:
@@ -461,6 +468,7 @@ FORMAT = LogFormat(
     addressed=("target",),
     nobody=("-1", NO_LEADER),
     model="zookeeper",
+    mentions=_supporters,
     older={
         "ZooKeeper before 3.4, which Conclave does not read": (
             r"Notification: -?\d+(?:, -?\d+, \d+, \d+, [A-Z]+, [A-Z]+, \d+"
