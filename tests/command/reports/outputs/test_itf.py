@@ -4,17 +4,20 @@ from __future__ import annotations
 
 import json
 from enum import Enum
+from unittest.mock import ANY
 
 import itf_py
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave import UNLIMITED
-from conclave.command.reports.outputs.itf import itf_value, trace_itf
+from conclave import UNLIMITED, check
+from conclave.command.reports.outputs.itf import itf_type, itf_value, trace_itf
 from conclave.language.data.data_types import ClassType
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import (
+    INSTANT,
+    ORIGIN,
     BagType,
     BoolType,
     EnumType,
@@ -43,7 +46,7 @@ NUMBER = IntType(0, 3)
         (BoolType(), True, True),
         (NUMBER, 2, {"#bigint": "2"}),
         (EnumType(Color), Color.RED, "RED"),
-        (OptionalType(NUMBER), None, {"tag": "None", "value": {"#tup": []}, "is_some": False}),
+        (OptionalType(NUMBER), None, {"tag": "None", "value": {"#bigint": "0"}, "is_some": False}),
         (OptionalType(NUMBER), 0, {"tag": "Some", "value": {"#bigint": "0"}, "is_some": True}),
         (RecordType((("a", NUMBER), ("b", BoolType()))), (1, False), {"a": {"#bigint": "1"}, "b": False}),
         (MapType(BoolType(), NUMBER), (3, 0), {"#map": [[False, {"#bigint": "3"}], [True, {"#bigint": "0"}]]}),
@@ -57,18 +60,51 @@ def test_values(of: Type, value: Plain, written: object) -> None:
     assert itf_value(of, value) == written
 
 
+@pytest.mark.parametrize(
+    ("of", "written"),
+    [
+        (INSTANT, "Int"),
+        (OptionalType(EnumType(Color)), "[tag: Str, value: Str, is_some: Bool]"),
+        (RecordType((("tag", NUMBER), ("value", BoolType()))), "[tag: Int, value: Bool, is_record: Bool]"),
+        (ClassType((("0", NUMBER), ("1", BoolType())), tuple), "<<Int, Bool>>"),
+        (MapType(BoolType(), MapType(NUMBER, SetType(NUMBER))), "(Bool -> (Int -> Set(Int)))"),
+        (FifoType(BoolType(), 3), "Seq(Bool)"),
+        (SentSetType(NUMBER, BoolType()), "Set(Int)"),
+    ],
+)
+def test_types(of: Type, written: str) -> None:
+    """The notation is that of Apalache's ``DefaultType1Parser``."""
+    assert itf_type(of) == written
+
+
+def test_instants_are_numbers_in_their_order() -> None:
+    instants = [-5, 0, 7, ORIGIN - 500, ORIGIN, ORIGIN + 9]
+    numbers = [int(itf_value(INSTANT, instant)["#bigint"]) for instant in instants]
+    assert numbers == sorted(set(numbers))
+    assert numbers[3:] == [-500, 0, 9]
+
+
+def test_a_trace_with_unset_instants_is_serializable() -> None:
+    trace = check("client-go", properties="uniqueness", n=2, party_cuts=1, lease=11999).verdict("uniqueness").trace
+    assert trace is not None
+    text = trace_itf(trace)
+    assert "#unserializable" not in text
+    assert json.loads(text)["#meta"]["varTypes"]["until"] == "(Int -> Int)"
+
+
 def test_a_trace() -> None:
     trace = two_leaders()
     told = json.loads(trace_itf(trace))
     assert set(told) == {"#meta", "params", "vars", "states"}
     assert told["#meta"]["format"] == "ITF"
+    assert list(told["#meta"]["varTypes"]) == told["vars"]
     assert [state["mbt::actionTaken"] for state in told["states"]] == ["", *trace.names]
     for k, state in enumerate(told["states"]):
         assert state["#meta"]["index"] == k
         assert set(state) == {"#meta", *told["vars"]}
     leader = told["states"][-1]["leader"]["#map"]
     assert leader[1] == [{"#bigint": "1"}, {"tag": "Some", "value": {"#bigint": "1"}, "is_some": True}]
-    assert leader[2] == [{"#bigint": "2"}, {"tag": "None", "value": {"#tup": []}, "is_some": False}]
+    assert leader[2] == [{"#bigint": "2"}, {"tag": "None", "value": {"#bigint": "0"}, "is_some": False}]
 
 
 def compound(inner: st.SearchStrategy[tuple[Type, Plain, object]]) -> st.SearchStrategy[tuple[Type, Plain, object]]:
@@ -76,7 +112,7 @@ def compound(inner: st.SearchStrategy[tuple[Type, Plain, object]]) -> st.SearchS
     plain = inner.filter(lambda one: not isinstance(one[0], OptionalType))
     return st.one_of(
         plain.map(lambda a: (OptionalType(a[0]), a[1], ("Some", a[2], True))),
-        plain.map(lambda a: (OptionalType(a[0]), None, ("None", (), False))),
+        plain.map(lambda a: (OptionalType(a[0]), None, ("None", ANY, False))),
         inner.map(lambda a: (ClassType((("0", a[0]),), tuple), (a[1],), (a[2],))),
         inner.map(lambda a: (FifoType(a[0], 2), (a[1], a[1]), [a[2], a[2]])),
         inner.map(lambda a: (MapType(BoolType(), a[0]), (a[1], a[1]), {False: a[2], True: a[2]})),

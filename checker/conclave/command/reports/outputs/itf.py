@@ -1,8 +1,11 @@
 """Exports a trace in the Informal Trace Format (ITF).
 
 The format is defined in Apalache's ADR 015, https://apalache-mc.org/docs/adr/015adr-trace.html. Integers become
-``#bigint``, sets ``#set``, maps ``#map``, links lists, enum members their names, and optional values variants tagged
+``#bigint``, sets ``#set``, maps ``#map``, links lists, enum members their names, and optional values records tagged
 ``None`` or ``Some``. As in Quint, ``mbt::actionTaken`` names the step that led to a state.
+
+Apalache needs the type of each variable in ``#meta.varTypes``. Its reader (``ItfJsonToTla``) takes records only in the
+notation ``[field: Type]``, and no variants. So that an optional value has one record type, ``None`` has a dummy value.
 
 itf-py parses any object with exactly the keys ``tag`` and ``value`` as a variant, and fails if the tag is ``None`` or
 the value is a number. A third key makes it parse a record instead.
@@ -25,6 +28,8 @@ from conclave.semantics.traces.trace import Trace
 
 _FORMAT_URL = "https://apalache-mc.org/docs/adr/015adr-trace.html"
 _ACTION_KEY = "mbt::actionTaken"
+_LONG_AGO = -(10**15)
+"""The instant 0, which precedes every reading of a clock. The readings count from the start of the run."""
 
 
 def trace_itf(trace: Trace) -> str:
@@ -48,6 +53,7 @@ def trace_itf(trace: Trace) -> str:
         "source": name,
         "description": " ".join([name, *(f"{k}={v}" for k, v in parameters.items() if k not in (SIZES, VARIANT))]),
     }
+    meta["varTypes"] = {_ACTION_KEY: "Str", **_variable_types(trace)}
     if trace.fault is not None:
         meta["status"] = "violation"
         meta["error"] = f"{trace.steps[-1].step}: {trace.fault}"
@@ -74,6 +80,46 @@ def _variables(trace: Trace, state: State) -> dict[str, Any]:
     return {name: itf_value(typ, value) for (name, typ), value in variables if name not in hidden}
 
 
+def _variable_types(trace: Trace) -> dict[str, str]:
+    hidden = hidden_names(trace.model)
+    return {name: itf_type(typ) for name, typ in trace.model.variables.items() if name not in hidden}
+
+
+def itf_type(typ: Type) -> str:
+    """Return the type of what ``itf_value`` writes, in Apalache's notation."""
+    match typ:
+        case types.BoolType():
+            return "Bool"
+        case types.IntType() | types.CounterType():
+            return "Int"
+        case types.EnumType() | LiteralType():
+            return "Str"
+        case types.OptionalType():
+            return f"[tag: Str, value: {itf_type(typ.element_type)}, is_some: Bool]"
+        case UnionType():
+            return " | ".join(f"{variant}({itf_type(variant)})" for variant in typ.variants)
+        case ClassType() if typ.cls is tuple:
+            return f"<<{', '.join(map(itf_type, typ.types))}>>"
+        case types.RecordType():
+            fields = [f"{name}: {itf_type(field_type)}" for name, field_type in typ.fields]
+            if _looks_like_variant(typ):
+                fields.append("is_record: Bool")
+            return f"[{', '.join(fields)}]"
+        case SentSetType():
+            return f"Set({itf_type(typ.domain)})"
+        case types.MapType():
+            return f"({itf_type(typ.domain)} -> {itf_type(typ.element_type)})"
+        case types.SetType():
+            return f"Set({itf_type(typ.element_type)})"
+        case types.BagType() | types.FifoType():
+            return f"Seq({itf_type(typ.element_type)})"
+    raise TypeError(f"no form for {typ}")
+
+
+def _looks_like_variant(record: types.RecordType) -> bool:
+    return {name for name, _ in record.fields} == {"tag", "value"}
+
+
 def itf_value(typ: Type, value: Plain) -> Any:
     match typ:
         case types.BoolType():
@@ -81,14 +127,14 @@ def itf_value(typ: Type, value: Plain) -> Any:
         case types.InstantType():
             from conclave.language.instants import is_reading
 
-            return {"#bigint" if is_reading(value) else "#unserializable": typ.show(value)}
+            return {"#bigint": typ.show(value) if is_reading(value) else str(_LONG_AGO + value)}
         case types.IntType() | types.CounterType():
             return {"#bigint": str(value)}
         case types.EnumType() | LiteralType():
             return typ.show(value)
         case types.OptionalType():
             if value is None:
-                return {"tag": "None", "value": {"#tup": []}, "is_some": False}
+                return {"tag": "None", "value": itf_value(typ.element_type, typ.element_type.first), "is_some": False}
             return {"tag": "Some", "value": itf_value(typ.element_type, value), "is_some": True}
         case UnionType():
             variant, payload = typ.variant(value)
@@ -97,7 +143,7 @@ def itf_value(typ: Type, value: Plain) -> Any:
             return {"#tup": [itf_value(t, v) for t, v in zip(typ.types, value, strict=True)]}
         case types.RecordType():
             fields = {name: itf_value(t, v) for (name, t), v in zip(typ.fields, value, strict=True)}
-            if fields.keys() == {"tag", "value"}:  # itf-py would take it for a variant
+            if _looks_like_variant(typ):
                 fields["is_record"] = True
             return fields
         case SentSetType():
