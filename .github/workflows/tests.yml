@@ -28,7 +28,7 @@ jobs:
       - run: .ci/quick ${{ matrix.python }}
 
   all:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04 # the image of 26.04 has no conda
     timeout-minutes: 240
     env:
       FULL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag' }}
