@@ -15,6 +15,10 @@ a model by its code, which includes these descriptions but no docstring.
 If a step reads other nodes or links, ``__assumes__`` says what that means, and names the methods that do it. An
 entry with "" in place of methods is printed with every proof: it names what the model leaves out of the real system.
 
+If the source of a real system does not bound a delay, the delay is a parameter, and no text gives a value that covers
+it. Its entry in ``__assumes__`` has ``{parameter}`` once, which a proof prints with the value. If a longer delay can
+give two leaders, list it in ``__unsafe_delays__``, too: the verdict on uniqueness then names it.
+
 Users derive from these models, so their names are public. If you add a name to one, list it in
 ``language/compatibility/shipped_additions.py``, so that a subclass which has that name already keeps its meaning.
 """

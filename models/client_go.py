@@ -16,7 +16,9 @@ Properties, and the assumptions they need:
   before its deadline begins. If ``retry`` is below 1000, its first multiple from 1000 on takes its place. The excess is
   the tolerated drift. The wall clocks may differ, but one that jumps back can repeat a timestamp. Also needs leaders
   that are never paused, since a leader has to notice its deadline.
-* After a crash, another node leads in less than the rounded lease plus ``4.4 * retry``.
+* The lease must also cover ``response`` and ``demotion``, which are 0 by default. client-go counts from the response to
+  a write, and does not wait for the leader's work to stop. No setting bounds both delays.
+* After a crash, another node leads in less than the rounded lease plus ``4.4 * retry + 4 * response``.
 """
 
 from __future__ import annotations
@@ -30,22 +32,25 @@ SECOND = 1000
 class ClientGo(Election, survives="party_cuts=1 drift_rate=1%"):
     """The leader renews a timestamp; a candidate counts the lease from when it saw that timestamp change.
 
-    Leaves out: slow responses, ``ReleaseOnCancel``, and coordinated elections. The first renewal, which follows the
-    acquisition at once, never fails. The library's ``Run`` returns when the lease is lost; here it is called again at
-    once.
+    Leaves out: ``ReleaseOnCancel``, and coordinated elections. The first renewal, which follows the acquisition at
+    once, never fails. The library's ``Run`` returns when the lease is lost; here it is called again at once.
     """
 
     __assumes__ = {
-        "a call of the API server succeeds or fails at once": "renew poll",
-        "no response is slow: the lease must also cover the time that the response to a renewal takes": "",
-        "a leader's work stops at its deadline; with ReleaseOnCancel, it may go on for another deadline": "",
+        "a call of the API server takes effect or fails in one step": "renew poll",
+        "the calls of one poll or renewal take at most {response}; client-go sets no deadline for a poll": "",
+        "a leader's work stops within {demotion} after its deadline; client-go does not bound that, and "
+        "ReleaseOnCancel adds to it": "",
     }
+    __unsafe_delays__ = ("response", "demotion")
 
     time_unit = "ms"
 
     lease = Param(15000, "LeaseDuration: time without a renewal after which a candidate takes over", least=1)
     deadline = Param(10000, "RenewDeadline: time that a leader tries to renew before it steps down", least=1)
     retry = Param(2000, "RetryPeriod: time between two renewals", least=1)
+    response = Param(0, "longest time that the calls of one poll or renewal take", least=0, time=True)
+    demotion = Param(0, "longest time from a leader's deadline until its work has stopped", least=0, time=True)
 
     server = Party("server")
     holder = Var(Optional(Election.Node))
@@ -69,7 +74,7 @@ class ClientGo(Election, survives="party_cuts=1 drift_rate=1%"):
                 f"client-go rejects deadline={self.deadline}: make it greater than 1.2 times retry={self.retry}"
             )
 
-    @timeout(i=Election.Node, after=retry)
+    @timeout(i=Election.Node, after=lambda m, i: (m.retry, m._longest_gap(m.retry)))
     def renew(self, i: int) -> None:
         """A leader tries to renew its lease."""
         when(self.is_leader(i))
@@ -84,7 +89,8 @@ class ClientGo(Election, survives="party_cuts=1 drift_rate=1%"):
         self.has_acquired[i] = False
         self.poll(i)
 
-    @timeout(i=Election.Node, after=(retry, (retry * 22 + 9) // 10))  # a jitter of up to 1.2 periods, rounded up
+    # The jitter is up to 1.2 periods, rounded up.
+    @timeout(i=Election.Node, after=lambda m, i: (m.retry, m._longest_gap((m.retry * 22 + 9) // 10)))
     def poll(self, i: int) -> None:
         """A candidate reads the record, and takes a lease that is free, its own, or expired."""
         when(not self.is_leader(i))
@@ -99,6 +105,10 @@ class ClientGo(Election, survives="party_cuts=1 drift_rate=1%"):
             self.update(i)
             self.has_acquired[i] = True
 
+    def _longest_gap(self, sleep: int) -> int:
+        """Return the time between two attempts, if one takes effect when it begins, and the next when it ends."""
+        return sleep + 2 * self.response
+
     def has_expired(self, i: int) -> bool:
         """Return whether the node takes the lease in the record for expired."""
         return self.monotonic(i) >= self.observed_at[i] + self.lease - self.lease % _second(self)
@@ -107,7 +117,7 @@ class ClientGo(Election, survives="party_cuts=1 drift_rate=1%"):
         """Write the record, and lead until the deadline of the next renewal."""
         self.holder = i
         self.renew_time = self.now(i)
-        self.until[i] = self.monotonic(i) + self.retry + self.deadline
+        self.until[i] = self.monotonic(i) + self.response + self.retry + self.deadline + self.demotion
 
     def forget(self, i: int) -> None:
         """Reset the node: all of its state is volatile."""

@@ -52,7 +52,7 @@ class Etcd(Election, survives="crashes=1"):
     """
 
     __assumes__ = {
-        "writes to disk take no time: add their longest time to the latency": "",
+        "a message and its write to disk take at most {latency}; etcd bounds neither": "",
         "all logs are equally long, so every member can win": "",
         "a member that starts waits a whole timeout, as with --initial-election-tick-advance=false": "",
     }

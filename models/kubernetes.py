@@ -36,7 +36,8 @@ class Kubernetes(Election, survives="crashes=1 party_cuts=1"):
 
     __assumes__ = {
         "a write to the API server is one step, and outdates what all nodes have seen": "update",
-        "no response is slow, and no release of the lease delays a leader that steps down": "",
+        "no response is slow, and a leader's work stops at its deadline; client-go bounds neither, and the model "
+        "client-go has both delays": "",
         "the lease is whole seconds, and renewals are a second or more apart; for other times, run client-go": "",
     }
 

@@ -4,12 +4,13 @@ Source: Patroni 4.1.4 (``patroni/ha.py``). The rules quote its log lines in pare
 
 Each member is an agent and a database. The agent that holds the lock renews it in every loop, and its database accepts
 writes. When the lock expires, the first healthy agent to acquire it promotes its database. An agent that cannot reach
-etcd demotes its database before the lock expires.
+etcd demotes its database, here always before the lock expires.
 
 Properties, and the assumptions they need:
 
 * Two databases never accept writes at once. Needs running agents: a hung agent (``hangs``) misses the expiry of its
-  lock, and its database accepts writes beside the new primary until the agent resumes. A watchdog can prevent that.
+  lock, and its database accepts writes beside the new primary until the agent resumes. A watchdog makes that rarer.
+  Also needs a primary that loses etcd to demote in time, which no setting of Patroni ensures.
 * Eventually one database accepts writes, and all members follow it.
 
 Two leaders without a bug: ``conclave run patroni hangs=1``. The agent hangs and loses the lock, but its database stays
@@ -31,7 +32,8 @@ class Patroni(Election, survives="crashes=1 restarts=1 party_cuts=1"):
 
     __assumes__ = {
         "the lock expires only if its holder is down, hangs or is cut off": "renews",
-        "a primary that loses etcd stops taking writes before its lock expires (patroni-timed checks that)": "",
+        "a primary that loses etcd stops taking writes before its lock expires, which no setting of Patroni "
+        "ensures (see patroni-timed)": "",
         "an agent is not killed while its database goes on, failsafe_mode is off, and the cluster is not paused": "",
     }
 

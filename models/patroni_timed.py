@@ -8,13 +8,20 @@ the last loop took longer. It reads the cluster, renews the lock for ``ttl``, fe
 key. The read and the renewal each keep trying for ``retry_timeout``. If one of them fails, the agent demotes its
 database. With ``party_cuts=1``, a member loses etcd.
 
+Patroni bounds neither ``overrun``, by which a call of etcd outlasts its time, nor ``demotion``. Its client tests the
+deadline only between passes over etcd's addresses, gives each address at least a second, and refreshes the list of
+members before, between and after these passes. A proof is therefore about the delays that you give, and both are 0 by
+default.
+
 Properties, and the assumptions they need:
 
-* Two databases never accept writes at once. If the primary loses etcd, that needs Patroni's rule,
-  ``loop_wait + 2 * retry_timeout <= ttl``. It also needs ``3 * retry_timeout <= ttl``, since a loop may outlast
-  ``loop_wait``. Neither leaves time for ``demotion``. If the agent is killed, only a watchdog helps. If it hangs, it
-  may feed the watchdog late, so the watchdog must expire within half of ``ttl``, as with ``safety_margin=-1``.
-* After a crash, another member leads within ``ttl + 2 * retry_timeout + promotion``.
+* Two databases never accept writes at once. If the primary loses etcd and has no watchdog, that needs
+  ``loop_wait + 2 * retry_timeout + 2 * overrun + demotion <= ttl``; without the delays, this is Patroni's rule. It also
+  needs ``3 * retry_timeout + 4 * overrun + demotion <= ttl``, since a loop may outlast ``loop_wait``. If the agent is
+  killed, only a watchdog helps. A watchdog counts from its keepalive, which an overrun or a hang delays. Every setting
+  gives two primaries if the delays are long enough.
+* After the loss of a host, another member leads within ``ttl + 2 * (retry_timeout + overrun) + promotion`` and
+  ``takeover_delay``.
 """
 
 from __future__ import annotations
@@ -52,25 +59,25 @@ class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
 
     Leaves out: ``failsafe_mode``, the paused mode, replication lag, and stores other than etcd. A real replica also
     refrains from taking the lock if the old primary's agent tells it that its database still accepts writes. Here it
-    never gets that answer, as if a member that loses etcd lost the other members, too. If etcd accepts connections but
-    is silent, the real client spends a second ``retry_timeout`` on the list of etcd's members: count that in
-    ``demotion``. A request gets a third of ``retry_timeout`` only if etcd has three members; with two it gets half, and
-    with one all of it.
+    never gets that answer, as if a member that loses etcd lost the other members, too. A crash is the loss of a host,
+    and not of PostgreSQL alone, which Patroni restarts while it keeps the lock.
     """
 
     __assumes__ = {
         "a member that loses etcd cannot tell the others that it is still primary": "acquire answer last_try",
-        "PostgreSQL stops within demotion= after a call has failed, by default at once": "",
-        "a call fails after retry_timeout; if etcd goes silent, a real one takes twice as long, which without a "
-        "watchdog can give two primaries, even with the defaults: to check that, add retry_timeout to demotion=": "",
-        "at most retry_timeout passes from a renewal to the end of its loop; with one member of etcd, it can be twice "
-        "as long: add retry_timeout to demotion= once more": "",
-        "the watchdog is fed within a third of retry_timeout after a renewal; with fewer than three members of etcd, "
-        "or after a late answer, it can take all of retry_timeout or more, and safety_margin must cover that": "",
+        "a call of etcd outlasts retry_timeout by at most {overrun}, and the keepalive follows a renewal within a "
+        "third of retry_timeout and that overrun; Patroni does not bound it, and a silent etcd has given two "
+        "primaries, even with the defaults": "",
+        "PostgreSQL stops within {demotion} after a call has failed; Patroni does not bound that": "",
+        "a takeover needs two calls of etcd, promotion= and at most {takeover_delay} more; Patroni does not bound "
+        "that": "",
+        "a crash takes the whole host; if only PostgreSQL crashes, Patroni keeps the lock while it restarts it, and a "
+        "failover can take primary_start_timeout (by default 300 s) and more": "",
         "a host that its watchdog resets is back at once, so a real failover can take longer": "",
         "a takeover takes at least promotion=, and no agent hangs between taking the lock and promoting": "",
         "failsafe_mode is off, the cluster is not paused, and the timeouts are whole seconds": "",
     }
+    __unsafe_delays__ = ("overrun", "demotion")
 
     time_unit = "s"
 
@@ -85,6 +92,10 @@ class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
     demotion = Param(0, "longest time from the end of retry_timeout until the database takes no writes", least=0)
     promotion = Param(0.1, "shortest time from the expiry of the lock until a replica takes writes", least=0)
     kills = Param(0, "times in a run that the primary's agent is killed while its database goes on", least=0)
+    overrun = Param(0, "longest time by which a call of etcd outlasts its share of retry_timeout", least=0, time=True)
+    takeover_delay = Param(
+        0, "longest further time that a takeover needs, such as to replay the log", least=0, time=True
+    )
 
     etcd = Party("etcd")
     lock = Var(Optional(Election.Node))
@@ -114,13 +125,31 @@ class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
     def watchdog_timeout(self) -> Any:
         return self.ttl // 2 if self.safety_margin == -1 else self.ttl - self.safety_margin
 
+    def _longest_call(self) -> Any:
+        return self.retry_timeout + self.overrun
+
+    def _longest_requests(self, count: int) -> Any:
+        return count * self.retry_timeout / 3 + self.overrun
+
+    def _longest_takeover(self) -> Any:
+        return self.promotion + 2 * self._longest_call() + self.takeover_delay
+
+    def _earliest_reboot(self) -> Any:
+        """A watchdog that is off must not restrict safety_margin, so any valid duration does."""
+        return self.ttl if self.watchdog is Watchdog.OFF else self.watchdog_timeout()
+
+    def _latest_reboot(self, i: int) -> Any:
+        """A new primary activates its watchdog only after further calls of etcd."""
+        is_activating = self.watchdog is not Watchdog.OFF and self.phase[i] is Phase.FEEDING
+        return self._earliest_reboot() + (self.overrun if is_activating else 0)
+
     @timeout(etcd=etcd, after=ttl)
     def expire(self, etcd: int) -> None:
         """The lock expires."""
         when(self.lock is not None)
         self.lock = None
 
-    @timeout(i=Election.Node, after=(promotion, promotion + 2 * retry_timeout), may_hang=True)
+    @timeout(i=Election.Node, after=lambda m, i: (m.promotion, m._longest_takeover()), may_hang=True)
     def acquire(self, i: int) -> None:
         """A replica finds the lock free or its own, writes it, and promotes its database."""
         when(self.phase[i] is Phase.FOLLOWING and self.reaches(i, self.etcd) and self.lock in (None, i))
@@ -145,7 +174,7 @@ class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
         when(self.is_calling(i) and self.reaches(i, self.etcd))
         self.end_call(i)
 
-    @timeout(i=Election.Node, after=retry_timeout, may_hang=True)
+    @timeout(i=Election.Node, after=lambda m, i: (m.retry_timeout, m._longest_call()), may_hang=True)
     def last_try(self, i: int) -> None:
         """The read or the renewal reaches etcd at the last moment, or fails."""
         when(self.is_calling(i))
@@ -170,14 +199,14 @@ class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
 
     # With three members of etcd, a request gets a third of retry_timeout. The status and the member key take one each,
     # and the last third is for a late answer to the renewal.
-    @timeout(i=Election.Node, after=(0, retry_timeout / 3), may_hang=True)
+    @timeout(i=Election.Node, after=lambda m, i: (0, m._longest_requests(1)), may_hang=True)
     def feed_watchdog(self, i: int) -> None:
         """The agent has written its status to etcd, and feeds the watchdog."""
         when(self.phase[i] is Phase.FEEDING)
         restart_timer(self.reboot, i)
         self.phase[i] = Phase.REPORTING
 
-    @timeout(i=Election.Node, after=(0, 2 * retry_timeout / 3), may_hang=True)
+    @timeout(i=Election.Node, after=lambda m, i: (0, m._longest_requests(2)), may_hang=True)
     def end_loop(self, i: int) -> None:
         """The agent has updated its member key, or has failed to."""
         when(self.phase[i] is Phase.REPORTING)
@@ -189,8 +218,7 @@ class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
         when(self.phase[i] is Phase.DEMOTING)
         self.forget(i)
 
-    # A watchdog that is off must not restrict safety_margin, so any valid duration does.
-    @timeout(i=Election.Node, after=lambda m, i: m.ttl if m.watchdog is Watchdog.OFF else m.watchdog_timeout())
+    @timeout(i=Election.Node, after=lambda m, i: (m._earliest_reboot(), m._latest_reboot(i)))
     def reboot(self, i: int) -> None:
         """The watchdog resets the host, which comes back as a replica."""
         when(self.watchdog is not Watchdog.OFF and self.is_leader(i))

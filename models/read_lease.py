@@ -16,7 +16,9 @@ Properties, and the assumptions they need:
 * There are never two leaders. Needs ``lease <= silence``; TiKV and Ratis reject a longer lease, and the model shows
   why. With a drift rate r, it needs ``lease / (1 - r) <= silence / (1 + r)``, so TiKV's defaults tolerate no drift.
   Messages may be late or lost, and the wall clocks may differ.
-* After the leader crashes, the follower leads within ``latency + silence * 19 / 9``.
+* After the leader crashes, the follower leads within ``latency + silence * 19 / 9 + takeover_delay``. TiKV's
+  election timeout does not bound that delay: by default, the followers of an idle region *hibernate*, and count no
+  ticks until something wakes them (``hibernate_regions``).
 """
 
 from __future__ import annotations
@@ -37,7 +39,8 @@ class ReadLease(Election, survives="partitions=1"):
 
     __assumes__ = {
         "the leadership is never transferred, and a follower that restarts casts no vote for a whole silence": "",
-        "the election takes no time, and no vote is split": "",
+        "waking a follower and electing it take at most {takeover_delay}; in TiKV, the followers of an idle region "
+        "hibernate, and votes may be split, so a real failover can take longer": "",
         "clocks drift by at most drift_rate=, by default not at all; the defaults of TiKV tolerate no drift": "",
     }
 
@@ -48,6 +51,7 @@ class ReadLease(Election, survives="partitions=1"):
     period = Param(2000, "time between two heartbeats", least=1)
     lease = Param(9000, "time that a lease lasts", least=1)
     silence = Param(9000, "shortest wait of the follower; in TiKV, the election timeout less one tick", least=1)
+    takeover_delay = Param(0, "longest time that hibernation and the election add to that wait", least=0, time=True)
 
     until = Map(Election.Node, Instant)
     has_taken_over = Map(Election.Node, bool)
@@ -77,11 +81,15 @@ class ReadLease(Election, survives="partitions=1"):
         """Extend the lease to one that begins at ``start``."""
         self.until[i] = max(self.until[i], start + self.lease)
 
-    @timeout(i=Election.Node, after=(silence, (silence * 19 + 8) // 9))  # 9 to 19 ticks, rounded up
+    @timeout(i=Election.Node, after=lambda m, i: (m.silence, m._longest_takeover()))
     def take_over(self, i: int) -> None:
         """The follower has heard nothing for an election timeout, and wins the election."""
         when(i == FOLLOWER and not self.has_taken_over[i])
         self.has_taken_over[i] = True
+
+    def _longest_takeover(self) -> int:
+        longest_wait = (self.silence * 19 + 8) // 9  # 19 ticks in place of 9, rounded up
+        return longest_wait + self.takeover_delay
 
     def can_elect(self) -> bool:
         """Return whether the majority is up, for which the follower stands."""

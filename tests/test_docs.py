@@ -246,7 +246,7 @@ def test_the_picture_is_what_is_drawn(name: str, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("model", "change"), [("client-go", "lease=11s"), ("client-go", "pauses=1"), ("patroni-timed", "demotion=10")]
+    ("model", "change"), [("client-go", "lease=11s"), ("client-go", "pauses=1"), ("patroni-timed", "overrun=1")]
 )
 def test_the_unsafe_timeouts_give_two_leaders(model: str, change: str, capsys: pytest.CaptureFixture[str]) -> None:
     page = (TOP / "docs" / "start-timeouts.md").read_text()

@@ -26,8 +26,10 @@ CASES = [
     ("zookeeper", "Zookeeper", "joins_this_round", {"n": 2, "crashes": 1, "restarts": 1}),
     ("zookeeper", "Zookeeper", "names", {"n": 2, "crashes": 1, "restarts": 1}),
 ]
-OF_CLIENT_GO = ["has_acquired", "has_polled", "observed_holder", "poll_at_once"]
+OF_CLIENT_GO = ["has_acquired", "has_polled", "observed_holder", "poll_at_once", "response", "demotion"]
 """That model has instants, so only a search of zones can compare its subclasses."""
+DELAYS = {("patroni_timed", "overrun"), ("patroni_timed", "takeover_delay"), ("read_lease", "takeover_delay")}
+"""``tests/models/test_unbounded_delays.py`` has their cases."""
 
 
 def random_runs(model, name=NEUTRAL):
@@ -53,7 +55,8 @@ def test_no_shipped_model_has_guards_in_its_text():
 
 def test_every_gained_name_has_a_case():
     listed = {(module.rpartition(".")[2], name) for module, names in GAINED.items() for name in names}
-    assert {(module, name) for module, _, name, _ in CASES} | {("client_go", name) for name in OF_CLIENT_GO} == listed
+    of_client_go = {("client_go", name) for name in OF_CLIENT_GO}
+    assert {(module, name) for module, _, name, _ in CASES} | of_client_go | DELAYS == listed
 
 
 @pytest.mark.parametrize("name", some(OF_CLIENT_GO, 1))

@@ -15,10 +15,13 @@ from conclave import check
         ("sentinel", {"partitions": 1}, "every sentinel reaches every server"),
         ("promotion", {"partitions": 1}, "fencing never fails"),
         ("patroni-timed", {"party_cuts": 1}, "two primaries, even with the defaults"),
-        ("patroni-timed", {"kills": 1, "watchdog": "required"}, "fewer than three"),
+        ("patroni-timed", {"kills": 1, "watchdog": "required"}, "at most overrun=0"),
         ("read-lease", {"partitions": 1, "slow_links": 0}, "tolerate no drift"),
         ("patroni-timed", {"kills": 1, "watchdog": "required"}, "back at once"),
         ("lease", {}, "never loses the row"),
+        ("patroni-timed", {"crashes": 1, "takeover_delay": 7}, "at most takeover_delay=7"),
+        ("patroni-timed", {"crashes": 1}, "primary_start_timeout"),
+        ("read-lease", {"crashes": 1, "slow_links": 0}, "hibernate"),
     ],
 )
 def test_a_proof_names_the_omission(name: str, fault: dict[str, int], words: str) -> None:

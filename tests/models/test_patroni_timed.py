@@ -27,6 +27,10 @@ def patroni(words: str) -> Any:
         ("kills=1 watchdog=automatic", "safety_margin=4", "safety_margin=3"),
         large("party_cuts=1 demotion=60 watchdog=required", "safety_margin=4", "safety_margin=3"),
         large("hangs=1 watchdog=required", "safety_margin=15", "safety_margin=14"),
+        large("party_cuts=1 ttl=38", "overrun=2", "overrun=3"),
+        large("kills=1 watchdog=required retry_timeout=9", "overrun=2", "overrun=3"),
+        large("kills=1 watchdog=required safety_margin=-1", "overrun=11", "overrun=12"),
+        large("hangs=1 watchdog=required safety_margin=-1", "overrun=0", "overrun=1"),
     ],
 )
 def test_borders(words: str, safe: str, unsafe: str) -> None:

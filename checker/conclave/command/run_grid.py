@@ -162,7 +162,9 @@ def _untried(args: argparse.Namespace, grid: Grid, holding: list[Cell]) -> Itera
 
 
 def _scope(cell: Cell) -> list[str]:
-    return [f"{cell.sign} holds {describe_cutoffs(cell.bounded_by)}"] if cell.bounded_by else []
+    limits = [describe_cutoffs(cell.bounded_by)] if cell.bounded_by else []
+    provisos = [proof.proviso for proof in _proofs(cell) if proof.proviso]
+    return [f"{cell.sign} holds {words}" for words in (*limits, *provisos)]
 
 
 def _proofs(cell: Cell) -> list[Verdict]:

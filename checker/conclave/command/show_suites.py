@@ -328,6 +328,7 @@ def _qualifiers(holding: Sequence[Verdict]) -> str:
     for proof in (verdict for verdict in holding if verdict.is_proof):
         counts[" with probability 1"] += proof.is_almost_sure
         counts.update(f" in {runs}" for runs in proof.restrictions)
+        counts[f" {proof.proviso}"] += bool(proof.proviso)
     text = ", ".join(f"{count}{qualifier}" for qualifier, count in counts.items() if count)
     return f"{scope} ({text})" if text else scope
 

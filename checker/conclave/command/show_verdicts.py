@@ -153,6 +153,8 @@ def _proof_text(proof: Verdict, verbose: bool, unit: str | None) -> str:
         text += for_terminal(WITHOUT_TIES)
     if proof.bounded_by:
         text += f"{',' if text else ''} {describe_cutoffs(proof.bounded_by)}"
+    if proof.proviso:
+        text += f"{',' if text else ''} {proof.proviso}"
     if proof.reason and (verbose or not proof.is_beside_explorer):
         text += f": {for_terminal(proof.reason)}"
     if proof.vacuous:

@@ -1,5 +1,6 @@
 """Names the findings in each *holds*. A shipped model says in ``__assumes__`` what those of its methods mean."""
 
+import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
@@ -7,6 +8,7 @@ from pathlib import Path
 
 from conclave.base.errors import ConclaveError, Position
 from conclave.checking.knowledge.findings import LINK_STATE, OBSERVERS, Finding, Use, findings_in
+from conclave.language.compatibility.additions import is_shadowed
 from conclave.language.data.lifted_bounds import is_lifted, replaces_bounds
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.diagnostics.source_positions import SHIPPED_DIRS, is_conclave_file
@@ -21,6 +23,7 @@ from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.traces.trace_text import join_with_and
 
 _FEW_NODES = 3
+_PLACEHOLDER = re.compile(r"\{(\w+)\}")
 
 _KINDS = {
     Use.READ: AssumptionKind.READS,
@@ -70,7 +73,22 @@ def assumed_knowledge(model: Model, compiled: Sequence[CompiledSteps] = ()) -> l
 
 def assumed_omissions(model: Model) -> list[Assumption]:
     """Return the entries of ``__assumes__`` that name no method, and so apply to every configuration."""
-    return [Assumption(AssumptionKind.NOT_MODELED, text=text) for text, methods in _stated(model) if not methods]
+    return [_omission(model, text) for text, methods in _stated(model) if not methods]
+
+
+def _omission(model: Model, text: str) -> Assumption:
+    """Return an entry of ``__assumes__``, with a parameter and its value in place of ``{parameter}``."""
+    placeholder = _PLACEHOLDER.search(text)
+    if placeholder is None:
+        return Assumption(AssumptionKind.NOT_MODELED, text=text)
+
+    name = placeholder[1]
+    if is_shadowed(type(model), name) or name not in model.declared_parameters:  # a subclass has taken the name
+        return Assumption(AssumptionKind.NOT_MODELED, text=text.replace(placeholder[0], "0"))
+
+    setting = f"{name}={model.declared_parameters[name].show(model.parameters[name])}"
+    kind = AssumptionKind.DELAY if name in getattr(model, "__unsafe_delays__", ()) else AssumptionKind.NOT_MODELED
+    return Assumption(kind, setting, text=text.replace(placeholder[0], setting), names=(name,))
 
 
 def _stated(model: Model) -> list[tuple[str, str]]:

@@ -32,7 +32,7 @@ from conclave.checking.settings.replaying import Replay, ReplayingOracle
 from conclave.checking.settings.result import Bug, Clause, FailoverFormula, SafeSettings, conjuncts, shares_text
 from conclave.checking.settings.sampled import SampledSettings
 from conclave.checking.settings.sampling import OwnCallback, Sampling
-from conclave.checking.settings.scope import assumed_in_box, covered_runs, cutoffs_in_box
+from conclave.checking.settings.scope import assumed_in_box, covered_runs, cutoffs_in_box, proviso_in_box
 from conclave.checking.settings.spot_checks import SpotChecks
 from conclave.checking.settings.standstills import faces_against_standstills, may_stop_anywhere, standstill_in_tiles
 from conclave.engines.settings.cover import Cover
@@ -316,6 +316,7 @@ class _Answer:
             bounded_by=tuple(dict.fromkeys(cutoffs_in_box(parametric, proved, self._oracle.horizon))),
             scope=f"{covered_runs(proved)} ({', '.join(effort)})",
             assumptions=tuple(dict.fromkeys(assumed_in_box(parametric, proved))),
+            proviso=proviso_in_box(parametric, proved),
             notes=(*self._result.notes, *vacuous),
             warnings=proved.warnings,
             untried=self._untried(proved),

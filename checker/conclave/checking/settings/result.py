@@ -85,6 +85,7 @@ class SafeSettings:
     shares: the estimated part of the box with each outcome.
     reason, cause: why the answer is not exact.
     untried: the faults that the proofs leave out.
+    proviso: the delays of a real system that the proofs take as bounded.
     """
 
     model: str
@@ -110,6 +111,7 @@ class SafeSettings:
     warnings: tuple[ModelWarning, ...] = ()
     lattice: Lattice = DENSE
     untried: UntriedFaults | None = None
+    proviso: str = ""
     time_unit: str | None = None
 
     @property
@@ -170,6 +172,8 @@ class SafeSettings:
             lines += [f"  and {text}" for text in others]
         else:
             lines = [f"{holds} in the whole box"]
+        if self.proviso:
+            lines.append(f"that is {self.proviso}")
         if self.failover:
             then = "then " if self.clauses else ""
             lines.append(f"{AFTER_LAST_FAULT}, the longest time without a leader is {then}{self.failover.text}")

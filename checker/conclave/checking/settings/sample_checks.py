@@ -53,6 +53,7 @@ class Finding:
     warnings: tuple[ModelWarning, ...] = ()
     refusal: UsageError | ModelMistake | None = None
     seconds: float = 0.0
+    proviso: str = ""
 
 
 class SampleChecks:
@@ -135,6 +136,7 @@ def _finding_of(result: Run) -> Finding:
         failover=_plain(result.failover.text_in(time_unit_of(type(result.model)))) if result.failover else "",
         scope=covered_runs(result),
         assumptions=tuple(dict.fromkeys(_plain(phrase) for phrase in phrases if phrase)),
+        proviso=next((verdict.proviso for verdict in result.verdicts if verdict.proviso), ""),
     )
 
 

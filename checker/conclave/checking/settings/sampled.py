@@ -146,6 +146,8 @@ class SampledSettings(SafeSettings):
         own = self.samples[0]
         outside = f" ({', '.join(self.moved)} moved into the box)" if self.moved else ""
         lines = [", ".join([f"{own.verdict} at {own.label}{outside}", *own.qualifiers])]
+        if self.proviso:
+            lines.append(f"that is {self.proviso}")
         if self.own_failover:
             lines.append(f"the longest time without a leader is then {self.own_failover}")
         return lines

@@ -184,6 +184,7 @@ class Sampling:
             bounded_by=own.bounded_by,
             scope=f"at {samples[proved[0]].label}: {proof.scope}" if proved else "",
             assumptions=proof.assumptions,
+            proviso=own.proviso,
             reason=reason,
             cause=cause,
             warnings=own.warnings or tuple(warnings_of(request.model)),

@@ -10,13 +10,14 @@ from conclave.checking.settings.standstills import may_stop_anywhere
 from conclave.checking.timing.assumptions import assumption_on_outages, assumptions_on_links
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.language.timeouts.parameters import LONGEST_STALL
-from conclave.semantics.results.assumptions import AssumptionKind
+from conclave.semantics.results.assumptions import AssumptionKind, describe_delays
 from conclave.semantics.results.cutoffs import Cutoff
 from conclave.semantics.results.limits import Limit
 from conclave.semantics.results.scope_text import describe_runs
 from conclave.semantics.results.verdict import Run
 
 _ABOUT_LINKS = (AssumptionKind.LATENCY, AssumptionKind.SLOW_LINKS, AssumptionKind.LONGEST_STALL)
+_ABOUT_DELAYS = (AssumptionKind.DELAY, AssumptionKind.NOT_MODELED)
 
 
 def cutoffs_in_box(parametric: ParametricAutomaton, proved: Run, horizon: Sequence[Limit]) -> Iterator[Cutoff]:
@@ -34,6 +35,12 @@ def covered_runs(proved: Run) -> str:
     return ", ".join(filter(None, [describe_runs(extent), *extent.setting.faults, extent.setting.early_timeouts]))
 
 
+def proviso_in_box(parametric: ParametricAutomaton, proved: Run) -> str:
+    """Name the delays that have no range. The formula has the others."""
+    assumed = (one for proof in proved.verdicts if proof.proviso for one in proof.assumptions)
+    return describe_delays(one for one in assumed if set(one.names).isdisjoint(parametric.names))
+
+
 def assumed_in_box(parametric: ParametricAutomaton, proved: Run) -> Iterator[str]:
     """Yield the assumptions. They call a default stall by its name, since its length follows the setting."""
     names = parametric.names if parametric.default_stall is None else (*parametric.names, LONGEST_STALL)
@@ -42,6 +49,8 @@ def assumed_in_box(parametric: ParametricAutomaton, proved: Run) -> Iterator[str
             yield str(next(assumptions_on_links(proved.model, open_names=names)).text)
         elif assumption.kind is AssumptionKind.LONGEST_OUTAGE:
             yield assumption_on_outages(proved.model, names).text
+        elif assumption.kind in _ABOUT_DELAYS and assumption.names and assumption.names[0] in names:
+            yield assumption.text.replace(assumption.subject, assumption.names[0])
         elif assumption.phrase:
             yield str(render(assumption.phrase, Context.TERMINAL))
     if may_stop_anywhere(parametric):

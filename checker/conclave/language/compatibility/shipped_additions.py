@@ -24,13 +24,17 @@ from conclave.language.params import TIME_UNIT
 GAINED: dict[str, dict[str, int | None]] = {
     "conclave.models.bully": {"cut_links": 0},
     "conclave.models.client_go": {
+        "demotion": 0,
         "has_acquired": False,
         "has_polled": True,
         "observed_holder": None,
         "poll_at_once": None,
+        "response": 0,
     },
+    "conclave.models.patroni_timed": {"overrun": 0, "takeover_delay": 0},
     "conclave.models.raft": {"was_wished": False},
     "conclave.models.raft_members": {"removed_stand": False},
+    "conclave.models.read_lease": {"takeover_delay": 0},
     "conclave.models.ring": {"cut_links": 0},
     "conclave.models.zookeeper": {"joins_this_round": None, "names": None},
 }

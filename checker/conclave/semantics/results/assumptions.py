@@ -60,6 +60,11 @@ class AssumptionKind(Enum):
     """The faults of links spare an external process."""
     NOT_MODELED = "not modeled"
     """What a shipped model leaves out of its system, and could hide a violation. Suites do not store this."""
+    DELAY = "delay"
+    """A parameter stands for a delay that the real system does not bound, and that can give it two leaders.
+
+    The subject is the parameter with its value. Suites store the parameters, and so do not store this.
+    """
     ENVIRONMENT = "environment"
     """Where the environment of actors or programs departs from a real one."""
 
@@ -104,7 +109,12 @@ class Assumption:
         return self.text or self.stored
 
 
-UNSTORED_KINDS = AssumptionKind.COMMON_START, AssumptionKind.NOT_MODELED, AssumptionKind.CLOCKS_RUN_ON
+UNSTORED_KINDS = (
+    AssumptionKind.COMMON_START,
+    AssumptionKind.NOT_MODELED,
+    AssumptionKind.DELAY,
+    AssumptionKind.CLOCKS_RUN_ON,
+)
 """Suites and ``diff`` do not count them when they ask whether a proof has become weaker."""
 
 ON_TIME = "timeouts expire on time"
@@ -123,6 +133,12 @@ def _follows_from(assumption: Assumption, stored: str) -> bool:
     if match is None:
         return False
     return assumption.covered is None or (match[1] is not None and assumption.covered >= exact(Fraction(match[1])))
+
+
+def describe_delays(assumptions: Iterable[Assumption]) -> str:
+    """Return the words after "holds" that name the delays which a proof takes as bounded, if it has any."""
+    delays = [one.subject for one in assumptions if one.kind is AssumptionKind.DELAY]
+    return f"for delays up to {join_with_and(delays)} (real ones can be longer)" if delays else ""
 
 
 def timing_limits(assumptions: Iterable[Assumption]) -> tuple[Limit, ...]:

@@ -31,7 +31,7 @@ from conclave.language.properties import Property, TemporalProperty
 from conclave.language.timeouts.budget import budget_of
 from conclave.language.timeouts.rivals import present_timing
 from conclave.semantics.interpreter.subject import Traits
-from conclave.semantics.results.assumptions import Assumption, AssumptionKind, timing_limits
+from conclave.semantics.results.assumptions import Assumption, AssumptionKind, describe_delays, timing_limits
 from conclave.semantics.results.coverage import UnreachedLines, coverage_note
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind, describe_cutoffs
 from conclave.semantics.results.election_properties import normalize_property_name
@@ -272,6 +272,8 @@ class Verdict:
         limits = [describe_cutoffs(self.bounded_by)] if self.bounded_by else []
         if self.restrictions:
             limits.append(f"in {' and '.join(self.restrictions)}")
+        if self.proviso:
+            limits.append(self.proviso)
         probability = "with probability 1" if self.is_almost_sure else ""
         return " ".join(filter(None, [probability, ", ".join(limits)]))
 
@@ -282,6 +284,11 @@ class Verdict:
         assumed = [one for one in self.assumptions if not (has_few_early and one.kind is AssumptionKind.EARLY_TIMEOUTS)]
         errors = [limit for limit in self.limits if limit.kind is LimitKind.MODEL_ERRORS]
         return [limit.text for limit in (*errors, *timing_limits(assumed))]
+
+    @builtins.property
+    def proviso(self) -> str:
+        """The words after "holds" that keep a proof of uniqueness from approving the settings of a real system."""
+        return describe_delays(self.assumptions) if self.property == "uniqueness" else ""
 
     @builtins.property
     def sign(self) -> str:

@@ -1,0 +1,116 @@
+"""A delay that a real system does not bound is a parameter, and each result names its value."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from conclave import check
+from conclave.checking.loading.find_model import shipped_models
+from conclave.command.main import main
+from tests.language.own_names import ROLES, derive
+from tests.random_cases import large
+
+SHIPPED: dict[str, Any] = shipped_models()
+SILENT_ETCD = "patroni-timed n=2 party_cuts=1 ttl=20 loop_wait=11 retry_timeout=3 demotion=3"
+WATCHDOG = "patroni-timed n=2 party_cuts=1 watchdog=required demotion=60"
+
+
+def printed(command: str, capsys: pytest.CaptureFixture[str]) -> str:
+    main([*command.split(), "--property", "uniqueness"])
+    return " ".join(capsys.readouterr().out.split())
+
+
+@pytest.mark.parametrize(
+    ("setting", "delays", "longer"),
+    [
+        # Real Patroni took writes until 26.2 s after its last renewal. Without an overrun, the model stops at 20 s.
+        (SILENT_ETCD, "overrun=0 and demotion=3", "overrun=3.1"),
+        # The real client came to its keepalive 13.3 s after the renewal, and not within 3.3 s.
+        (WATCHDOG, "overrun=0 and demotion=60", "overrun=10"),
+        ("client-go n=2 party_cuts=1 lease=12000", "response=0 and demotion=0", "response=1"),
+        large("client-go n=2 party_cuts=1 response=1s", "response=1000 and demotion=0", "demotion=2001"),
+    ],
+)
+def test_a_proof_names_the_delays(setting: str, delays: str, longer: str, capsys: pytest.CaptureFixture[str]) -> None:
+    proviso = f"holds for delays up to {delays} (real ones can be longer)"
+    assert f"✓ uniqueness {proviso}" in printed(f"run {setting}", capsys)
+    assert "✗ uniqueness violated" in printed(f"run {setting} {longer}", capsys)
+
+
+@pytest.mark.middle
+def test_a_grid_names_the_delays(capsys: pytest.CaptureFixture[str]) -> None:
+    assert "✓ holds for delays up to overrun=0 and demotion=60" in printed(f"run {WATCHDOG} ttl=30..31", capsys)
+
+
+@pytest.mark.middle
+def test_a_formula_gives_no_value_to_a_delay_with_a_range(capsys: pytest.CaptureFixture[str]) -> None:
+    statement, _, assumed = printed(f"settings {WATCHDOG} overrun=0..5", capsys).partition(" assumed ")
+    assert "that is for delays up to demotion=60 (real" in statement
+    assert "at most overrun," in assumed
+    assert "within demotion=60 " in assumed
+
+
+@pytest.mark.middle
+def test_samples_name_the_delays(capsys: pytest.CaptureFixture[str]) -> None:
+    statement = printed("settings client-go n=2 party_cuts=1 lease=14999..15000", capsys).partition(" assumed ")[0]
+    assert "that is for delays up to response=0 and demotion=0" in statement
+
+
+@pytest.mark.middle
+def test_a_suite_names_the_delays(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    suite = tmp_path / "cluster.toml"
+    suite.write_text('model = "patroni-timed"\n[[configuration]]\nparameters = { n = 2, party_cuts = 1 }\n')
+    assert "for delays up to overrun=0 and demotion=0" in printed(f"check {suite} --processes 1", capsys)
+
+
+def test_reports_name_the_delays() -> None:
+    verdict = check("patroni-timed", properties="uniqueness", n=2, party_cuts=1).verdict("uniqueness")
+    assert "overrun=0 and demotion=0" in verdict.qualifier
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize(
+    ("name", "delays", "failover"),
+    [
+        ("patroni-timed", {"overrun": 2, "takeover_delay": 7, "promotion": 1}, 30 + 2 * (10 + 2) + 1 + 7),
+        ("client-go", {"response": 100}, 15000 + 2 * (4400 + 2 * 100) - 1),
+        ("read-lease", {"slow_links": 0, "takeover_delay": 5000}, 2 + 19000 + 5000),
+    ],
+)
+def test_delays_lengthen_a_failover(name: str, delays: dict[str, Any], failover: int) -> None:
+    found = check(name, properties="recovery", n=2, crashes=1, **delays).failover
+    assert found is not None
+    assert found.time == failover
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize(
+    ("name", "delay", "parameters"),
+    [
+        ("patroni-timed", "overrun", {}),
+        ("patroni-timed", "takeover_delay", {}),
+        ("read-lease", "takeover_delay", {"slow_links": 0}),
+    ],
+)
+def test_a_subclass_keeps_its_own_name(name: str, delay: str, parameters: dict[str, Any]) -> None:
+    expected = check(name, properties="recovery", n=2, crashes=1, **parameters).failover
+    assert expected is not None
+    for role in ("variable", "parameter"):
+        run = check(derive(SHIPPED[name], ROLES[role], delay), properties="recovery", n=2, crashes=1, **parameters)
+        assert run.failover is not None
+        assert run.failover.time == expected.time, role
+        assert not any(f"{delay}=" in line for line in run.assumptions), role
+
+
+@pytest.mark.parametrize("name", SHIPPED)
+def test_each_delay_is_a_parameter_with_a_line_of_its_own(name: str) -> None:
+    model = SHIPPED[name]
+    lines = [line for base in model.__mro__ for line in vars(base).get("__assumes__", {})]
+    named = [re.findall(r"\{(\w+)\}", line) for line in lines]
+    assert all(len(names) <= 1 for names in named)
+    delays = {delay for names in named for delay in names}
+    assert {*getattr(model, "__unsafe_delays__", ())} <= delays <= {*model.declared_parameters}
