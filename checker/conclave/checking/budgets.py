@@ -160,6 +160,10 @@ FIRST_ROUND_WORK = 4.0
 """For each search of ``--counterexamples``, until all have had their turn. Later rounds get more."""
 DEPOSAL_WORK = 6.0
 """For the faults that depose a leader although *stability* holds. Each takes about a second to compile."""
+ISOLATION_WORK = 10.0
+"""For the time without a working leader while a node is isolated."""
+ISOLATION_SHARE = 0.25
+"""Or this share of ``--seconds``, if that is more. The verdicts are printed only afterwards."""
 
 # Explanations.
 

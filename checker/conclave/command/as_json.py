@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from conclave.semantics.results.condition import Condition
     from conclave.semantics.results.deciding_lines import DecidingLine, Finding, Reading
     from conclave.semantics.results.failed_proof import FailedProof
+    from conclave.semantics.results.outage import IsolatedFailover
     from conclave.semantics.results.probabilistic_results import Chances, Value
 
 
@@ -51,6 +52,8 @@ def run_as_dict(result: Run) -> dict[str, Any]:
         data["bounds"] = {cost.what: cost_as_dict(cost) for cost in result.costs}
     if result.without_leader is not None:
         data["without_leader"] = result.without_leader.as_dict()
+    if result.isolated_failover is not None:
+        data["without_working_leader"] = isolated_failover_as_dict(result.isolated_failover)
     if unit := time_unit_of(type(result.model)):
         data["time_unit"] = unit
     if result.chances is not None:
@@ -202,6 +205,22 @@ def _clocks_as_dict(trace: Trace) -> dict[str, Any]:
     from conclave.semantics.traces.clock_readings import describe_step, initial_offsets
 
     return {"clock_offsets": initial_offsets(trace), "readings": [describe_step(trace.model, step) for step in trace]}
+
+
+def isolated_failover_as_dict(figure: IsolatedFailover) -> dict[str, Any]:
+    """A time within artificial limits is not ``exact``."""
+    data: dict[str, Any] = {
+        "faults": list(figure.faults),
+        "decided": figure.failover is not None or figure.is_vacuous,
+        "vacuous": figure.is_vacuous,
+        "bounded_by": cutoffs_as_list(figure.bounded_by),
+        "left_out": list(figure.left_out),
+        "reason": figure.reason,
+    }
+    if figure.failover is not None:
+        data |= figure.failover.as_dict()
+        data["exact"] = figure.failover.is_exact and not figure.bounded_by
+    return data
 
 
 def cutoffs_as_list(cutoffs: Iterable[Cutoff]) -> list[dict[str, str]]:

@@ -167,7 +167,7 @@ def table_as_dict(model: str, table: FaultTable) -> dict[str, Any]:
 
 
 def _row_as_dict(row: FaultRow) -> dict[str, Any]:
-    from conclave.command.as_json import cutoffs_as_list
+    from conclave.command.as_json import cutoffs_as_list, isolated_failover_as_dict
 
     violated = {
         violation.property: {key: asdict(violation)[key] for key in ("steps", "reason", "command")}
@@ -191,6 +191,7 @@ def _row_as_dict(row: FaultRow) -> dict[str, Any]:
         "reason": row.reason,
         "swept": row.swept,
         "without_leader": row.outage and row.outage.as_dict(),
+        "without_working_leader": row.isolated_failover and isolated_failover_as_dict(row.isolated_failover),
         "command": row.command,
         "run": row.rendered.get(_JSON),
     }

@@ -47,6 +47,7 @@ from conclave.command.write_reports import (
 )
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.formulas.formula import is_ltl
+from conclave.language.isolation import isolating_faults
 from conclave.language.lemmas import has_dedicated_lemma, lemmas_for
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
@@ -57,7 +58,7 @@ from conclave.semantics.interpreter.expression_limits import ExpressionLimits, e
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.requests.widening import FACTORS, MAX_WIDER
 from conclave.semantics.results.election_properties import STABILITY
-from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER
+from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, POR
 from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, Run, Verdict
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_or
@@ -254,6 +255,7 @@ def _check(args: argparse.Namespace, limits: ExpressionLimits) -> int:
     result = unless_ended(partial(_with_hints, args, request), request, result)
     if any(verdict.trace is not None or verdict.failover for verdict in result.verdicts):
         result = unless_ended(lambda found: _simplified(args, found, display, deadline), request, result)
+    result = unless_ended(partial(_with_isolated_failover, args, request), request, result)
     result = display.with_printed(result)
     if args.counterexamples is not None:
         result = unless_ended(partial(_with_several, args, request, display), request, result)
@@ -307,6 +309,15 @@ def _with_hints(args: argparse.Namespace, request: Request, result: Run) -> Run:
     if args.engine in (None, AUTO, EXPLORER):
         result = _suggest_every_n(args, request, result)
     return result
+
+
+def _with_isolated_failover(args: argparse.Namespace, request: Request, result: Run) -> Run:
+    """Other engines find no failover time, and a check without such a fault should not pay for the import."""
+    if args.engine not in (None, AUTO, EXPLORER, POR) or not isolating_faults(request.model):
+        return result
+    from conclave.checking.faults.isolated_failover import with_isolated_failover
+
+    return with_isolated_failover(request, result)
 
 
 @activity("counterexamples")

@@ -23,6 +23,7 @@ from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.language.units import time_unit_of
 from conclave.semantics.results.election_properties import MAIN_PROPERTIES, election_property_names
 from conclave.semantics.results.model_properties import state_properties, temporal_properties
+from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.verdict import Cost, Outcome, Run, Statistics, Verdict
 from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace import Trace
@@ -82,6 +83,7 @@ def show_run(
         *map(_failed_proof_text, result.verdicts),
         _outage_text(result, diagram) if everything else "",
         _failover_text(result, everything),
+        _isolated_failover_text(result) if everything else "",
         join_lines(hints),
         join_lines([scope_text(result, listed, verbose), notes_text(result, verbose)]),
         _statistics_text(result) if verbose else "",
@@ -119,6 +121,16 @@ def _outage_text(result: Run, diagram: bool) -> str:
     assert timeline is not None and result.outage is not None
     run = _format_timeline(timeline, True, diagram)
     return f"the longest time without a leader: {result.outage.text}{PARAGRAPH}{run}"
+
+
+def _isolated_failover_text(result: Run) -> str:
+    """Format the run with the longest time without a working leader."""
+    figure = result.isolated_failover
+    if figure is None or figure.failover is None or figure.failover.trace is None:
+        return ""
+    asked = next(verdict for verdict in result.verdicts if verdict.property in ("recovery", TIME_LIMIT))
+    run = _format_trace(asked, figure.failover.trace, everything=True, diagram=True)
+    return f"{for_terminal(figure.text_in(time_unit_of(type(result.model))))}{PARAGRAPH}{run}"
 
 
 def _failover_text(result: Run, everything: bool) -> str:

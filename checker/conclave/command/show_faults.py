@@ -90,7 +90,8 @@ class FaultDisplay:
         return text
 
     def show_end(self, table: FaultTable, requires_proof: bool = False) -> None:
-        lines = [warning_text(warning) for warning in table.warnings]
+        lines = [wrap_text(for_terminal(line), "    ", _INDENT) for line in table.isolated_failovers]
+        lines += [warning_text(warning) for warning in table.warnings]
         lines.append(f"\n{table.summary}, {table.seconds:.1f} s")
 
         unknown = next((row for row in table.rows if row.outcome is Outcome.UNKNOWN), None)

@@ -91,6 +91,8 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
         if (failover := verdict.failover) is not None and verdict.is_proof:
             note = for_terminal(failover.note) if failover.is_exact else failover.note  # a lower bound is no worst case
             lines.append(wrap_text(note, " " * (width + 6), width + 6))
+    if result.isolated_failover is not None:
+        lines.append(wrap_text(for_terminal(result.isolated_failover.text_in(unit)), "    ", 6))
     for name in result.unchecked:
         status = f"{colorize('not checked', Outcome.UNKNOWN)}: {result.left_out[name]}"
         lines.append(wrap_text(status, f"  {mark(Outcome.UNKNOWN)} {name:<{width}}  ", width + 6))

@@ -277,6 +277,9 @@ class Coordination(Election):
         is_waiting = reconnects and any(self.is_alive(i) and not self.is_connected[i] for i in self.Node)
         return is_waiting or super().__awaits_connection__()
 
+    def __is_cut_off__(self, i: int) -> bool:
+        return (self.is_alive(i) and not self.is_connected[i]) or super().__is_cut_off__(i)
+
     def announces(self) -> bool:
         """Return False: a leader informs only the service."""
         return False

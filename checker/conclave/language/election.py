@@ -10,6 +10,8 @@ from typing import Any, ClassVar, TypeGuard
 from conclave.language.classes.bytecode import branches_before, calls_base, is_user_class, uses_any
 from conclave.language.classes.referenced_names import names_in, reachable_names
 from conclave.language.compatibility import flags
+from conclave.language.data.expressions import Expression
+from conclave.language.data.variant import Isolation, variant_of
 from conclave.language.faults.clocks import Clocks
 from conclave.language.faults.detector import FailureDetector
 from conclave.language.faults.links import UnreliableLinks
@@ -75,6 +77,17 @@ def _may_withhold(cls: Any, repair: str) -> bool:
     return may_skip or "when" in names | reachable_names(cls, names)
 
 
+class _OfIsolation(Expression):
+    """As a member of a class, it lets compiled predicates read a field of the variant's ``Isolation``."""
+
+    def __init__(self, field: str) -> None:
+        super().__init__(lambda _: getattr(Isolation(), field), field)
+        self._field = field
+
+    def __get__(self, model: Any, owner: type) -> Any:
+        return self if model is None else getattr(variant_of(model).isolation or Isolation(), self._field)
+
+
 class Election(FailureDetector, Clocks, UnreliableLinks):
     """Base of elections: nodes and links that may fail, and methods such as ``is_leader`` that the properties read.
 
@@ -123,6 +136,10 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
     __has_takes_turns__ = flags.TAKES_TURNS
     __has_has_ended__ = flags.HAS_ENDED
 
+    __quorums__ = _OfIsolation("quorums")
+    __needs_followers__ = _OfIsolation("needs_followers")
+    __stores_may_crash__ = _OfIsolation("stores_may_crash")
+
     __breaks_links__: ClassVar[bool] = False
     __unsure_repairs__: ClassVar[tuple[str, ...]] = ()  # the steps that end a fault, if they may never come
     __states_needs__: ClassVar[bool] = False
@@ -145,6 +162,11 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
         """Return whether a node is cut off from an external process or a service, and is bound to reach it again."""
         may_be_cut = self.__has_party_cuts__ and not self.__has_own_cuts__ and self.party_cuts != 0
         return bool(may_be_cut and any(any(self.party_is_cut[i].values()) for i in self.Node))
+
+    def __is_cut_off__(self: Any, i: int) -> bool:
+        """Return whether node ``i`` is cut off from an external process or a service."""
+        may_be_cut = self.__has_party_cuts__ and not self.__has_own_cuts__ and self.party_cuts != 0
+        return bool(may_be_cut and any(self.party_is_cut[i].values()))
 
     def is_leader(self, i: int) -> bool:
         """Return whether node ``i`` considers itself the leader."""
@@ -258,7 +280,7 @@ def claims_every_topology(m: Election) -> bool:
     return m.links == Topology.ANY and not m.__needs_links__()
 
 
-def _uses_parties(m: Election) -> bool:
+def uses_parties(m: Election) -> bool:
     """A party that is only declared takes no step, gets no message, and is never asked for."""
     parties = m.declared_parties
     if not parties:
@@ -272,7 +294,7 @@ def _uses_parties(m: Election) -> bool:
 
 def leads_over_links(m: Election) -> bool:
     """Return whether a leader needs its own links to its followers: no store and no other node speaks for it."""
-    if _uses_parties(m) or claims_every_topology(m):
+    if uses_parties(m) or claims_every_topology(m):
         return False
     notices_cuts = uses_any(type(m), ("suspects", "reaches"))
     return notices_cuts or m.__breaks_links__ or m.__needs_links__()

@@ -2,11 +2,12 @@
 
 The path runs through states that are owed a leader and takes no fault, and each tick on it counts. If ties can prolong
 it without end, the figure is about the outages that have none. ``leader within`` holds from this figure on.
+The copy of ``language/isolation.py`` owes a leader in other states, and its path may take faults.
 """
 
 from collections.abc import Callable
 from dataclasses import replace
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import dropwhile
 
 import numpy as np
@@ -21,7 +22,9 @@ from conclave.engines.liveness.graph.shortest_paths import PathTree, breadth_fir
 from conclave.engines.liveness.graph.valuation import Valuation
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
+from conclave.language.data.variant import GAIN_TICK
 from conclave.language.formulas.formula import Atom
+from conclave.language.isolation import restarts_outage
 from conclave.language.model import Rule
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.settling import tying_timeouts
@@ -78,17 +81,22 @@ def keeps_time(clock: Timing, rule: Rule) -> bool:
     return is_clocked and rule.kind is not RuleKind.FAULT
 
 
+def passes_real_time(rule: Rule) -> bool:
+    return rule.timing is Pace.TICK and rule.name != GAIN_TICK
+
+
 class _Outages:
-    """The paths without a fault through the states that are owed a leader."""
+    """The paths through the states that are owed a leader, without a step that restarts the count."""
 
     def __init__(self, runs: RunGraph, is_leaderless: BoolArray) -> None:
         self._runs = runs
         self._graph = runs.graph
         self._is_leaderless = is_leaderless
-        self._goes_on = runs.labels_of(lambda rule: rule.kind is not RuleKind.FAULT and rule not in HORIZONS)
+        self._restarts = partial(restarts_outage, runs.model)
+        self._goes_on = runs.labels_of(lambda rule: not self._restarts(rule) and rule not in HORIZONS)
         self._is_tie = runs.labels_of(lambda rule: rule.is_clocked_tie)
         self._is_untied = self._goes_on & ~self._is_tie
-        self._is_tick = runs.labels_of(lambda rule: rule.timing is Pace.TICK)
+        self._is_tick = runs.labels_of(passes_real_time)
 
     @cached_property
     def _part(self) -> Graph:
@@ -166,8 +174,8 @@ class _Outages:
     def _beginnings(self) -> BoolArray:
         """The transitions after which the time counts from 0."""
         graph = self._graph
-        is_fault = self._runs.transitions_of(lambda rule: rule.kind is RuleKind.FAULT and rule not in HORIZONS)
-        return np.asarray(is_fault | np.repeat(~self._is_leaderless, np.diff(graph.offsets)))
+        restarts = self._runs.transitions_of(lambda rule: self._restarts(rule) and rule not in HORIZONS)
+        return np.asarray(restarts | np.repeat(~self._is_leaderless, np.diff(graph.offsets)))
 
     @cached_property
     def _untied_part(self) -> Graph:
@@ -226,7 +234,7 @@ def final_ticks(trace: Trace) -> int:
     ticks = 0
     # The step that elects may be followed by the receipt of messages that the search has dropped.
     for step in dropwhile(lambda step: not clocked.moment(step.before).is_owed_a_leader, reversed(trace.steps)):
-        if step.rule.kind is RuleKind.FAULT or not clocked.moment(step.before).is_owed_a_leader:
+        if restarts_outage(trace.model, step.rule) or not clocked.moment(step.before).is_owed_a_leader:
             break
-        ticks += ticks_of(step.step) if step.rule.timing is Pace.TICK else 0
+        ticks += ticks_of(step.step) if passes_real_time(step.rule) else 0
     return ticks

@@ -32,6 +32,7 @@ from conclave.command.reports.several_markup import numbered_runs
 from conclave.command.reports.standalone.standalone_page import EmbeddedExplorer, embedded_explorer, explorer_scripts
 from conclave.command.reports.text import describe_cost
 from conclave.language.diagnostics.source_positions import is_conclave_file
+from conclave.language.units import time_unit_of
 from conclave.semantics.results.coverage import UnreachedLines
 from conclave.semantics.results.scope_text import absent_faults
 from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, RuleStatistics, Run, Statistics, Verdict
@@ -68,6 +69,7 @@ def run_report(run: Run) -> str:
         element("h2", "What was checked"),
         join(map(paragraph, _scopes(run))),
         element("div", element("table", element("tbody", *rows), class_="verdicts"), class_="wide"),
+        _isolated_failover(run),
         paragraph(_scope_disclaimer(run)),
         join(paragraph(f"Note: {note}") for note in run.remarks),
         _unreached_source(run.unreached),
@@ -133,6 +135,13 @@ def _verdict_row(verdict: Verdict, section_id: str) -> Markup:
         element("td", text),
         data_evidence=section_id,
     )
+
+
+def _isolated_failover(run: Run) -> Markup:
+    if run.isolated_failover is None:
+        return EMPTY
+    text = run.isolated_failover.text_in(time_unit_of(type(run.model)))
+    return paragraph(f"{text[0].upper()}{text[1:]}.")
 
 
 def _scope_disclaimer(run: Run) -> str:

@@ -25,6 +25,7 @@ from conclave.engines.zones.search import (
 )
 from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.undecided import Undecided
+from conclave.language.isolation import restarts_outage
 
 _MAX_ROUNDS = 40
 """A loop that takes longer to settle is not confirmed."""
@@ -157,11 +158,11 @@ def periodic_cycle(
 
 
 def valuation_after(space: ZoneSpace, valuation: Int64Array, edge: Edge) -> Int64Array:
-    """Return a valuation after the clock update of an edge. A fault also resets the clock of the outage."""
+    """Return a valuation after the clock update of an edge. A fault may also reset the clock of the outage."""
     target = space.record(Location, edge.target)
     origins = space.array(edge.origins, target.clocks, np.uint8)
     after: Int64Array = valuation[origins]
-    if space.automaton.moves[edge.label].is_fault and has_outage(space, np.array([edge.target]))[0]:
+    if _restarts_outage(space, edge) and has_outage(space, np.array([edge.target]))[0]:
         after[1] = 0
     return after
 
@@ -169,8 +170,12 @@ def valuation_after(space: ZoneSpace, valuation: Int64Array, edge: Edge) -> Int6
 def _before(space: ZoneSpace, edge: Edge, later: Stay) -> Stay | None:
     """Return the valuations from which an edge and a delay lead into ``later``, or None if there are none."""
     stay = stay_in(space, int(edge.source))._replace(edge=edge)
-    is_fault = space.automaton.moves[edge.label].is_fault
-    return stay if space.kernels.step_back(space.fields, edge, later.valuations, stay.valuations, is_fault) else None
+    restarts = _restarts_outage(space, edge)
+    return stay if space.kernels.step_back(space.fields, edge, later.valuations, stay.valuations, restarts) else None
+
+
+def _restarts_outage(space: ZoneSpace, edge: Edge) -> bool:
+    return restarts_outage(space.system.model, space.automaton.moves[edge.label].rule)
 
 
 def _path_to(search: ZoneSearch, end: Stay) -> list[Stay] | None:

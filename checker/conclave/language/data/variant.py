@@ -32,7 +32,8 @@ class LeafCeiling(NamedTuple):
     limit: int
 
 
-DRIFT_RULES = ("gain_tick", "miss_tick")
+GAIN_TICK = "gain_tick"
+DRIFT_RULES = (GAIN_TICK, "miss_tick")
 
 
 class ClockSetting(NamedTuple):
@@ -47,6 +48,17 @@ class ClockSetting(NamedTuple):
     rates: tuple[tuple[str, Fraction], ...] | None = None
     replaces_drift: bool = False
     halves_drift: bool = False
+
+
+class Isolation(NamedTuple):
+    """What ``language/isolation.py`` has to know of a model.
+
+    needs_followers: whether a leader serves the other nodes over its links, and not through a store.
+    """
+
+    quorums: tuple[int, ...] = ()
+    needs_followers: bool = False
+    stores_may_crash: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -90,6 +102,8 @@ class Variant:
     """Whether to skip the question if ties can prolong an outage forever."""
     requires_lasting_leader: bool = False
     """Whether *recovery* forbids leaders to take turns."""
+    isolation: Isolation | None = None
+    """If set, the failover time is the time without a working leader while a node is isolated."""
 
     # The representation of states.
     absolute_limit: int = 0

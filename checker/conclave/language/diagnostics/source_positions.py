@@ -28,7 +28,7 @@ _SPECS_DIR = f"{_PACKAGE}specs{os.sep}"
 _PROOFS_DIR = f"{_SPECS_DIR}proofs{os.sep}"
 _FAULT_MODULES = ("crashes", "clocks", "detector", "links", "party_crashes", "party_cuts")
 _ENVIRONMENT_FILES = (
-    *(f"{_PACKAGE}language{os.sep}{name}.py" for name in ("partitions", "election")),
+    *(f"{_PACKAGE}language{os.sep}{name}.py" for name in ("partitions", "election", "isolation")),
     *(f"{_PACKAGE}language{os.sep}faults{os.sep}{name}.py" for name in _FAULT_MODULES),
 )
 

@@ -23,7 +23,7 @@ from conclave.semantics.results.covering import shared_cutoffs
 from conclave.semantics.results.cutoffs import Cutoff
 from conclave.semantics.results.election_properties import election_property_names
 from conclave.semantics.results.limits import Limit
-from conclave.semantics.results.outage import Failover, Outage
+from conclave.semantics.results.outage import Failover, IsolatedFailover, Outage
 from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, Verdict
 
 _WORST_FIRST = (Outcome.MODEL_ERROR, Outcome.VIOLATED, Outcome.UNKNOWN, Outcome.HOLDS)
@@ -127,6 +127,7 @@ class FaultRow:
     never_enabled: the rules of the fault, if none of them is enabled in any state.
     swept: for a program, the places and durations at which live runs have put the fault, if they got to the end.
     outage: the longest time without a leader: for a program in these runs, for a model with durations in all.
+    isolated_failover: the longest time without a working leader while the fault isolates a node.
     left_out: the reason for each property that is not checked in this row.
     why_idle: why the fault happens, but can change nothing.
     is_endless: whether the reason names a number that keeps growing, so that more time would not help.
@@ -158,6 +159,7 @@ class FaultRow:
     assumed: tuple[str, ...] = ()
     bounded_by: tuple[Cutoff, ...] = ()
     time_unit: str | None = None
+    isolated_failover: IsolatedFailover | None = None
 
     @property
     def outage_text(self) -> str:
@@ -285,6 +287,12 @@ class FaultTable:
             place = f" in {plural(len(faults), 'row')}" if name in asked else ""
             groups.setdefault((place, reason), []).append(name)
         return lines + [f"not checked{place}: {', '.join(names)} ({why})" for (place, why), names in groups.items()]
+
+    @property
+    def isolated_failovers(self) -> list[str]:
+        """A line for each row whose fault isolates a node."""
+        figures = ((row, row.isolated_failover) for row in self.rows)
+        return [Text(row.fault, ": ", figure.text_in(row.time_unit)) for row, figure in figures if figure is not None]
 
     @property
     def not_tried_by_reason(self) -> dict[str, list[str]]:

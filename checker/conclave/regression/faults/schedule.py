@@ -12,14 +12,18 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 from contextlib import suppress
+from dataclasses import replace
 
 from conclave.base.channel import Channel
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interruptible
-from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.scheduler import Scheduler
 from conclave.base.worker import Worker, wait_for_message
 from conclave.checking.faults import faults
+from conclave.checking.faults.isolated_failover import isolated_failover
+from conclave.language.parameter_text import instantiate
+from conclave.language.units import time_unit_of
 from conclave.regression.faults.job import Question, Report, RowCheck, import_engines
 from conclave.regression.faults.plan import FaultPlan
 from conclave.regression.faults.rows import FaultRow, FaultTable
@@ -27,6 +31,7 @@ from conclave.regression.faults.table import build_table, final_row
 from conclave.regression.faults.trial import Job, RowState, Trial
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.request import Request
 from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.verdict import Outcome
 
@@ -94,7 +99,25 @@ class FaultSchedule:
         for trial in self.plan.wanted_trials():
             self._finalize(trial, "interrupted" if deadline.is_interrupted else "out of time")
         self._show_rows()
+        for trial in self.plan.trials:
+            if trial.is_listed and trial.row.outcome is not Outcome.MODEL_ERROR:
+                self._measure_isolation(trial, deadline)
         return build_table(self.plan, deadline)
+
+    def _measure_isolation(self, trial: Trial, deadline: Deadline) -> None:
+        """This comes after all verdicts, so that it takes no time from them."""
+        question = self._question
+        try:
+            model = instantiate(question.cls, {**question.values, **trial.fault.values})
+        except ConclaveError:  # the row says so
+            return
+        request = Request(model, question.name, question.checked, self._memory, deadline)
+        try:
+            figure = isolated_failover(request)
+        except KeyboardInterrupt as ending:
+            deadline.is_interrupted = deadline.is_ctrl_c(ending)
+            figure = isolated_failover(request)  # it says at once why it is not decided
+        trial.row = replace(trial.row, isolated_failover=figure, time_unit=time_unit_of(question.cls))
 
     def _give_turns(self, deadline: Deadline) -> None:
         # A pair says more if each of its faults alone is survived.

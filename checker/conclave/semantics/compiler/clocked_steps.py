@@ -11,7 +11,7 @@ from functools import cached_property, reduce
 from typing import Any
 
 from conclave.language.classes.bound_rules import Expiry
-from conclave.language.election import lacks_leader
+from conclave.language.isolation import leaderless_predicate
 from conclave.language.model import Model, Rule, RuleAction
 from conclave.language.network import FIFO
 from conclave.language.params import UNLIMITED
@@ -298,6 +298,7 @@ class ClockedSteps:
         before = Context(self._cells, writable=False)
         before.used = context.used
         evaluator = self._evaluator(before)
+        lacks_leader = leaderless_predicate(self._model)
         is_lacking = evaluator.truth(evaluator.call(lacks_leader, [SelfReference()], {}, None), lower(lacks_leader))
         return terms.and_(terms.or_(is_lacking, before.error()), *self._flowing_links(context))
 

@@ -23,7 +23,7 @@ from conclave.base.errors import Disabled, ModelFault, ModelMistake
 from conclave.language.classes.bound_rules import Expiry, after_fault
 from conclave.language.classes.model_state import plain_value, sent_messages
 from conclave.language.data.types import Plain
-from conclave.language.election import lacks_leader
+from conclave.language.isolation import leaderless_predicate
 from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.network import FIFO
 from conclave.language.params import UNLIMITED
@@ -67,6 +67,7 @@ def stalls_between(model: Model, ends: tuple[Plain, ...]) -> Iterator[tuple[str,
 
 def is_owed_a_leader(model: Any) -> bool:
     """The predicate under which time without a leader counts. The compiler has its own definition."""
+    lacks_leader = leaderless_predicate(model)
     return not has_stalled_link(model) and bool(lacks_leader(model))
 
 

@@ -12,7 +12,8 @@ from weakref import WeakKeyDictionary
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import Disabled, ModelFault
 from conclave.language.classes.bound_rules import Rule
-from conclave.language.election import has_leaders, lacks_leader
+from conclave.language.election import has_leaders
+from conclave.language.isolation import leaderless_predicate
 from conclave.language.model import Model, State
 from conclave.language.rules import Pace
 from conclave.language.steps import Step
@@ -48,6 +49,7 @@ def leadership(model: Any) -> tuple[bool, ...]:
     """Return whether a leader is lacking, and for each node whether it leads."""
     if not has_leaders(model):
         return ()
+    lacks_leader = leaderless_predicate(model)
     return bool(lacks_leader(model)), *(bool(model.is_leader(i)) for i in model.Node)
 
 

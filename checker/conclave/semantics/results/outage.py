@@ -1,4 +1,8 @@
-"""The longest time without a leader, as a part of a result."""
+"""The longest time without a leader, as a part of a result.
+
+``Failover`` counts after the last fault in all runs of a model, and ``Outage`` in the live runs of a program.
+``IsolatedFailover`` counts during a cut, a pause or a partition.
+"""
 
 from __future__ import annotations
 
@@ -8,7 +12,9 @@ from typing import Any
 
 from conclave.base.exact import exact_text, marked_text
 from conclave.base.text import Context, Phrase, Text, join_clauses
+from conclave.semantics.results.cutoffs import Cutoff, describe_cutoffs
 from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import join_with_or
 
 NO_LIVE_LEADER = "no node leads in any live run"
 """The beginning of a note on programs."""
@@ -168,3 +174,39 @@ class Failover:
             if self.attained is None:
                 data["at_most"] = True
         return data
+
+
+@dataclass(frozen=True)
+class IsolatedFailover:
+    """The longest time without a working leader while a node is isolated, and another could lead.
+
+    faults: how a node may be isolated, as in "paused".
+    failover: None if the time is not decided, or ``is_vacuous``.
+    reason: why it is not decided, or is only a lower bound.
+    is_vacuous: an election needs all nodes, so no other could lead.
+    bounded_by: the artificial limits beyond which the time may be longer.
+    left_out: the other temporary faults of the check, which these runs lack.
+    """
+
+    faults: tuple[str, ...]
+    failover: Failover | None = None
+    reason: str = ""
+    is_vacuous: bool = False
+    bounded_by: tuple[Cutoff, ...] = ()
+    left_out: tuple[str, ...] = ()
+
+    def text_in(self, unit: str | None) -> str:
+        during = f"while a node is {join_with_or(self.faults)}"
+        if self.is_vacuous:
+            return f"{during}, no other can be elected"
+        return Text(f"{during}, longest time without a working leader: ", self._length_in(unit))
+
+    def _length_in(self, unit: str | None) -> str:
+        if self.failover is None:
+            return Text("not decided (", self.reason, ")")
+        text = Text(self.failover.length_in(unit), self.failover.caveat)
+        if self.bounded_by:
+            text = Text(text, ", ", describe_cutoffs(self.bounded_by))
+        if self.left_out and self.failover.time is not None:
+            text = Text(text, f", with no {join_with_or(self.left_out)}")
+        return Text(text, f" ({self.reason})" if self.reason else "")

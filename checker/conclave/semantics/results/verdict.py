@@ -47,7 +47,7 @@ if TYPE_CHECKING:
     from conclave.semantics.results.deciding_lines import Finding
     from conclave.semantics.results.example import Example
     from conclave.semantics.results.failed_proof import FailedProof
-    from conclave.semantics.results.outage import Failover, Outage
+    from conclave.semantics.results.outage import Failover, IsolatedFailover, Outage
     from conclave.semantics.results.probabilistic_results import Chances
     from conclave.semantics.results.weaker import Trial, WeakerAnswer
 
@@ -616,6 +616,8 @@ class Run:
     """The texts of the verdicts' assumptions, each once. The notes repeat them."""
     outage: Outage | None = None
     """For programs, the longest time without a leader that live runs have met."""
+    isolated_failover: IsolatedFailover | None = None
+    """The longest time without a working leader while a node is isolated. Only the commands measure it."""
     unchecked: tuple[str, ...] = ()
     """The properties in ``left_out`` that were asked for."""
     looked_beyond: frozenset[str] = frozenset()

@@ -24,6 +24,7 @@ from conclave.engines.zones.schedule import schedule_to, stay_in
 from conclave.engines.zones.search import BATCH, Approximation, ZoneSearch, has_outage, initial_locations
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.data.variant import variant_of
+from conclave.language.isolation import restarts_outage
 from conclave.language.model import Model
 from conclave.language.timeouts.waits import has_drifting_timers
 from conclave.semantics.results.outage import Failover
@@ -35,7 +36,7 @@ _FOLDED_OUTAGE = 4
 
 
 class Outages:
-    """Measures the outages of a zone graph. An outage lasts while a leader is owed, and each fault begins a new one."""
+    """Measures the outages of a zone graph. One lasts while a leader is owed, or until ``restarts_outage``."""
 
     def __init__(self, zones: ZoneGraph, model: Model) -> None:
         space = self._space = zones.space
@@ -44,7 +45,7 @@ class Outages:
         self._has_hulls = zones.search.approximation is Approximation.HULLS
         self.real_graphs: Callable[[], Iterable[ZoneGraph]] = tuple
         """Returns graphs with only real runs, in which one may attain the longest outage of the hulls."""
-        self._goes_on = space.labels_of(lambda move: not move.is_fault)
+        self._goes_on = space.labels_of(lambda move: not restarts_outage(model, move.rule))
         self._ties = space.labels_of(lambda move: move.rule.is_clocked_tie)
         self.untied = self._goes_on & ~self._ties
         self.is_leaderless = has_outage(space, zones.locations)

@@ -45,6 +45,7 @@ from conclave.engines.zones.schedule import Schedule, schedule_to, stay_in
 from conclave.engines.zones.search import initial_locations
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.data.lifted_bounds import has_known_progress
+from conclave.language.data.variant import variant_of
 from conclave.language.election import has_leaders
 from conclave.language.formulas.formula import TRUE, Atom, Formula, atom, atoms_of, avoids_faults, is_ctl, steps_of
 from conclave.language.formulas.negation_normal_form import to_nnf
@@ -198,7 +199,8 @@ class ZoneRuns:
         if self._space.automaton.timing.waits_for_halts:
             return self._of_formula(NO_STARVED_TIMEOUT, none_starves(self.model), builder)
         self._require_passing_time()
-        needs_figure = self._space.automaton.timing.leader_within is not None and self._ties.any()
+        has_tied_limit = self._space.automaton.timing.leader_within is not None and self._ties.any()
+        needs_figure = has_tied_limit or variant_of(self.model).isolation is not None
         return builder.build(NO_STARVED_TIMEOUT, Outcome.HOLDS, failover=self._failover if needs_figure else None)
 
     def time_limit(self, prop: Property, builder: VerdictBuilder) -> Verdict:
