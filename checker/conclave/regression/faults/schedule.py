@@ -23,6 +23,7 @@ from conclave.base.worker import Worker, wait_for_message
 from conclave.checking.faults import faults
 from conclave.checking.faults.isolated_failover import isolated_failover
 from conclave.language.parameter_text import instantiate
+from conclave.language.timeouts.timing import timing_of
 from conclave.language.units import time_unit_of
 from conclave.regression.faults.job import Question, Report, RowCheck, import_engines
 from conclave.regression.faults.plan import FaultPlan
@@ -99,7 +100,7 @@ class FaultSchedule:
         for trial in self.plan.wanted_trials():
             self._finalize(trial, "interrupted" if deadline.is_interrupted else "out of time")
         self._show_rows()
-        for trial in self.plan.trials:
+        for trial in self.plan.trials if timing_of(self.plan.model).has_durations else ():
             if trial.is_listed and trial.row.outcome is not Outcome.MODEL_ERROR:
                 self._measure_isolation(trial, deadline)
         return build_table(self.plan, deadline)
