@@ -92,11 +92,6 @@ def _identity(request: Request) -> Identity:
     }
 
 
-def _format_of(content: Mapping[str, Any]) -> int | None:
-    """Return the format of the zones in a manifest. Version 0.13.0 wrote format 1 without its number."""
-    return content.get(_FORMAT_KEY, 1 if content.get("version") == "0.13.0" else None)
-
-
 class ZoneCheckpoint:
     """The snapshots in a directory. Raises ``UsageError`` if it is unusable, or belongs to another check."""
 
