@@ -22,14 +22,13 @@ from conclave.checking.time_method import Drift, time_method
 from conclave.engines.liveness.graph.csr import Int64Array
 from conclave.engines.search.disk.checkpoint import HAS_ZONES, Checkpoint, Identity, read_identity
 from conclave.engines.search.disk.files import RowFile
-from conclave.engines.zones.snapshots import FORMAT
+from conclave.engines.zones.snapshots import FORMAT, FORMAT_KEY, format_of
 from conclave.semantics.requests.request import CHECKPOINT_SECONDS, Request
 from conclave.semantics.results.verdict import Run
 
 Snapshot = dict[str, Any]
 """An entry of the manifest. Its key "files" names the file of each array, and "work" says how far the search was."""
 
-_FORMAT_KEY = "format_of_zones"
 _NO_MATCH = (
     "the checkpoint is of another model or of other options, or this version compiles the model differently, "
     "so the search began anew"
@@ -111,7 +110,7 @@ class ZoneCheckpoint:
 
         content = self._disk.content
         self._snapshots: dict[str, Snapshot] = {}
-        if content is not None and _format_of(content) == FORMAT:
+        if content is not None and format_of(content) == FORMAT:
             self._snapshots = content["snapshots"]
         elif content is not None:
             self.notes.append("another version of Conclave has saved zones in another format, so the search began anew")
@@ -186,7 +185,7 @@ class ZoneCheckpoint:
         names = {array: file.path.name for array, file in written.items()}
         snapshots = self._snapshots | {key: snapshot | {"files": names}}
         needed = [name for one in snapshots.values() for name in one["files"].values()]
-        content = {"kind": "zones", _FORMAT_KEY: FORMAT, "snapshots": snapshots}
+        content = {"kind": "zones", FORMAT_KEY: FORMAT, "snapshots": snapshots}
         self._disk.commit(content, [files[name] for name in needed])
         self._snapshots = snapshots
         for name in files.keys() - needed:

@@ -27,6 +27,8 @@ FORMAT = 1
 """The number of what a snapshot's bytes mean: the records, the packing of matrices, the hash of locations, the arrays
 and the counters. Raise it with any change to these, and with a correction of the search that leaves saved zones wrong.
 ``tests/released/test_saved_zones.py`` watches it."""
+FORMAT_KEY = "format_of_zones"
+"""The key of that number in the manifest of a checkpoint."""
 
 _QUIET_ADDRESSES = range(1 << 44, 1 << 46, HUGE_PAGE)
 """Linux places a program and its mappings far from these, so they are free in the next process, too."""
@@ -89,6 +91,13 @@ class ResumableSpace(ZoneSpace):
     def arrays(self) -> dict[str, Int64Array]:
         """Return views of the records, and of the tables that lead to them."""
         return {"heap": self._heap[: self.memory // 8], "buckets": self._arrays["buckets"], "locations": self.locations}
+
+
+def format_of(manifest: Mapping[str, Any]) -> int | None:
+    """Return the format of the zones in a checkpoint. Version 0.13.0 wrote format 1 without its number."""
+    if FORMAT_KEY in manifest:
+        return int(manifest[FORMAT_KEY])
+    return 1 if manifest.get("version") == "0.13.0" else None
 
 
 def counters_of(search: ZoneSearch) -> dict[str, int]:
