@@ -68,7 +68,7 @@ WRITERS = {
     "sampled": "show_settings:_samples_as_dict",
     "sample": "show_settings:_sample_as_dict",
     "sampled_side sampled_value": "show_settings:_side_as_dict",
-    "replay": "replay:run ask_why:replies_as_dict",
+    "replay": "replay:_replay ask_why:replies_as_dict",
     "explain line_counts broken_rule explained_step": "show_explanation:explanation_as_dict",
     "leadership leadership_bounds": "show_explanation:_lead_as_dict",
     "failed_election": "show_explanation:_failure_as_dict",

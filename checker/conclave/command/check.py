@@ -126,9 +126,7 @@ def run(args: argparse.Namespace) -> int:
         if table is not None:
             table.print_summary(results, comparisons, left_out, time.perf_counter() - started)
         else:
-            # An entry of a new kind would break the scripts that read the list.
-            remark = {"unlisted_suites": unlisted} if unlisted else {}
-            entries = [result_as_dict(result) | remark for result in results]
+            entries = [result_as_dict(result, unlisted) for result in results]
             print(json.dumps([*entries, *map(comparison_as_dict, comparisons)], indent=2))
     announce_report(args)
 

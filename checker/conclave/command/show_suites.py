@@ -436,7 +436,7 @@ def _entry_as_dict(entry: Entry) -> dict[str, str]:
     return {"subject": entry.subject, "expected": entry.expected, "found": entry.actual, "status": entry.status.value}
 
 
-def result_as_dict(checked: SuiteResult) -> dict[str, Any]:
+def result_as_dict(checked: SuiteResult, unlisted: Sequence[str]) -> dict[str, Any]:
     data: dict[str, Any] = {
         "suite": checked.configuration.suite.stem,
         "configuration": checked.configuration.name,
@@ -451,6 +451,8 @@ def result_as_dict(checked: SuiteResult) -> dict[str, Any]:
         data["remarks"] = list(checked.remarks)
     if checked.mistake:
         data["mistake"] = checked.mistake
+    if unlisted:  # in each result, since an entry of another kind would break the scripts that read the list
+        data["unlisted_suites"] = list(unlisted)
     if checked.cross_checks:
         data["opinions"] = [_cross_check_as_dict(verdict) for verdict in checked.cross_checks]
     if checked.run is not None:

@@ -1,4 +1,8 @@
-"""Parses MongoDB's JSON lines by their ``id``, and resolves member numbers to addresses."""
+"""Parses MongoDB's JSON lines by their ``id``, and resolves member numbers to addresses.
+
+``find`` reads one line, and ``mentions`` the members in the lines about heartbeats. ``prepare`` then sees all files,
+since a line may name a member only by its place in a configuration that another file lists.
+"""
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
