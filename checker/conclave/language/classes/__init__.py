@@ -10,5 +10,6 @@
 
 ``bytecode.py`` and ``referenced_names.py`` find out what methods use, without their source. ``overriding.py`` warns of
 a method that replaces one of the environment by accident. ``probing.py`` observes whether a model reads a parameter
-that has the name of a fault.
+that has the name of a fault. ``time_inference.py`` finds the parameters that take a unit, with ``unit_flow.py`` and
+``quantities.py``.
 """

@@ -96,10 +96,15 @@ def names_in_user_code(cls: type) -> set[str]:
     return {name for function in user_functions(cls) for name in names_in(function.__code__)}
 
 
+def hook_names(bases: Iterable[type]) -> set[str]:
+    """Return the names of the methods that Conclave or these base classes may call."""
+    return {*_HOOKS}.union(*map(vars, bases))
+
+
 def used_members(cls: type) -> list[object]:
     """Return the members of the user's classes, without the methods that nothing can call."""
     members = [(name, _unwrapped(m)) for base in filter(is_users, cls.__mro__) for name, m in own_members(base).items()]
-    hooks = {*_HOOKS}.union(*(vars(base) for base in cls.__mro__ if not is_users(base)))
+    hooks = hook_names(base for base in cls.__mro__ if not is_users(base))
     # The attributes of a function are the marks of its decorators.
     reached: list[object] = [n for n, m in members if n in hooks or not isinstance(m, FunctionType) or vars(m)]
     visited = set()
