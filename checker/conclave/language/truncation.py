@@ -1,13 +1,14 @@
 """``Truncation``: readings of a wall clock in whole seconds, or in any other unit.
 
-The multiples of the unit are the *boundaries*. They are the same numbers on all wall clocks, so one hidden instant
-serves all processes: the last boundary that real time has reached. It moves as time passes, without a step. A run
-begins at any distance from it.
+The common multiples of a model's units are the *boundaries*, and their distance is the *period*. They are the same
+numbers on all wall clocks, so one hidden instant serves all processes: the last boundary that real time has reached.
+It moves as time passes, without a step. A run begins at any distance from it.
 
 ``semantics/compiler/truncation.py`` has the compiled form. Zones move the boundary in ``engines/zones/phases.py``.
 """
 
 from collections.abc import Callable
+from math import lcm
 from typing import Any, NamedTuple
 
 from conclave.base.errors import ModelMistake, Position
@@ -25,8 +26,8 @@ READ_A_CLOCK = "give it a reading of a wall clock, plus or minus a fixed duratio
 
 _DECLARATION = "__truncation__"
 """Attribute of the method that ``Truncation`` returns."""
-_UNIT = "__truncation_unit__"
-"""Attribute of a bound model."""
+_UNITS = "__truncation_units__"
+"""Attribute of a bound model: the unit of each method."""
 _MAX_UNIT = 3_600_000
 """An hour in milliseconds. The replay of a saved run looks for its start among so many."""
 
@@ -41,7 +42,7 @@ def Truncation(unit: Bound) -> Callable[[Any, int], int]:
 
     With ``truncate = Truncation(1000)``, ``self.truncate(self.now(i))`` stands for ``self.now(i) // 1000 * 1000``.
 
-    unit: a whole number, or an expression of parameters. A model has one unit, and 1 turns truncation off.
+    unit: a whole number, or an expression of parameters. 1 turns truncation off.
 
     Example, in a model::
 
@@ -55,7 +56,7 @@ def Truncation(unit: Bound) -> Callable[[Any, int], int]:
     """
 
     def truncate(self: Any, instant: int) -> int:
-        return _truncated(self, instant)
+        return _truncated(self, truncate, instant)
 
     setattr(truncate, _DECLARATION, _Declaration(unit, current_position()))
     return truncate
@@ -76,23 +77,28 @@ def declared_units(cls: type) -> list[Bound]:
 
 
 def truncation_unit(model: Any) -> int:
-    """Return the distance between two boundaries; 1 if the model has none."""
-    return int(vars(model).get(_UNIT, 1))
+    """Return the period, which is the distance between two boundaries; 1 if the model has none."""
+    return lcm(*vars(model).get(_UNITS, {}).values())
+
+
+def unit_of_method(model: Any, method: object) -> int:
+    """Return the unit of one ``Truncation``."""
+    return int(vars(model).get(_UNITS, {}).get(method) or truncation_unit(model))
 
 
 def bind_truncation(model: Any) -> dict[str, HiddenVariable]:
-    """Note the unit of a model with instants, and return the hidden variable. Raise ``ModelMistake`` for a misuse."""
+    """Note the units of a model with instants, and return the hidden variable. Raise ``ModelMistake`` for a misuse."""
     cls = type(model)
-    first = None
     for name in truncation_names(cls):
         declaration: _Declaration = getattr(getattr(cls, name), _DECLARATION)
         unit = _unit_of(model, name, declaration)
-        if vars(model).setdefault(_UNIT, unit) != unit:
-            problem = f"{name} has the unit {unit}, and {first} has {truncation_unit(model)}, but a model has only one"
+        overridden = filter(is_truncation, (vars(base).get(name) for base in cls.__mro__))
+        vars(model).setdefault(_UNITS, {}).update(dict.fromkeys(overridden, unit))
+        if (period := truncation_unit(model)) > _MAX_UNIT:
+            problem = f"the unit {unit} of {name} coincides with the others only every {period}, beyond {_MAX_UNIT}"
             raise ModelMistake(problem, "keep the coarser Truncation, and remove the other", declaration.position)
         if name in reachable_names(cls, cls.initial_names):
             raise _initial_mistake("an initial condition", declaration.position)
-        first = first or name
     return {BOUNDARY: HiddenVariable(INSTANT, Bool, ORIGIN)} if truncation_unit(model) > 1 else {}
 
 
@@ -126,19 +132,20 @@ def advance_boundary(model: Any) -> None:
         state[BOUNDARY] = now - (now - state[BOUNDARY]) % truncation_unit(model)
 
 
-def _truncated(model: Any, instant: int) -> int:
+def _truncated(model: Any, method: object, instant: int) -> int:
     attributes = vars(model)
-    if _UNIT not in attributes:
+    if _UNITS not in attributes:
         raise ModelMistake(f"{type(model).__name__} uses a Truncation, but reads no clock", READ_A_CLOCK)
     if "rules" in attributes and "initial_values" not in attributes:
         raise _initial_mistake("an initial value", None)
-    unit = truncation_unit(model)
+    unit = unit_of_method(model, method)
     if unit == 1:
         return instant
 
-    # By these comparisons with the boundaries on both sides, a reading learns for how long the result stays the same.
-    lead = int(instant - model._wall_clock)
-    boundary: int = model._last_boundary + (lead // unit + 2) * unit
-    while instant < boundary:
-        boundary -= unit
-    return boundary
+    # By these comparisons with the multiples on both sides, a reading learns for how long the result stays the same.
+    # A plain number does not move with the clock, so its distance from the clock would change with each tick.
+    lead = int(instant - (model._last_boundary if type(instant) is int else model._wall_clock))
+    multiple: int = model._last_boundary + ((lead + truncation_unit(model)) // unit + 1) * unit
+    while instant < multiple:
+        multiple -= unit
+    return multiple

@@ -15,7 +15,7 @@ of one execution) and ``evaluator.py`` (what all parts share).
 - Growing numbers: ``number_uses.py`` finds those that can be saturated, and ``chosen_bounds.py`` bounds the others.
 - Mistakes: ``checks.py`` finds them before execution, ``set_order.py`` and ``truth_tests.py`` during it.
 - Instants: ``instant_uses.py`` refuses what zones cannot check, and ``provenance.py`` finds the clock of each.
-  ``truncation.py`` rounds a reading down.
+  ``truncation.py`` rounds a reading down, and ``extremes.py`` compares the minimum or maximum of remaining times.
 - Large models: ``pruning.py`` skips disabled instances, ``chosen_elements.py`` arguments that are not in their bag,
   ``known_bits.py`` set elements that never occur, and ``initial_candidates.py`` rejected initial values.
   ``size_limits.py`` stops a compilation that would take too long, and ``survey.py`` looks for mistakes without one.

@@ -86,7 +86,7 @@ def _call_method(
     if is_truncation(method.function):
         from conclave.semantics.compiler import truncation
 
-        return truncation.truncated(evaluator, [*arguments, *keywords.values()], node)
+        return truncation.truncated(evaluator, method.function, [*arguments, *keywords.values()], node)
 
     # These methods of Model are built into the compiler. All others are inlined.
     if method.function is Model.disconnect:

@@ -155,7 +155,6 @@ def less(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr
 
 
 def _less(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr:
-    terms = evaluator.terms
     a = evaluator.operand(a, node)
     b = evaluator.operand(b, node)
     if checks := evaluator.context.cells.number_checks:
@@ -170,7 +169,13 @@ def _less(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Exp
     else:
         x = evaluator.number(a, node)
         y = evaluator.number(b, node)
-    return terms.lt(x, y) if strict else terms.le(x, y)
+    return _less_integer(evaluator, x, y, strict)
+
+
+def _less_integer(evaluator: Evaluator, x: Expr, y: Expr, strict: bool) -> Expr:
+    if checks := evaluator.context.cells.number_checks:
+        return checks.less(x, y, strict)
+    return evaluator.terms.lt(x, y) if strict else evaluator.terms.le(x, y)
 
 
 def _less_non_integer(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr | None:
@@ -219,7 +224,7 @@ def _less_with_float(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: N
     # reverse.
     rounded = terms.int(math.floor(real) if float_is_left == strict else math.ceil(real))
     x, y = (rounded, number) if float_is_left else (number, rounded)
-    return terms.lt(x, y) if strict else terms.le(x, y)
+    return _less_integer(evaluator, x, y, strict)
 
 
 def _dense_entries(evaluator: Evaluator, value: Any, node: Node) -> Entries:
@@ -284,6 +289,8 @@ def equal(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
     b = evaluator.rvalue(b, node)
     if checks := evaluator.context.cells.number_checks:
         checks.check_comparison(evaluator, a, b, node)
+        if has_type(a, types.IntType) and has_type(b, types.IntType):
+            return checks.equal(a.leaf, b.leaf)
     if type(a) is type(b) is Value and isinstance(a.type, _SIMPLE_TYPES) and (a.type is b.type or a.type == b.type):
         return terms.eq(a.leaves[0], b.leaves[0])  # fast path
     if isinstance(a, Cases) or isinstance(b, Cases):

@@ -464,6 +464,8 @@ class Evaluator(ABC):
             return value.leaf
         if isinstance(value_type, WideSetType):
             return terms.or_(*value.leaves)
+        if isinstance(value_type, types.IntType) and (checks := self.context.cells.number_checks):
+            return terms.not_(checks.equal(value.leaf, terms.int(0)))
         if isinstance(value_type, (types.IntType, types.SetType, types.BagType)):
             return terms.not_(terms.eq(value.leaf, terms.int(0)))
         if isinstance(value_type, types.FifoType):

@@ -15,9 +15,11 @@ from conclave.language.diagnostics.source_positions import is_conclave_file
 from conclave.language.instants import WALL_CLOCK, clock_variables, instant_leaves
 from conclave.language.model import Model
 from conclave.language.timeouts.clock_binding import MAX_TICKS
+from conclave.language.timeouts.rates import drift_rate_of
 from conclave.language.timeouts.waits import own_timers
 from conclave.semantics.compiler.context import Cells
 from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.extremes import Extremes
 from conclave.semantics.compiler.kinds import base_type, cases_of, is_float
 from conclave.semantics.compiler.symbolic_values import Value
 from conclave.semantics.compiler.time_forms import Form, TimeForms
@@ -59,6 +61,7 @@ class InstantUses:
         self.forms = TimeForms(cells.terms, self.zeros)
         timers = {places[timer.variable].rows[0][timer.leaf] for timer in own_timers(model)}
         self._timer_forms = TimeForms(cells.terms, timers)
+        self._extremes = Extremes(cells.terms)
         self._from_zero: set[Expr] = set()
         self._with_constant: set[Expr] = set()
         """The differences with a stored instant that is taken to be constant. They look like readings."""
@@ -145,6 +148,27 @@ class InstantUses:
                 self._postponed = node.refuse(problem, "declare the variable, the field or the message as Instant")
                 if not self._reads_constant_instant(evaluator):  # else a later execution may show a difference
                     raise self._postponed
+
+    def extreme(self, a: Any, b: Any, is_max: bool, node: Node) -> Expr | None:
+        """Return the maximum or minimum of two numbers whose order cannot be checked; None for any other values."""
+        if not all(isinstance(one, Value) and isinstance(one.type, IntType) for one in (a, b)):
+            return None
+        are_instants = all(form.weight == 1 for one in (a, b) for form in self.forms.sums(one.leaf))
+        if are_instants or all(map(self._has_known_sign, self.forms.difference(a.leaf, b.leaf))):
+            return None
+        return self._extremes.add(a.leaf, b.leaf, is_max, node)
+
+    def less(self, left: Expr, right: Expr, strict: bool) -> Expr:
+        return self._extremes.less(left, right, strict)
+
+    def equal(self, left: Expr, right: Expr) -> Expr:
+        if not self._extremes.occur_in(left, right):
+            return self._terms.eq(left, right)
+        return self._terms.and_(self.less(left, right, strict=False), self.less(right, left, strict=False))
+
+    def _has_known_sign(self, form: Form) -> bool:
+        clocks = [cell for cell, _ in form.times if cell in self.clocks]
+        return self._is_comparable(form) and not (len(clocks) > 1 and drift_rate_of(self._model))
 
     def _divisor(self, symbol: str, a: Any, b: Any) -> int | None:
         """Return the unit to which an operation on a time truncates it, if that is what it does."""
@@ -254,6 +278,10 @@ class InstantUses:
         if self._postponed is not None:
             raise self._postponed
         self._check_copies(system.instances)
+        for step in system.instances:
+            self._extremes.reject_in([step.guard, step.error, *step.own_updates.values()])
+        for predicate in system.predicates:
+            self._extremes.reject_in([predicate.value, predicate.error])
         for timer, state in system.deadlines.timers.items() if system.deadlines else ():
             if not cells_in([state.shortest, state.longest]).isdisjoint(self.zeros):
                 raise ModelMistake(

@@ -116,6 +116,12 @@ def extreme(
         new_key = _key_of(evaluator, key, item, present, node)
         keyed.append((item, new_key, present))
 
+        checks = evaluator.context.cells.number_checks
+        if checks and new_key is item and best_key is best and (both := checks.extreme(best, item, is_max, node)):
+            best = best_key = evaluator.choose(present, evaluator.choose(nonempty, integer(both), item), best)
+            nonempty = terms.or_(nonempty, present)
+            return
+
         # The comparison is strict, so that the first of equal elements wins, as in Python.
         is_better = partial(compare, evaluator, ">" if is_max else "<", new_key, best_key, node)
         better = evaluator.test_under(terms.and_(present, nonempty), is_better)

@@ -1,7 +1,8 @@
 """Compiles a ``Truncation`` (``language/truncation.py``), and words the refusal of code that truncates by itself.
 
-Real time lies less than one unit after the last boundary. So a reading with a fixed *lead* over real time has one of
-two boundaries below it, and one comparison tells which.
+Real time lies less than one period after the last boundary. So a reading with a fixed *lead* over real time has one of
+a few multiples of the unit below it, and comparisons tell which. The result is that boundary plus a constant, so a
+second truncation only rounds the constant.
 """
 
 import re
@@ -10,7 +11,7 @@ from typing import Any
 from conclave.base.errors import ModelMistake
 from conclave.language.instants import WALL_CLOCK, instant_leaves
 from conclave.language.timers import has_instants
-from conclave.language.truncation import BOUNDARY, READ_A_CLOCK, truncation_names, truncation_unit
+from conclave.language.truncation import BOUNDARY, READ_A_CLOCK, truncation_names, truncation_unit, unit_of_method
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.symbolic_values import NONE, Static, Value
 from conclave.semantics.compiler.time_forms import Sum, SumAnalysis, Sums
@@ -21,6 +22,8 @@ from conclave.semantics.transitions.expr import Expr, Op
 
 _MAX_LEADS = 64
 """The values of a number that is added to a reading. Zones have room for as many cuts."""
+_MAX_MULTIPLES = 60
+"""Of a unit in a period. Each takes a cut."""
 
 
 class _Leads(SumAnalysis[int]):
@@ -53,31 +56,48 @@ class _Leads(SumAnalysis[int]):
         return left + factor * right
 
 
-def truncated(evaluator: Evaluator, arguments: list[Any], node: Node) -> Value:
-    """Return the last boundary up to a reading. Raise ``ModelMistake`` for any other argument."""
+def truncated(evaluator: Evaluator, method: Any, arguments: list[Any], node: Node) -> Value:
+    """Round a present reading down, which may be truncated already. Raise ``ModelMistake`` for any other argument."""
     if len(arguments) != 1:
         raise node.refuse("a Truncation takes one instant", READ_A_CLOCK)
     if not has_instants(evaluator.model):
         raise _no_reading(node)
     instant = evaluator.number(arguments[0], node)
-    unit = truncation_unit(evaluator.model)
+    unit = unit_of_method(evaluator.model, method)
     if unit == 1:
         return integer(instant)
 
     terms = evaluator.terms
-    now, boundary = (evaluator.context.current(_cell_of(evaluator, name)) for name in (WALL_CLOCK, BOUNDARY))
     shift = None
     for (times, lead), condition in _Leads(evaluator, node).sums(instant).items():
-        if times != ((_cell_of(evaluator, WALL_CLOCK), 1),):
+        if times == ((_cell_of(evaluator, BOUNDARY), 1),):
+            own = terms.int(lead - lead % unit)
+        elif times == ((_cell_of(evaluator, WALL_CLOCK), 1),):
+            own = _shift_of_reading(evaluator, lead, unit, node)
+        else:
             raise _no_reading(node)
-        rest = lead % unit
-        own = terms.int(lead - rest)
-        if rest:
-            is_beyond = terms.le(terms.add(boundary, terms.int(unit - rest)), now)
-            own = terms.ite(is_beyond, terms.int(lead - rest + unit), own)
         shift = own if shift is None else terms.ite(condition, own, shift)
     assert shift is not None
-    return integer(terms.add(boundary, shift))
+    return integer(terms.add(evaluator.context.current(_cell_of(evaluator, BOUNDARY)), shift))
+
+
+def _shift_of_reading(evaluator: Evaluator, lead: int, unit: int, node: Node) -> Expr:
+    """Return how far a truncated reading lies after the last boundary."""
+    terms = evaluator.terms
+    period = truncation_unit(evaluator.model)
+    if period // unit > _MAX_MULTIPLES:
+        problem = (
+            f"{node.text} truncates a reading to {unit}, but the units of the model coincide only every {period}, "
+            f"which is more than {_MAX_MULTIPLES} times as long"
+        )
+        raise node.refuse(problem, "keep the coarser Truncation, and remove the other")
+
+    now, boundary = (evaluator.context.current(_cell_of(evaluator, name)) for name in (WALL_CLOCK, BOUNDARY))
+    rest = lead % unit
+    shift = terms.int(lead - rest)
+    for age in range(unit - rest, period, unit):
+        shift = terms.ite(terms.le(terms.add(boundary, terms.int(age)), now), terms.int(lead + age), shift)
+    return shift
 
 
 def advance_boundary(evaluator: Evaluator) -> Static:
@@ -104,9 +124,10 @@ def truncation_remedy(model: Any, unit: int, node: Node) -> str:
     """Return the declaration that replaces an expression which divides an instant by ``unit``."""
     divisor = node.right.text if isinstance(node, core.Binary) and node.operator in ("/", "//", "%") else ""
     member = re.fullmatch(r"self\.(\w+)", divisor)
-    declared = truncation_names(type(model)) if truncation_unit(model) == unit else []
+    cls = type(model)
+    declared = [name for name in truncation_names(cls) if unit_of_method(model, getattr(cls, name)) == unit]
     name = declared[0] if declared else "truncate"
-    while not declared and hasattr(type(model), name):
+    while not declared and hasattr(cls, name):
         name += "_time"
 
     declaration = f"{name} = Truncation({f'lambda m: m.{member[1]}' if member else unit})"
