@@ -227,6 +227,10 @@ def test_a_given_length_does_not_hide_which_fault_deposes_the_leader():
 class OwnParameter(TimerLease):
     suspends = Param(0)
 
+    @invariant
+    def is_modest(self):
+        return self.suspends < 5
+
 
 class OwnVariable(TimerLease):
     suspends = Var(bool)

@@ -186,7 +186,8 @@ def test_a_lease_survives_only_a_short_outage(load, fault):
 
 @pytest.mark.parametrize("own", ["Param(7)", "7", "Var(bool)"])
 def test_a_model_keeps_its_own_longest_outage(load, own):
-    timing = timing_of(load(after=10, member=f"longest_outage = {own}")(n=2, partitions=1))
+    member = f"longest_outage = {own}; limit = property(lambda self: self.longest_outage)"
+    timing = timing_of(load(after=10, member=member)(n=2, partitions=1))
     assert (timing.outages, timing.resolution) == ([], 10)
 
 

@@ -80,11 +80,10 @@ def declare_time_parameters(cls: Any) -> None:
         setattr(cls, name, parameter)
         cls.declared_parameters[name] = parameter
 
-    if not hasattr(cls, LONGEST_OUTAGE):  # it is no member, so that any class may have its own of that name
-        doc = "longest time until the network heals, or an external process reconnects or restarts"
-        outage = cls.declared_parameters[LONGEST_OUTAGE] = TimeParameter(UNLIMITED, doc, 0, None, unlimited=True)
-        outage.name = LONGEST_OUTAGE
-        outage.is_time = True
+    doc = "longest time until the network heals, or an external process reconnects or restarts"
+    outage = TimeParameter(UNLIMITED, doc, least=0, most=None, unlimited=True)
+    outage.is_time = True
+    declare_unless_own(cls, LONGEST_OUTAGE, outage)
 
     for name in _names_of_times(cls) & cls.declared_parameters.keys():
         if type(cls.declared_parameters[name].default) is int:
@@ -93,21 +92,29 @@ def declare_time_parameters(cls: Any) -> None:
 
 
 def declare_start_window(cls: Any) -> None:
-    """Add ``start_within``, unless the class has its own. A ``Param`` that nothing reads only sets the default."""
+    """Add ``start_within``, unless the class has its own."""
     parameter = TimeParameter(0, "time within which all nodes start", least=0, most=None, unlimited=False)
-    parameter.name = START_WITHIN
     parameter.is_time = True
+    declare_unless_own(cls, START_WITHIN, parameter)
+
+
+def declare_unless_own(cls: Any, name: str, parameter: Parameter) -> None:
+    """Add a parameter without making it a member, so that any class may have its own of that name.
+
+    A ``Param`` with a number that nothing reads is not the class's own: it sets the default.
+    """
+    parameter.name = name
     parameter.yields_to_reader = True
-    if hasattr(cls, START_WITHIN):
-        declared = getattr(cls, START_WITHIN)
-        is_number = type(declared) in _SCALARS and type(declared.default) in (int, float, Fraction)
-        if not is_number or declared.unlimited or is_read(cls, START_WITHIN):
+    if hasattr(cls, name):
+        declared = getattr(cls, name)
+        is_number = type(declared) in _SCALARS and declared.is_number
+        if not is_number or (declared.unlimited and not parameter.unlimited) or is_read(cls, name):
             return
         parameter.default = declared.default
         parameter.least = max(declared.least or 0, 0)
-        parameter.most = declared.most
+        parameter.most = min((most for most in (declared.most, parameter.most) if most is not None), default=None)
         parameter.position = declared.position
-    cls.declared_parameters[START_WITHIN] = parameter
+    cls.declared_parameters[name] = parameter
 
 
 def is_read(cls: Any, name: str) -> bool:
@@ -118,7 +125,7 @@ def is_read(cls: Any, name: str) -> bool:
 def names_read(cls: Any, excluded: str) -> set[str]:
     """Return the names in the author's methods, decorators and declarations, except for one declaration."""
     classes = [base for base in cls.__mro__ if not is_environment_class(base)]
-    skipped = (excluded, "declared_parameters")
+    skipped = (excluded, "declared_parameters", "declared_variables")
     declarations = [member for base in classes for name, member in vars(base).items() if name not in skipped]
     marks = [vars(mark_value(cls, name)) for name in cls.rule_names]
     durations = [mark["after"] for mark in marks if callable(mark["after"])]

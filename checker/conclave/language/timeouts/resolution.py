@@ -10,9 +10,10 @@ from fractions import Fraction
 from math import gcd, lcm
 from typing import Any, NamedTuple
 
-from conclave.base.errors import Position, UsageError, with_position
+from conclave.base.errors import ModelMistake, Position, UsageError, with_position
 from conclave.base.exact import Time, as_fraction, exact, exact_text, marked_text
 from conclave.language.data.variant import variant_of
+from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.timeouts.parameters import (
     AUTOMATIC,
     LATENCY,
@@ -52,6 +53,9 @@ def time_parameters(model: Any) -> list[NamedTime]:
     times = {name: model.parameters[name] for name in (LATENCY, LONGEST_STALL)}
     times |= {LONGEST_OUTAGE: outage_limit(model) or 0, START_WITHIN: start_window(model)}
     if hasattr(type(model), "spend_drift"):
+        if "drift" not in model.parameters:
+            problem = "drift is a parameter of every model with after=, but is something else here"
+            raise ModelMistake(problem, "write drift = Param(0), or choose another name", class_position(type(model)))
         times["drift"] = max(model.parameters["drift"], 0)
     lengths = ((SUSPEND_LENGTH, length) for length in (given_length(model), *variant_of(model).suspend_lengths))
     return [NamedTime(name, value, parameter_position(model, name)) for name, value in (*times.items(), *lengths)]

@@ -5,7 +5,7 @@ from typing import Any
 from conclave.base.exact import Time, exact
 from conclave.language.data.expressions import Expression
 from conclave.language.params import Parameter
-from conclave.language.timeouts.parameters import AUTOMATIC, has_durations
+from conclave.language.timeouts.parameters import AUTOMATIC, declare_unless_own, has_durations
 
 SUSPENDS = "suspends"
 SUSPEND_LENGTH = "suspend_length"
@@ -34,17 +34,15 @@ def declare_suspends(cls: Any) -> None:
 
     A parameter ``suspends`` would be the budget of a rule ``suspend``, so a class with such a rule gets none.
     """
-    if hasattr(cls, SUSPENDS) or "suspend" in cls.rule_names:
+    if "suspend" in cls.rule_names:
         return
-    _declare(cls, SUSPENDS, "times a host stands still in a run, with its monotonic clock and timers", _MAX_SUSPENDS)
-    if has_durations(cls) and not hasattr(cls, SUSPEND_LENGTH):
-        _declare(cls, SUSPEND_LENGTH, "time that each suspend lasts; 0: the sum of all timeouts", None).is_time = True
-
-
-def _declare(cls: Any, name: str, doc: str, most: int | None) -> Parameter:
-    parameter = cls.declared_parameters[name] = SuspendParameter(0, doc, least=0, most=most, unlimited=False)
-    parameter.name = name
-    return parameter
+    doc = "times a host stands still in a run, with its monotonic clock and timers"
+    declare_unless_own(cls, SUSPENDS, SuspendParameter(0, doc, least=0, most=_MAX_SUSPENDS, unlimited=False))
+    if has_suspend_parameter(cls) and has_durations(cls):
+        doc = "time that each suspend lasts; 0: the sum of all timeouts"
+        length = SuspendParameter(AUTOMATIC, doc, least=0, most=None, unlimited=False)
+        length.is_time = True
+        declare_unless_own(cls, SUSPEND_LENGTH, length)
 
 
 def has_suspend_parameter(cls: Any, name: str = SUSPENDS) -> bool:
