@@ -38,7 +38,7 @@ class ClientGo(Election, survives="party_cuts=1 drift_rate=1%"):
 
     __assumes__ = {
         "a call of the API server takes effect or fails in one step": "renew poll",
-        "the calls of one poll or renewal take at most {response}; client-go sets no deadline for a poll": "",
+        "the calls of one poll or renewal take at most {response}; the election sets no deadline for a poll": "",
         "a leader's work stops within {demotion} after its deadline; client-go does not bound that, and "
         "ReleaseOnCancel adds to it": "",
     }

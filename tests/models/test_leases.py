@@ -107,7 +107,7 @@ def test_the_borders_of_tikv():
 @pytest.mark.parametrize(
     ("model", "words"),
     [
-        ("client-go", "no response is slow"),
+        ("client-go", "take at most response=0"),
         ("read-lease", "never transferred"),
         ("row-lease", "without rounding"),
         ("kubernetes", "the lease is whole seconds"),
