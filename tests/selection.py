@@ -31,6 +31,8 @@ NEVER_SAMPLED = (
     "tests/test_docs.py",
     # The laws of verdicts.
     "tests/laws/",
+    # The stand-ins against a search in plain Python.
+    "tests/stand_ins/",
     # Zones against ticks.
     "tests/engines/zones/",
     "tests/checking/sizes/test_saturated_gaps.py::test_numbered_heartbeats",

@@ -15,6 +15,7 @@ from tests.durations.notation import Effect, Handler, Program
 from tests.durations.timed_graph import Edge, TimedGraph
 
 NEVER = float("inf")
+TIMEOUT = "timeout"
 
 
 class Expiry(NamedTuple):
@@ -88,6 +89,8 @@ class Move(NamedTuple):
     is_due: bool = False
     is_last_chance: bool = False
     """Whether it would be due whatever time had been chosen for it."""
+    cause: Any = None
+    """``TIMEOUT`` for an expiry, and for a receipt the index of its message in ``World.arrivals``."""
 
 
 class Simulation:
@@ -100,8 +103,11 @@ class Simulation:
         self._run = cache(self.program.run)
 
     def graph(self, most: int) -> TimedGraph:
-        initial = self._scheduled(Move(World(0, self.program.initial)))
-        return TimedGraph(initial, self._edges, World.at_time_zero, most)
+        return TimedGraph(self._initial_worlds(), self._edges, World.at_time_zero, most)
+
+    def _initial_worlds(self) -> Iterator[World]:
+        for values in self.program.beginnings():
+            yield from self._scheduled(Move(World(0, values)))
 
     def leaders(self, world: World) -> list[int]:
         is_leader = type(self.model).is_leader
@@ -121,7 +127,7 @@ class Simulation:
             moves += self._gains(world)
         for move in (*moves, *self._node_faults(world), *self._link_faults(world)):
             for after in self._scheduled(move):
-                yield Edge(after, after.now - world.now, move.duty, move.is_tie, after.spent != world.spent)
+                yield Edge(after, after.now - world.now, move.duty, move.is_tie, after.spent != world.spent, move.cause)
 
     # Scheduling
 
@@ -166,10 +172,14 @@ class Simulation:
             return [Expiry(timer, at, NEVER, False) for at in (world.now, world.now + self.grain)]
         if callable(after):
             after = self.program.evaluate(after, world.values, *arguments)
-        shortest, longest = after if isinstance(after, tuple) else (after, after)
+        on_clock = after if isinstance(after, tuple) else (after, after)
+        shortest, longest = self._in_real_time(handler.process(arguments), *on_clock)
         is_random = handler.random and longest - shortest > self.model.latency
         times = self._times(world.now + shortest, world.now + longest)
         return [Expiry(timer, at, times[-1] if self.model.drift else at, is_random) for at in times]
+
+    def _in_real_time(self, process: int | None, shortest: int, longest: int) -> tuple[int, int]:
+        return shortest, longest
 
     # The steps of the model
 
@@ -200,9 +210,9 @@ class Simulation:
                     if self._affords(world, "early_timeouts"):
                         yield Move(rest.paying("early_timeouts"), effect)
                 elif handler.after is None:
-                    yield Move(rest, effect, duty=("weak", expiry.timer))
+                    yield Move(rest, effect, duty=("weak", expiry.timer), cause=TIMEOUT)
                 else:
-                    move = Move(rest, effect, is_due=True, is_last_chance=expiry.latest <= world.now)
+                    move = Move(rest, effect, is_due=True, is_last_chance=expiry.latest <= world.now, cause=TIMEOUT)
                     process = handler.process(arguments)
                     who = expiry.timer if process is None else process
                     yield self._as_random(move, who) if expiry.is_random else move
@@ -226,8 +236,9 @@ class Simulation:
             rest = world.without_arrival(k).relieved(arrival.link)
             is_due = handler.fair is not None and not world.suffers("slow_links", arrival.link)
             is_last_chance = is_due and arrival.latest <= world.now
-            for effect in self._enabled(rest, handler, (target, source, arrival.content)):
-                yield Move(rest, effect, is_due=is_due, is_last_chance=is_last_chance)
+            calls = ((target, source, arrival.content, *chosen) for chosen in handler.choices())
+            for effect in (effect for arguments in calls for effect in self._enabled(rest, handler, arguments)):
+                yield Move(rest, effect, is_due=is_due, is_last_chance=is_last_chance, cause=k)
                 if is_last_chance and self._affords(world, "slow_links"):
                     yield self._outage(world, "slow_links", arrival.link)
 
@@ -266,7 +277,7 @@ class Simulation:
 
     def _counted_down(self, world: World, nodes: set[int]) -> World:
         values = tuple(
-            tuple(max(left - (i in nodes), 0) for i, left in enumerate(row)) if variable.counts_down else row
+            tuple(variable.aged(value) if variable.aged and i in nodes else value for i, value in enumerate(row))
             for variable, row in zip(self.program.variables.values(), world.values, strict=True)
         )
         return world._replace(values=values)

@@ -14,6 +14,7 @@ from typing import Any, NamedTuple, get_args
 
 FAULTS = ("crashes", "restarts", "losses", "duplicates", "partitions", "pauses", "hangs", "drift", "early_timeouts")
 DEFAULTS = {"n": 3, "latency": 0, "slow_links": 1, "longest_stall": 0, "order": "fifo", **dict.fromkeys(FAULTS, 0)}
+LONG_AGO = -6
 
 
 class Refused(Exception):
@@ -22,7 +23,26 @@ class Refused(Exception):
 
 class Variable(NamedTuple):
     initial: Callable[[Any], list[Any]]
-    counts_down: bool = False
+    aged: Callable[[int], int] | None = None
+    """What a tick makes of each value, if time changes it."""
+    view: Callable[[Any], Any] = list
+    """What the model's methods see of the values."""
+    other_beginnings: tuple[tuple[int, ...], ...] = ()
+
+
+class Instant:
+    """Its value is its distance from the present, so a clock reads 0. No comparison may reach back to ``LONG_AGO``."""
+
+
+class Phase(list[int]):
+    """Holds the time since the last multiple of ``unit``, and truncates a reading if it is called."""
+
+    def __init__(self, unit: int, values: Sequence[int]) -> None:
+        super().__init__(values)
+        self.unit = unit
+
+    def __call__(self, reading: int) -> int:
+        return reading - (reading + self[0]) % self.unit
 
 
 class Processes(tuple[int, ...]):
@@ -75,8 +95,19 @@ def _when(condition: bool) -> None:
 
 
 def _map(keys: Sequence[int], values: Any) -> Variable:
-    first = (get_args(values) or values)[0]
+    if values is Instant:
+        return Variable(lambda model: [LONG_AGO] * len(keys), lambda distance: max(distance - 1, LONG_AGO))
+    first = 0 if values is int else (get_args(values) or values)[0]
     return Variable(lambda model: [first] * len(keys))
+
+
+def _truncation(unit: int) -> Variable:
+    later_phases = tuple((phase,) for phase in range(1, unit))
+    return Variable(lambda model: [0], lambda phase: (phase + 1) % unit, partial(Phase, unit), later_phases)
+
+
+def _count_down(left: int) -> int:
+    return max(left - 1, 0)
 
 
 class Program:
@@ -98,28 +129,37 @@ class Program:
         self.initial = tuple(tuple(variable.initial(self.model)) for variable in self.variables.values())
         self._load(self.initial, ())
 
+    def beginnings(self) -> Iterator[tuple[tuple[Any, ...], ...]]:
+        """Yield the values of each initial state."""
+        rows = zip(self.initial, self.variables.values(), strict=True)
+        return product(*((first, *variable.other_beginnings) for first, variable in rows))
+
     def _language(self) -> dict[str, Any]:
         hooks = dict.fromkeys(("forget", "wake"), lambda model, i: None)
+        clocks = dict.fromkeys(("now", "monotonic"), lambda model, i: 0)
         n = len(self.nodes)
         return {
-            "Election": type("Election", (), {**DEFAULTS, **self.parameters, **hooks, "Node": self.nodes}),
+            "Election": type("Election", (), {**DEFAULTS, **self.parameters, **hooks, **clocks, "Node": self.nodes}),
             "Param": lambda name, default, doc="": self.parameters.get(name, default),
             "Range": range,
             "Optional": lambda values: (None, *values),
             "Uniform": Drawn,
             "Party": lambda name, count: Processes(range(n, n + count)),
             "Map": _map,
-            "Timer": lambda nodes, most, initial=lambda model: [0] * n: Variable(initial, counts_down=True),
+            "Timer": lambda nodes, most, initial=lambda model: [0] * n: Variable(initial, _count_down),
+            "Instant": Instant,
+            "Truncation": _truncation,
             "Network": lambda *ends, **arguments: self,
             "ANY": "any",
             "when": _when,
             "restart_timer": lambda handler, *arguments: self._restarted.add((handler.name, arguments)),
             **{kind: partial(_decorator, kind) for kind in ("rule", "receive", "timeout")},
-            **dict.fromkeys(("invariant", "temporal"), lambda method: method),
+            **dict.fromkeys(("invariant", "reachable", "temporal"), lambda method: method),
         }
 
     def _load(self, values: Any, in_transit: Sequence[tuple[int, int]]) -> None:
-        vars(self.model).update(zip(self.variables, map(list, values), strict=True))
+        for (name, variable), row in zip(self.variables.items(), values, strict=True):
+            setattr(self.model, name, variable.view(row))
         self._in_transit = in_transit
         self._sent: list[tuple[int, int, Any]] = []
         self._restarted: set[tuple[str, tuple[int, ...]]] = set()

@@ -21,15 +21,17 @@ NODE = "i=Election.Node"
 
 
 def protocol(rng: Random, feature: str) -> RandomModel:
-    return RandomModel(_Writer(rng, feature).source(), ())
+    return RandomModel(Writer(rng, feature).source(), ())
 
 
-def _method(decorator: str, signature: str, *lines: str) -> str:
+def method(decorator: str, signature: str, *lines: str) -> str:
     head = f"@{decorator}\n" if decorator else ""
     return f"\n{head}def {signature}:\n" + indent("\n".join(lines), "    ")
 
 
-class _Writer:
+class Writer:
+    """Writes the source of one protocol."""
+
     def __init__(self, rng: Random, feature: str) -> None:
         self.rng = rng
         self.features = {feature, *rng.sample(FEATURES, rng.randint(0, 2))}
@@ -40,7 +42,7 @@ class _Writer:
     def source(self) -> str:
         parts = [*self._declarations(), *self._timeouts(), *self._other_steps(), *self._helpers(), *self._properties()]
         if any("self.require" in part for part in parts):
-            parts.append(_method("", "require(self, condition)", "when(condition)"))
+            parts.append(method("", "require(self, condition)", "when(condition)"))
         return "from conclave import *\n\n\nclass M(Election):\n" + indent("\n".join(parts), "    ") + "\n"
 
     def _declarations(self) -> list[str]:
@@ -124,26 +126,26 @@ class _Writer:
         watch = self._guarded(self._condition(), "self.phase[i] = (self.phase[i] + 1) % 3", self._action())
         watch += ["self.tell_all(i, 0)"] * (rng.random() < 0.3)
         methods = [
-            _method(f"timeout({NODE}, {self._after('i')}{hangs})", "beat(self, i)", *beat),
-            _method(f"timeout({NODE}, {self._after('i')})", "watch(self, i)", *watch),
+            method(f"timeout({NODE}, {self._after('i')}{hangs})", "beat(self, i)", *beat),
+            method(f"timeout({NODE}, {self._after('i')})", "watch(self, i)", *watch),
         ]
         if "peers" in self.features:
             body = self._guarded(f"i != j and {self._condition()}", self._change())
             methods.append(
-                _method(f"timeout({NODE}, j=Election.Node, {self._after('i, j')})", "miss(self, i, j)", *body)
+                method(f"timeout({NODE}, j=Election.Node, {self._after('i, j')})", "miss(self, i, j)", *body)
             )
         if "party" in self.features:
-            methods.append(_method(f"timeout(s=Store, {self._after()})", "sweep(self, s)", *self._for_all()))
+            methods.append(method(f"timeout(s=Store, {self._after()})", "sweep(self, s)", *self._for_all()))
         if "no process" in self.features:
-            methods.append(_method(f"timeout({self._after()})", "season(self)", *self._for_all()))
+            methods.append(method(f"timeout({self._after()})", "season(self)", *self._for_all()))
         if "no duration" in self.features:
-            methods.append(_method(f"timeout({NODE})", "tire(self, i)", f"when({self._condition()})", self._change()))
+            methods.append(method(f"timeout({NODE})", "tire(self, i)", f"when({self._condition()})", self._change()))
         if "drawn" in self.features:
             body = [f"when({self._condition()})", "self.mark[i] = coin"]
             decorator = f"timeout({NODE}, coin=Uniform(Range(2)), {self._after('i')})"
-            methods.append(_method(decorator, "toss(self, i, coin)", *body))
+            methods.append(method(decorator, "toss(self, i, coin)", *body))
         if "drift" in self.features:  # Conclave omits a missed tick that no other clock notices.
-            methods.append(_method("timeout(after=unit)", "pulse(self)", "pass"))
+            methods.append(method("timeout(after=unit)", "pulse(self)", "pass"))
         return methods
 
     def _for_all(self) -> list[str]:
@@ -162,18 +164,18 @@ class _Writer:
                 body = self._guarded(f"message == {rng.randrange(2)} or {self._condition()}", *body)
             options = ", fair=None" * ("optional receive" in self.features)
             options += ", may_hang=True" * ("hangs" in self.features and rng.random() < 0.5)
-            methods.append(_method(f"receive(net{options})", "on_message(self, i, sender, message)", *body))
+            methods.append(method(f"receive(net{options})", "on_message(self, i, sender, message)", *body))
         if "rule" in self.features:
             body = [f"when(self.mark[i] == 0 and {self._condition()})", "self.mark[i] = 1", self._action()]
             methods.append(
-                _method(f"rule({NODE}, fair={rng.choice(['weak', 'strong', None])!r})", "act(self, i)", *body)
+                method(f"rule({NODE}, fair={rng.choice(['weak', 'strong', None])!r})", "act(self, i)", *body)
             )
         if "prompt" in self.features:
             body = [f"when(self.phase[i] == 1 and {self._condition()})", "self.phase[i] = 2", self._action()]
-            methods.append(_method(f"rule({NODE}, prompt=True)", "hurry(self, i)", *body))
+            methods.append(method(f"rule({NODE}, prompt=True)", "hurry(self, i)", *body))
         if "crashes" in self.features:
-            methods.append(_method("", "forget(self, i)", self._change()))
-            methods.append(_method("", "wake(self, i)", rng.choice([self._action(), "self.tell_all(i, 0)"])))
+            methods.append(method("", "forget(self, i)", self._change()))
+            methods.append(method("", "wake(self, i)", rng.choice([self._action(), "self.tell_all(i, 0)"])))
         return methods
 
     def _helpers(self) -> list[str]:
@@ -181,13 +183,13 @@ class _Writer:
         if self.features & MAY_FLOOD:
             send = f"if self.net.count(i, j) < 2:\n    {send}"
         return [
-            _method("", "tell(self, i, j, message)", send if self.has_network else "self.mark[j] = message"),
-            _method(
+            method("", "tell(self, i, j, message)", send if self.has_network else "self.mark[j] = message"),
+            method(
                 "",
                 "tell_all(self, i, message)",
                 "for j in self.Node:\n    if j != i:\n        self.tell(i, j, message)",
             ),
-            _method("", "is_leader(self, i)", "return self.phase[i] == 2"),
+            method("", "is_leader(self, i)", "return self.phase[i] == 2"),
         ]
 
     def _properties(self) -> list[str]:
@@ -196,9 +198,9 @@ class _Writer:
         for goal in GOALS:
             test = f"{self._condition()} {rng.choice(['and', 'or'])} self.phase[i] == {rng.choice([1, 2])}"
             methods.append(
-                _method("", f"{goal}(self)", f"return {rng.choice(['any', 'all'])}({test} for i in self.Node)")
+                method("", f"{goal}(self)", f"return {rng.choice(['any', 'all'])}({test} for i in self.Node)")
             )
-            methods.append(_method("invariant", f"never_{goal}(self)", f"return not self.{goal}()"))
+            methods.append(method("invariant", f"never_{goal}(self)", f"return not self.{goal}()"))
             for operator in OPERATORS:
-                methods.append(_method("temporal", f"{operator}_{goal}(self)", f"return {operator}(self.{goal})"))
+                methods.append(method("temporal", f"{operator}_{goal}(self)", f"return {operator}(self.{goal})"))
         return methods

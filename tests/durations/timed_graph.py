@@ -19,6 +19,7 @@ class Edge(NamedTuple):
     """For a fair step, "weak" or "strong", and what identifies the step."""
     is_tie: bool = False
     is_fault: bool = False
+    cause: Any = None
 
 
 class TimedGraph:

@@ -33,13 +33,16 @@ SHRINKING_SECONDS = 20
 """For the decisions behind a model. Each attempt runs the engines, and pruning gains more in the same time."""
 
 
-def batches(default: int, *, middle: int | None = None, full: int = 0) -> pytest.MarkDecorator:
-    """Parametrize ``seeds``: so many by default, so many in all with ``--middle``, and with ``--full``."""
+def batches(default: int, *, middle: int | None = None, full: int = 0, first: int = 0) -> pytest.MarkDecorator:
+    """Parametrize ``seeds``: so many by default, so many in all with ``--middle``, and with ``--full``.
+
+    first: the lowest seed, if another than 0 gives a richer or cheaper default test.
+    """
     size = middle or default
-    ranges: list[Any] = [range(default)]
+    ranges: list[Any] = [range(first, first + default)]
     if middle:
-        ranges.append(random_cases.middle(range(default, middle)))
-    further = range(size, full)
+        ranges.append(random_cases.middle(range(first + default, first + middle)))
+    further = range(first + size, first + full)
     step = 5 * size  # a count that the first batch reaches by luck should be safe in these
     ranges += [random_cases.large(further[k : k + step]) for k in range(0, len(further), step)]
     return pytest.mark.parametrize("seeds", ranges, ids=lambda seeds: f"{seeds[0]}..{seeds[-1]}")

@@ -18,7 +18,12 @@ class Area(NamedTuple):
 AREAS = {
     "hulls": Area(("checking/adapters/explorer/zones/hulls.py", "engines/zones/kernels_*.py::*_hull"), "hull"),
     "phases": Area(
-        ("engines/zones/phases.py", "engines/zones/comparisons.py", "semantics/compiler/time_forms.py"),
+        (
+            "engines/zones/phases.py",
+            "engines/zones/comparisons.py",
+            "semantics/compiler/time_forms.py",
+            "engines/zones/search.py::first_ages",
+        ),
         "phases|instant|skew|leases|truncation",
     ),
     "drift": Area(
@@ -48,16 +53,30 @@ AREAS = {
     "races": Area(
         ("engines/zones/races.py", "checking/adapters/explorer/zones/stages.py", "checking/race_limit.py"), "races"
     ),
+    "saturation": Area(("checking/sizes/saturation.py",), "saturat"),
+    "any_stall": Area(("checking/scopes/any_stall.py", "engines/zones/folding.py::can_fold"), "any_stall|fold"),
+    "checkpoints": Area(
+        ("checking/adapters/explorer/zones/resuming.py", "checking/zone_checkpoint.py", "engines/zones/snapshots.py"),
+        "checkpoints|snapshots|saved_zones",
+    ),
+    "packing": Area(("engines/zones/kernels_packing.py",), "packing|stand_ins/test_hulls"),
     "timed_smt": Area(("engines/timed_smt/*.py",), "timed_smt|certificate"),
-    "decision": Area(("checking/decision.py", "checking/claims.py", "checking/asking/ladder.py"), "decision|stand_ins"),
+    "decision": Area(
+        ("checking/decision.py", "checking/claims.py", "checking/asking/ladder.py"),
+        "decision|test_stand_ins|declarations",
+    ),
 }
 
 TESTS = (
     "tests/witnesses",
+    "tests/stand_ins",
     "tests/engines/zones",
     "tests/engines/settings",
     "tests/engines/timed_smt",
+    "tests/laws/test_any_stall.py",
     "tests/laws/test_zones.py",
+    "tests/released/test_saved_zones.py",
+    "tests/checking/sizes/test_saturated_gaps.py",
     "tests/checking/beyond",
     "tests/checking/certificates/test_zones.py",
     "tests/checking/test_decision.py",
