@@ -15,15 +15,18 @@ from conclave.language.classes.referenced_names import names_in
 from conclave.language.coordination import Coordination
 from conclave.language.model import Model
 from conclave.language.params import PerNodeParameter
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.rivals import present_timing
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import has_phases
 from conclave.regression.suites.ledger import Entry, Topic
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.model_properties import temporal_properties
 from conclave.semantics.results.verdict import Outcome, Run
 from conclave.semantics.traces.arrows import MessageOutcome, arrows_of
+from conclave.semantics.traces.random_loops import drawn_timers
 from conclave.semantics.traces.trace import Trace
 
 
@@ -44,7 +47,7 @@ def explain_difference(configuration: Configuration, run: Run, entry: Entry) -> 
         return f"the model may be unchanged: {entry.about} fails only with wider limits than earlier versions searched"
     if entry.topic in (Topic.COVERAGE, Topic.REASON):
         return None
-    for version, find in (("0.10.0", _before_0_10), ("0.11.0", _before_0_11)):
+    for version, find in (("0.10.0", _before_0_10), ("0.11.0", _before_0_11), ("0.14.0", _before_0_14)):
         if configuration.may_predate(version) and (mistakes := "; ".join(find(configuration, run, entry))):
             return f"if the model is unchanged, the recorded result was wrong: before {version}, {mistakes}"
     return None
@@ -75,6 +78,18 @@ def _before_0_11(configuration: Configuration, run: Run, entry: Entry) -> Iterat
     verdict = run.violated.get(entry.about)
     if timing.latency and verdict is not None and verdict.trace is not None and _drops_in_loop(verdict.trace):
         yield "fairness delivered a message that is replaced before it is due"
+
+
+def _before_0_14(configuration: Configuration, run: Run, entry: Entry) -> Iterator[str]:
+    model = run.model
+    if configuration.races is not None and has_phases(model):
+        yield "a Timer or an Instant that ran out during a delivery counted as a race"
+    if configuration.races is not None and model.parameters.get(EARLY_TIMEOUTS):
+        yield "an early timeout counted as a race"
+    is_almost_sure = any(one.is_almost_sure for one in run.verdicts if one.property == entry.about)
+    was_refuted = entry.topic is Topic.OUTCOME and entry.expected == Outcome.VIOLATED.value
+    if is_almost_sure and was_refuted and has_phases(model) and drawn_timers(model):
+        yield "a loop refuted a claim with probability 1 even if it needed long draws of a timer that time stops"
 
 
 def _drops_in_loop(trace: Trace) -> bool:
