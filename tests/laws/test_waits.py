@@ -339,5 +339,6 @@ def late_grant(clock):
 
 
 @pytest.mark.parametrize("clock", [ByInstant, ByTimer])
+@pytest.mark.filterwarnings("ignore:latency has no effect")  # with only a Timer, a delivery takes any time
 def test_time_that_passes_during_a_delivery_is_no_race(clock) -> None:
     assert marks(late_grant(clock), "uniqueness", races=0) == "✗"
