@@ -95,12 +95,13 @@ def _leader(condition: str) -> str:
 def exchange(rng: Random) -> str:
     """Each node sends once or twice, and logs the order of its events. A rule and a fault may come between."""
     n = rng.choice([2, 2, 3])
-    order = rng.choice(["'fifo'", "'fifo'", "ANY"])
+    order = rng.choice(["", "", "order = Param(ANY)"])
     fault = rng.choice(["losses", "crashes"])
     log = "self.log[i] = (3 * self.log[i] + {}) % 11".format
     waits = [rng.randint(2, 3) for _ in range(2)]
     return _model(
-        f"n = Param({n})\nlatency = Param({rng.choice([0, 1, 1])})\nslow_links = Param(0)\norder = Param({order})",
+        f"n = Param({n})\nlatency = Param({rng.choice([0, 1, 1])})\nslow_links = Param(0)",
+        order,
         f"{fault} = Param(1)",
         "sent = Map(Election.Node, Range(3))\nlog = Map(Election.Node, Range(11))\ndue = Map(Election.Node, Instant)",
         "net = Network(Election.Node, carries=Range(2))",

@@ -89,7 +89,7 @@ def liveness(rng: Random, conditions: list[str]) -> Formula:
 
 
 def with_goal(rng: Random, conditions: list[str]) -> Formula:
-    """Return an "eventually" that is joined with up to two other formulas, mostly by a disjunction."""
+    """Return a formula that looks as if it had a goal: mostly an "eventually", in a disjunction with up to two more."""
 
     def state() -> Formula | str:
         first, second = rng.choices(conditions, k=2)
@@ -99,13 +99,13 @@ def with_goal(rng: Random, conditions: list[str]) -> Formula:
         operator = rng.choice([*_DEPTHS, "always_eventually", "eventually_always", "state"])
         return state() if operator == "state" else formula(operator, *[state() for _ in range(_arity(operator))])
 
-    claim = formula("eventually", state())
+    claim = rng.choice([formula("eventually", state()), formula("eventually", state()), other()])
     for _ in range(rng.choice([0, 1, 1, 1, 2])):
         operator = rng.choice(["|", "|", "|", "|", "&", "implies"])
         operands = [other(), claim]
         claim = formula(operator, *(operands if operator == "implies" else rng.sample(operands, 2)))
     size = sum(_DEPTHS.get(part.operator, 0) for part in parts_of(claim) if isinstance(part, Formula))
-    return claim if size <= _MAX_TEMPORAL_OPERATORS else with_goal(rng, conditions)
+    return claim if 0 < size <= _MAX_TEMPORAL_OPERATORS else with_goal(rng, conditions)
 
 
 def _arity(operator: str) -> int:

@@ -61,7 +61,7 @@ def goals_of(case: Case) -> dict[str, str]:
 @batches(1, middle=4, full=100)
 def test_each_run_that_meets_the_goal_satisfies_the_formula(seeds: range) -> None:
     for rng in map(Random, seeds):
-        case = Case(ANY_RUN, [with_goal(rng, LETTERS) for _ in range(150)])
+        case = Case(ANY_RUN, [with_goal(rng, LETTERS) for _ in range(400)])
         runs = all_runs(case.made.source, 4)
         goals = goals_of(case)
         for name, goal in goals.items():
