@@ -90,7 +90,7 @@ def test_the_worst_failover_is_drawn_up_to_the_next_leader() -> None:
     result = check("patroni-timed", n=2, crashes=1, properties="recovery")
     example = find_example(result.model, result)
     assert example is not None
-    assert example.shows.endswith("is 50.1 s"), "ttl + 2 * retry_timeout + promotion"
+    assert example.shows.endswith("is 50.1 s after the last fault"), "ttl + 2 * retry_timeout + promotion"
     assert any(example.trace.view(example.trace.states[-1], "is_leader", node) for node in range(2))
 
 
