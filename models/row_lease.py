@@ -34,7 +34,7 @@ class RowLease(Election, survives="pauses=1 skew=500"):
     time_unit = "ms"
 
     ttl = Param(15000, "time that a lease lasts", least=1)
-    margin = Param(500, "time before the expiry at which a leader steps down", least=0, time=True)
+    margin = Param(500, "time before the expiry at which a leader steps down", least=0)
     period = Param(5000, "longest time between two attempts of a node", least=1)
 
     holder = Var(Optional(Election.Node))

@@ -110,6 +110,7 @@ def lease(step, members="pass"):
         [BY_LENGTH, "length = lambda self: self.ttl * 10"],
         [BY_LENGTH, "@converting\ndef length(self):\n    return self.ttl"],
         ["x = self.ttl" + STORE, "def take(self, i):\n    self.extend(i, self.ttl * 10)"],
+        ["x = self.ttl" + STORE, "def take(self, i):\n    self.extend(i, (lambda: self.ttl * 10)())"],
         ["self.extend(i, self.ttl)", "def extend(self, i, length):\n    super().extend(i, length * 10)"],
     ],
     ids=lambda case: " | ".join(case),
@@ -136,6 +137,7 @@ def test_a_parameter_that_may_have_another_unit_is_refused(case):
         ["x = self.span" + STORE, "span = Base.ttl + 10"],
         [BY_LENGTH, "def length(self):\n    return super().length() + 10"],
         ["pass", "@timeout(i=Election.Node, after=lambda m, i: (m.length(), 2 * m.ttl))\ndef rest(self, i): pass"],
+        ["pass", "first = Var(Instant, initial=lambda m: START + m.ttl)"],
         ["x = in_ms(self.ttl)" + STORE, "ttl = Param(15, time=True)"],
     ],
     ids=lambda case: " | ".join(case),
@@ -144,5 +146,5 @@ def test_a_parameter_that_arrives_unchanged_takes_a_unit(case):
     assert own_times(lease(*case)) == {"ttl", "period"}
 
 
-def test_a_shipped_mistake_takes_the_units_of_its_base():
+def test_a_time_that_a_subclass_does_not_use_keeps_its_unit():
     assert NoMargin(margin="1s").margin == 1000

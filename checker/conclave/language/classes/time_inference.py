@@ -16,6 +16,7 @@ from weakref import WeakKeyDictionary
 from conclave.language.classes.bytecode import computed_parts, is_environment_class
 from conclave.language.classes.marks import mark_value
 from conclave.language.classes.referenced_names import hook_names
+from conclave.language.compatibility.additions import names_in_classes
 from conclave.language.data.domains import Map, OptionalOf, Variable
 from conclave.language.data.sizes import nested_declarations
 from conclave.language.params import Parameter
@@ -51,7 +52,7 @@ def own_times(cls: Any) -> frozenset[str]:
 
 def _find_own_times(cls: Any) -> set[str]:
     parameters: dict[str, Parameter] = getattr(cls, "declared_parameters", {})
-    if not parameters:  # a mix-in
+    if not parameters or is_environment_class(cls):  # a mix-in has no parameters
         return set()
     numbers = {name for name, parameter in parameters.items() if parameter.is_number}
     built_in = {name for name in numbers if _is_built_in_time(cls, name)}
@@ -93,7 +94,16 @@ def _closure(cls: Any, certain: set[str], presumed: set[str], excluded: set[str]
         elif further := flow.unchanged - excluded - times:
             times |= further
         else:
-            return times
+            return times | (_unused_times(cls, flow.read) - excluded)
+
+
+def _unused_times(cls: Any, read: set[str]) -> set[str]:
+    """Return the times of a base that keep their unit because the class has replaced all code that uses them."""
+    unused = set[str]()
+    for base in cls.__bases__:
+        if inherited := {name for name in own_times(base) - read if getattr(cls, name) is getattr(base, name)}:
+            unused |= inherited - names_in_classes(one for one in cls.__mro__ if one not in base.__mro__)
+    return unused
 
 
 def _called_methods(cls: Any) -> Iterator[FunctionType]:
@@ -108,6 +118,8 @@ def _called_methods(cls: Any) -> Iterator[FunctionType]:
 def _declared_durations(cls: Any) -> Iterator[Any]:
     for declaration in cls.declared_variables.values():
         yield from (part.most for _, part in nested_declarations(declaration) if isinstance(part, Ticks))
+        if _holds_times(declaration):
+            yield declaration.initial
     for name in cls.rule_names:
         yield mark_value(cls, name).after
     yield from declared_units(cls)

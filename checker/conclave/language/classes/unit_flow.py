@@ -62,6 +62,7 @@ class UnitFlow:
 
     unchanged: the names that have met a time as they are.
     converted: those that have met one with a factor that may convert a unit.
+    read: the parameters that the code has read at all.
     """
 
     def __init__(self, cls: Any) -> None:
@@ -72,6 +73,7 @@ class UnitFlow:
         self._times: frozenset[str] = frozenset()
         self.unchanged: set[str] = set()
         self.converted: set[str] = set()
+        self.read: set[str] = set()
 
     def restart(self, times: Iterable[str]) -> None:
         self._times = frozenset(times)
@@ -119,6 +121,7 @@ class UnitFlow:
         parameter = self._cls.declared_parameters.get(name)
         if parameter is None or not parameter.is_number:
             return UNKNOWN
+        self.read.add(name)
         return Quantity(name in self._times, frozenset([name]), default=exact_number(parameter.default))
 
     def _expression(self, expression: Expression) -> _Value:
@@ -126,7 +129,8 @@ class UnitFlow:
             tree = ast.parse(expression.text, mode="eval")
         except SyntaxError:  # an operand has no source text
             return UNKNOWN
-        parameters: _Locals = {name: self.parameter(name) for name in self._cls.declared_parameters}
+        names = (node.id for node in walk_code([tree]) if isinstance(node, ast.Name))
+        parameters: _Locals = {name: self.parameter(name) for name in names}
         return _Frame(self, None, parameters).value(tree.body)
 
     def call(self, function: Any, arguments: Sequence[_Value], keywords: _Locals) -> _Value:
