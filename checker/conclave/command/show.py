@@ -1,7 +1,7 @@
 """Prints a result in the terminal: the verdicts, one counterexample, and what the verdicts cover.
 
 ``show_run`` takes the first part from ``show_verdicts.py``, and the last from ``show_scope.py``. ``counterexamples``
-chooses the run between them, and ``_format_trace`` its form: a timeline, a sequence diagram, or a list of steps with
+chooses the run between them, and ``format_trace`` its form: a timeline, a sequence diagram, or a list of steps with
 their values. ``reports/`` draws all three. Nothing is said twice: a run that refutes several properties appears once.
 """
 
@@ -10,33 +10,24 @@ from __future__ import annotations
 import sys
 from collections.abc import Collection, Hashable, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from conclave.base.numerals import format_count, plural
 from conclave.command.show_counterexamples import several_text
 from conclave.command.show_scope import join_lines, notes_text, scope_text
+from conclave.command.show_trace import format_timeline, format_trace
 from conclave.command.show_verdicts import shown_verdicts, summary_line, verdicts_text
 from conclave.command.terminal import colorize, fits_terminal, for_terminal, terminal_width, wrap_text
-from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.language.units import time_unit_of
 from conclave.semantics.results.election_properties import MAIN_PROPERTIES, election_property_names
-from conclave.semantics.results.model_properties import state_properties, temporal_properties
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.verdict import Cost, Outcome, Run, Statistics, Verdict
 from conclave.semantics.traces.narrator import Narrator
-from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import printable
-
-if TYPE_CHECKING:
-    from conclave.semantics.traces.timeline import Timeline
 
 PARAGRAPH = "\n\n"
 _SLICE_INDENT = "    "
-
-_MAX_LISTED_LINES = 40
-"""A longer list of steps gives way to the diagram."""
 
 _MIN_SECONDS_FOR_SPEED = 0.05
 """The speed of a shorter search is not shown."""
@@ -119,7 +110,7 @@ def _outage_text(result: Run, diagram: bool) -> str:
         return ""
     timeline = Narrator.of(trace.model).timeline(trace, True)
     assert timeline is not None and result.outage is not None
-    run = _format_timeline(timeline, True, diagram)
+    run = format_timeline(timeline, True, diagram)
     return f"the longest time without a leader: {result.outage.text}{PARAGRAPH}{run}"
 
 
@@ -129,7 +120,7 @@ def _isolated_failover_text(result: Run) -> str:
     if figure is None or figure.failover is None or figure.failover.trace is None:
         return ""
     asked = next(verdict for verdict in result.verdicts if verdict.property in ("recovery", TIME_LIMIT))
-    run = _format_trace(asked, figure.failover.trace, everything=True, diagram=True)
+    run = format_trace(asked, figure.failover.trace, everything=True, diagram=True)
     return f"{for_terminal(figure.text_in(time_unit_of(type(result.model))))}{PARAGRAPH}{run}"
 
 
@@ -138,7 +129,7 @@ def _failover_text(result: Run, everything: bool) -> str:
     failover = result.failover
     if failover is None or failover.trace is None or not (everything or failover.time is None):
         return ""
-    run = _format_trace(result.verdict("recovery"), failover.trace, everything, diagram=True)
+    run = format_trace(result.verdict("recovery"), failover.trace, everything, diagram=True)
     length = for_terminal(failover.text_in(time_unit_of(type(result.model))))
     return f"the longest time without a leader: {length}{PARAGRAPH}{run}"
 
@@ -209,7 +200,7 @@ def violations_text(
             if same != verdict.property:
                 blocks.append(f"{heading}\n  (the same run as for {same})")
             else:
-                blocks.append(f"{heading}\n\n{_format_trace(verdict, trace, everything, diagram)}")
+                blocks.append(f"{heading}\n\n{format_trace(verdict, trace, everything, diagram)}")
     return PARAGRAPH.join(blocks)
 
 
@@ -242,55 +233,6 @@ def _false_part_lines(verdict: Verdict, everything: bool) -> list[str]:
         indent = 2 + len(line) - len(line.lstrip())
         lines.append(wrap_text(line.lstrip(), " " * indent, indent + 4))
     return lines
-
-
-def _format_trace(verdict: Verdict, trace: Trace, everything: bool, diagram: bool) -> str:
-    """Format a counterexample as a sequence diagram, a list of steps, or both."""
-    if timeline := Narrator.of(trace.model).timeline(trace, everything):
-        return _format_timeline(timeline, everything, diagram)
-
-    from conclave.command.reports.flow import message_flow
-    from conclave.command.reports.folding import routine_steps
-    from conclave.command.reports.sequence.text import flow_text
-    from conclave.command.reports.text import trace_text
-
-    flow = message_flow(trace)
-    folded = frozenset[int]() if everything or trace.choice.shown else routine_steps(flow)
-    has_text = _explains_itself(verdict.property, trace.model)
-
-    # Only the list shows variables, and what a failing step has raised.
-    needs_list = everything or trace.choice or trace.fault is not None
-    listed = trace_text(trace, terminal_width(), folded) if needs_list or not has_text else ""
-    if not needs_list and flow.arrows and listed.count("\n") >= _MAX_LISTED_LINES:
-        listed = ""
-
-    views = [listed]
-    if has_text or diagram or everything or not listed:
-        drawn = replace(flow, trace=replace(flow.trace, remark="")) if listed else flow
-        views.append(flow_text(drawn, terminal_width(), folded))
-    if folded:
-        views.append(f"{plural(len(folded), 'routine step')} folded (⋮): add --all to see every step")
-    return PARAGRAPH.join(filter(None, views))
-
-
-def _format_timeline(timeline: Timeline, everything: bool, diagram: bool) -> str:
-    from conclave.command.reports.timeline.diagram import timeline_diagram
-    from conclave.command.reports.timeline.text import timeline_text
-
-    width = terminal_width()
-    views = [timeline_text(timeline, width, has_steps=everything)]
-    if diagram:
-        views.append(timeline_diagram(timeline, width))
-    if any(entry.is_folded for entry in timeline.entries):
-        views[0] += "\n(--all shows the folded lines, and all variables)"
-    return PARAGRAPH.join(views)
-
-
-def _explains_itself(name: str, model: Model) -> bool:
-    """Return whether the property describes its violation in text, so that a diagram without values suffices."""
-    return any(p.name == name and p.told_by is not None for p in state_properties(model)) or any(
-        p.name == name and bool(p.hints.told_by or p.hints.otherwise) for p in temporal_properties(model, [name])
-    )
 
 
 def _statistics_text(result: Run) -> str:
