@@ -217,6 +217,8 @@ class Verdict:
     """Whether only runs of a stand-in are known to put the proved property to the test."""
     counterexamples: Counterexamples | None = None
     """The violations that differ by their rules and faults, if several were asked for."""
+    next_question: str = ""
+    """The argument for ``--why`` that leads on from ``deciding_lines``; empty if there is none."""
 
     def with_each_run(self, change: Callable[[Verdict], Verdict]) -> Verdict:
         """Apply a change to the verdict, and to each of its ``counterexamples``."""
@@ -362,6 +364,7 @@ class Verdict:
             why="",
             false_parts=(),
             deciding_lines=(),
+            next_question="",
             brief_why=None,
             counterexamples=None,
             overflow=None,
