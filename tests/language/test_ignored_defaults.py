@@ -1,4 +1,4 @@
-"""A member with the name of a fault turns it on, is read by the model, or is refused."""
+"""A member with the name of a fault turns it on, is read by the model, or gets a warning."""
 
 import pytest
 
@@ -76,9 +76,10 @@ CONSTANTS = ["losses", "duplicates", "hangs", "cut_links", "party_cuts", "start_
         ("suspends", Param(1, per=Election.Node)),
     ],
 )
-def test_an_unread_member_that_hides_a_fault_is_refused(name, member):
-    with pytest.raises(ModelMistake, match=rf"(?s){name} has no effect.*write {name} = Param\("):
-        derived(Renewal, **{name: member})()
+def test_an_unread_member_that_hides_a_fault_gets_a_warning(name, member):
+    warnings = warnings_of(derived(Renewal, **{name: member})())
+    (warning,) = (one for one in warnings if one.problem.startswith(f"{name} has no effect"))
+    assert warning.remedy.startswith(f"write {name} = Param(")
 
 
 def test_a_constant_drift_is_refused():

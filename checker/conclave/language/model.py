@@ -30,7 +30,7 @@ from conclave.language.data.variant import AS_WRITTEN, SIZES, VARIANT
 from conclave.language.diagnostics.mistakes import did_you_mean
 from conclave.language.diagnostics.source_positions import current_position, position_of
 from conclave.language.diagnostics.warnings import warn
-from conclave.language.faults.ignored_defaults import check_ignored_defaults
+from conclave.language.faults.ignored_defaults import ignored_default_warnings
 from conclave.language.faults.party_cuts import reject_ignored_cuts
 from conclave.language.faults.survived import SURVIVES, declare_survived_faults
 from conclave.language.network import NetworkView
@@ -108,7 +108,7 @@ class Model(Namespace):
         if not (is_copy and is_probed(cls)):  # a parameter keeps its meaning throughout a check
             cls = class_for(cls, Model, parameters)
             object.__setattr__(self, "__class__", cls)
-        ignored = [*check_ignored_defaults(cls)]
+        ignored = [*ignored_default_warnings(cls)]
         with explaining_units(cls, written):
             bind(self, parameters, sizes, variant)
 

@@ -209,10 +209,10 @@ def test_a_default_in_the_class_is_in_the_scope():
 
 
 OWN_NAMES = [
-    "start_within = 3\n    def is_rightful(self, i): return self.start_within > 0",
+    "start_within = 3",
     "start_within = Var(bool)",
     "def start_within(self): return 3",
-    "start_within = Param(True)\n    def is_rightful(self, i): return self.start_within",
+    "start_within = Param(True)",
     "start_within = Param(3); steps = Var(Range(start_within))",
     "start_within = Param(3); x = Var(Range(9), initial=lambda m: read(m))\ndef read(m): return m.start_within",
     "start_within = Param(3); x = Var(Range(lambda m: read(m)))\ndef read(m): return m.start_within",

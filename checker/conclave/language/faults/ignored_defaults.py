@@ -8,7 +8,6 @@ from collections.abc import Iterator
 from fractions import Fraction
 from typing import Any
 
-from conclave.base.errors import ModelMistake
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.classes.overriding import member_position
 from conclave.language.classes.parameter_reads import IS_PROBE
@@ -48,8 +47,8 @@ _AUTHORS = (Parameter, FractionParameter, PerNodeParameter)
 _INDIRECT_READS = {"getattr", "attrgetter", "vars", "__dict__", "parameters", "eval"}
 
 
-def check_ignored_defaults(cls: Any) -> Iterator[ModelWarning]:
-    """Raise ``ModelMistake`` if such a member hides a fault. Yield a warning if the model cannot have the fault."""
+def ignored_default_warnings(cls: Any) -> Iterator[ModelWarning]:
+    """Yield a warning for each such member."""
     if not hasattr(cls, SHARES_FAULTS) or hasattr(cls, IS_PROBE) or hasattr(cls, "__conclave_facets__"):
         return
     for name, example in _EXAMPLES.items():
@@ -62,7 +61,8 @@ def check_ignored_defaults(cls: Any) -> Iterator[ModelWarning]:
             yield ModelWarning(NO_EFFECT, problem, "remove it", position)
         else:
             problem = f"{name} has no effect: nothing reads it, and it hides the built-in parameter {name}"
-            raise ModelMistake(problem, f"write {name} = Param({example}), or choose another name", position)
+            remedy = f"write {name} = Param({example}), or choose another name"
+            yield ModelWarning(NO_EFFECT, problem, remedy, position)
 
 
 def _is_ignored(cls: Any, name: str) -> bool:
