@@ -29,7 +29,7 @@ A suite is a TOML file::
     properties = ["uniqueness"]           # the checked properties; dropping one is a difference
     skipped = ["no dead end"]             # those that the engine cannot decide; a further one is a difference
     states = 150                          # --record writes this and the other results
-    recorded_with = "0.13.0"              # the version under whose rules the results were recorded
+    recorded_with = "0.14.0"              # the version under whose rules the results were recorded
     machine = 2                           # for programs, the version of the virtual machine that gave the sizes
     counterexamples = { uniqueness = 9 }  # lengths of shortest counterexamples
     without_leader = "300"                # with durations, the longest time without a leader
@@ -72,7 +72,7 @@ UNTIL = "until"
 NO_VIOLATION_FOUND = "no violation found"
 """The expectation that random runs or a bounded search end without a counterexample. Its outcome is unknown."""
 
-RULES_VERSION = "0.13.0"
+RULES_VERSION = "0.14.0"
 """The last version that changed what a suite records or expects. Later ones write this, so files stay as they are."""
 
 _MACHINE_OF_0_7 = 4
