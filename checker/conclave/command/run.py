@@ -481,6 +481,7 @@ def _print(args: argparse.Namespace, result: Run, printed: Collection[str], repl
         print()
     else:
         from conclave.command.show import show_run
+        from conclave.command.show_unknown import unknown_command
         from conclave.command.show_verdicts import shown_verdicts
         from conclave.command.terminal import labeled
 
@@ -488,7 +489,10 @@ def _print(args: argparse.Namespace, result: Run, printed: Collection[str], repl
         shown = replace(result, verdicts=tuple(shown_verdicts(result, args.property, args.verbose or args.all)))
         if shown.bounded and args.require_proof:
             print(labeled("failed", f"--require-proof: no proof without limits for {', '.join(shown.bounded)}"))
-        if steps := labeled("next", "\n".join([*_wider_limits(args, shown), *_further_faults(args, result)])):
+        further = unknown_command(args, shown) or "\n".join(
+            [*_wider_limits(args, shown), *_further_faults(args, result)]
+        )
+        if steps := labeled("next", further):
             print(steps)
 
 

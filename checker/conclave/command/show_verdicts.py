@@ -5,12 +5,11 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Collection
 
-from conclave.base.exact import exact_text
 from conclave.base.numerals import plural
 from conclave.base.text import Context, Text, render
-from conclave.command.terminal import colorize, for_terminal, labeled, wrap_text
+from conclave.command.show_unknown import unknown_text
+from conclave.command.terminal import colorize, for_terminal, wrap_text
 from conclave.language.diagnostics.warnings import EMPTY_MODEL, ModelWarning
-from conclave.language.parameter_text import format_title
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.units import time_unit_of
 from conclave.semantics.results.cutoffs import describe_cutoffs
@@ -23,13 +22,10 @@ from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.model_properties import state_properties
 from conclave.semantics.results.outage import AFTER_LAST_FAULT, TIME_LIMIT, WITHOUT_TIES
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
-from conclave.semantics.results.weaker import WeakerAnswer, describe_delays, describe_weaker
 from conclave.semantics.traces.trace_text import format_length, printable
 
 _PLACES = {Outcome.MODEL_ERROR: -1, Outcome.VIOLATED: 1, Outcome.UNKNOWN: 2, Outcome.HOLDS: 3}
 """Where the line of a minor property goes. The others have the place 0."""
-_MAX_REASON = 200
-"""A longer reason for an unknown goes below the verdicts, as does one that several share."""
 
 
 def shown_verdicts(result: Run, asked: Collection[str] = (), verbose: bool = False) -> list[Verdict]:
@@ -54,7 +50,7 @@ def _minor_properties(result: Run, asked: Collection[str]) -> set[str]:
 
 
 def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = False) -> str:
-    """Format the ``shown_verdicts``, the warnings, and the reasons for what is unknown."""
+    """Format the ``shown_verdicts`` and the warnings."""
     verdicts = shown_verdicts(result, asked, verbose)
     minor = _minor_properties(result, asked)
     open_minor = [v.property for v in verdicts if v.property in minor and not v.is_final]
@@ -63,31 +59,20 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
     listed = [verdict for verdict in verdicts if verdict.property not in open_minor]
     width = max(map(len, [*(verdict.property for verdict in result.verdicts), *result.unchecked]), default=0)
 
-    unknown: dict[str, list[str]] = {}
-    for verdict in verdicts:
-        if verdict.outcome is Outcome.UNKNOWN:
-            unknown.setdefault(verdict.reason, []).append(verdict.property)
-    below = {reason: names for reason, names in unknown.items() if len(names) > 1 or len(reason) > _MAX_REASON}
-    below |= {v.reason: unknown[v.reason] for v in verdicts if v.weaker or v.tried or v.property in open_minor}
-
     unit = time_unit_of(type(result.model))
     # That the model is empty comes first, since it makes the verdicts meaningless.
     lines = [warning_text(w) for w in result.warnings if w.kind == EMPTY_MODEL]
-    for verdict in listed:
-        status = colorize(verdict.outcome.value, verdict.outcome)
-        if verdict.weaker:
-            status += f"; {describe_weaker(verdict.weaker, describe_delays(result.model))}"
-        for trial in verdict.tried:
-            status += f"; {trial}"
-        if verdict.reason not in below or verdict.outcome is not Outcome.UNKNOWN:
-            status = Text(status, _proof_text(verdict, verbose, unit) if verdict.is_proof else _finding_text(verdict))
+    for place, verdict in enumerate(listed):
+        if verdict.outcome is Outcome.UNKNOWN:
+            status = unknown_text(result, verdict, listed[:place], verbose)
+        else:
+            details = _proof_text(verdict, verbose, unit) if verdict.is_proof else _finding_text(verdict)
+            status = Text(colorize(verdict.outcome.value, verdict.outcome), details)
         if is_shipped(result):
             status = render(status, Context.SHIPPED_MODEL)
         lines.append(
             wrap_text(status, f"  {colorize(verdict.sign, verdict.outcome)} {verdict.property:<{width}}  ", width + 6)
         )
-        if refuted := next((answer for answer in verdict.weaker if not answer.holds), None):
-            lines.append(" " * (width + 6) + _command_for(result, refuted))
         if (failover := verdict.failover) is not None and verdict.is_proof:
             note = for_terminal(failover.note) if failover.is_exact else failover.note  # a lower bound is no worst case
             lines.append(wrap_text(note, " " * (width + 6), width + 6))
@@ -97,21 +82,11 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
         status = f"{colorize('not checked', Outcome.UNKNOWN)}: {result.left_out[name]}"
         lines.append(wrap_text(status, f"  {mark(Outcome.UNKNOWN)} {name:<{width}}  ", width + 6))
     if open_minor:
-        lines.append(f"  {mark(Outcome.UNKNOWN)} {plural(len(open_minor), 'further check')}")
+        further = [verdict for verdict in verdicts if verdict.property in open_minor]
+        start = f"  {mark(Outcome.UNKNOWN)} {plural(len(further), 'further check'):<{width}}  "
+        lines.append(wrap_text(unknown_text(result, further[0], listed), start, width + 6))
     lines += [warning_text(w) for w in result.warnings if w.kind != EMPTY_MODEL]
-
-    if below:
-        reasons = [
-            Text(", ".join(names), ": ", reason) if len(below) > 1 else reason for reason, names in below.items()
-        ]
-        lines += ["", labeled("unknown", *map(for_terminal, reasons))]
     return "\n".join(lines)
-
-
-def _command_for(result: Run, answer: WeakerAnswer) -> str:
-    """Return the command that checks an easier scope."""
-    changes = {name: exact_text(value) for name, value in answer.parameters.items()}
-    return f"conclave run {format_title(result.name, {**result.parameters, **changes})}"
 
 
 def is_shipped(result: Run) -> bool:
