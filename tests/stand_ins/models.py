@@ -252,6 +252,28 @@ def two_clocks(rng: Random, periods: Sequence[int], has_instant: bool = False) -
     )
 
 
+def beats(rng: Random) -> str:
+    """Two periods with a common factor allow only some offsets, so a hull has more. Node 1 samples the stage of 0."""
+    factor = rng.choice([2, 3])
+    first, second = (factor * count for count in rng.choice([(3, 2), (2, 3), (3, 4), (4, 3)]))
+    delay = rng.choice([delay for delay in range(first) if delay % factor])
+    return _model(
+        "n = Param(2)\nstage = Map(Election.Node, Range(3))",
+        method(f"timeout({NODE}, after={first})", "begin(self, i)", "when(i == 0)", "self.stage[0] = 0"),
+        method(
+            f"timeout({NODE}, after={delay})",
+            "open(self, i)",
+            "when(i == 0 and self.stage[0] == 0)",
+            "self.stage[0] = 1",
+        ),
+        method(
+            f"rule({NODE}, prompt=True)", "close(self, i)", "when(i == 0 and self.stage[0] == 1)", "self.stage[0] = 2"
+        ),
+        method(f"timeout({NODE}, after={second})", "sample(self, i)", "when(i == 1)", "self.stage[1] = self.stage[0]"),
+        _leader(f"i == 1 and self.stage[1] == {rng.choice([0, 2])}"),
+    )
+
+
 def tree(rng: Random) -> str:
     """A long count branches now and then. Only one run leads to each leaf."""
     length = rng.randint(40, 60)

@@ -8,6 +8,7 @@ from random import Random
 import pytest
 
 from conclave.base.thresholds import LOW_THRESHOLDS
+from conclave.checking.race_limit import FEW_RACES
 from conclave.checking.run_engine import run_engine
 from conclave.semantics.results.cutoffs import CutoffKind
 from tests.generation.examples import batches
@@ -30,13 +31,17 @@ def compare(rng, source, runs, races, is_symmetric=False) -> Counter:
     violated = [*map(never, needing_all)]
     conditions = simple_conditions(runs, is_symmetric=is_symmetric)
     temporal = true_and_false(iter(lambda: liveness(rng, conditions), None), covered, true=1, false=3)
-    case = Case(source, [*violated, only(states), *temporal], limit_just_missed(covered))
+    farthest = never(max(states, key=counted.needed_for))
+    case = Case(source, [*violated, farthest, only(states), *temporal], limit_just_missed(covered))
 
-    verdicts = run_engine(case.request(races=races)).verdicts
+    result = run_engine(case.request(races=races))
+    verdicts = result.verdicts
+    if FEW_RACES.is_exact(result):  # a side search would answer for all runs
+        covered = runs
     for verdict in verdicts:
         assert not verdict.is_proof or case.claims.get(verdict.property) not in violated, case.describe(verdict)
         texts = [cutoff.text for cutoff in verdict.bounded_by if cutoff.kind is CutoffKind.RACES]
-        assert all(f" {races} race" in text or not races for text in texts)
+        assert all(f"up to {races} race" in text for text in texts), case.describe(verdict)
         case.compare_proofs([verdict], covered if texts else runs)
     case.compare_runs(verdicts, runs)
     return case.compared
