@@ -16,7 +16,7 @@ from functools import reduce
 from operator import or_
 
 from conclave.base.errors import ModelMistake
-from conclave.base.text import Context, Phrase, Text
+from conclave.base.text import Context, Phrase, Text, with_headline
 from conclave.language.data.variant import variant_of
 from conclave.language.election import (
     Election,
@@ -64,7 +64,7 @@ ABOUT_FOLLOWERS = ("no dead leader", "agreement", "no stuck state", "recovery", 
 
 
 @in_every_state
-@told_by(lambda m: who_follows_whom(m))
+@told_by(lambda m: with_headline(who_follows_whom(m), describe_rivals(m)))
 def uniqueness(m: Election) -> bool:
     """There is at most one live leader (per term, if the model has terms)."""
     if m.__has_suspends__:  # a host that stands still does no harm until it wakes up
@@ -88,7 +88,7 @@ def _leads_awake(m: Election, i: int) -> bool:
 
 @in_every_state
 @empty_where(Text("the model never rules out a leader", Phrase(" (see is_rightful)", {Context.SHIPPED_MODEL: ""})))
-@told_by(lambda m: who_follows_whom(m))
+@told_by(lambda m: with_headline(who_follows_whom(m), describe_usurper(m)))
 def validity(m: Election) -> bool:
     """Every live leader is a node that the algorithm allows to lead, such as the highest live node."""
     return all(not (m.is_alive(i) and m.is_leader(i)) or m.is_rightful(i) for i in m.Node)
@@ -188,7 +188,9 @@ def elected(m: Election) -> bool:
     return any(m.is_alive(i) and m.is_leader(i) for i in m.Node)
 
 
-@temporal(otherwise="no live node leads", told_by=lambda m: who_follows_whom(m))
+@temporal(
+    otherwise=with_headline("no live node leads", "no leader is ever elected"), told_by=lambda m: who_follows_whom(m)
+)
 def termination(m: Election) -> Formula | LeftOut:
     """Every fair run in which faults stop eventually has a live leader, unless electing one becomes permanently
     impossible.
@@ -359,15 +361,39 @@ def leads(m: Election, i: int) -> bool:
 
 
 def who_follows_whom(m: Election) -> str:
-    """Describe whom the nodes follow: "node 0 is down; node 1 leads; node 2 knows of no leader"."""
+    """Describe whom the nodes follow: "node 0 is down; node 1 leads". The headline is about the live ones."""
+    live = [i for i in m.Node if m.is_alive(i)]
+    return with_headline(_beliefs(m, list(m.Node)), _beliefs(m, live) or "all nodes are down")
+
+
+def _beliefs(m: Election, nodes: list[int]) -> str:
     nodes_by_belief: dict[tuple[str, str], list[int]] = {}
-    for i in m.Node:
+    for i in nodes:
         nodes_by_belief.setdefault(belief(m, i), []).append(i)
-    clauses = []
-    for (singular, plural), nodes in nodes_by_belief.items():
-        *rest, last = nodes
-        clauses.append(f"nodes {', '.join(map(str, rest))} and {last} {plural}" if rest else f"node {last} {singular}")
-    return "; ".join(clauses)
+    return "; ".join(_clause(group, *verbs) for verbs, group in nodes_by_belief.items())
+
+
+def _clause(nodes: list[int], singular: str, plural: str) -> str:
+    *rest, last = nodes
+    return f"nodes {', '.join(map(str, rest))} and {last} {plural}" if rest else f"node {last} {singular}"
+
+
+def describe_rivals(m: Election) -> str:
+    """Name the nodes that violate ``uniqueness``: "nodes 0 and 1 both lead"."""
+    leaders = [i for i in m.Node if _leads_awake(m, i)]
+    groups = ([j for j in leaders if m.term_of(j) == m.term_of(i)] for i in leaders)
+    rivals = next((group for group in groups if len(group) > 1), [])
+    if not rivals:
+        return ""
+    has_other_terms = any(m.term_of(i) != 0 for i in m.Node if m.is_alive(i))
+    text = _clause(rivals, "", "both lead" if len(rivals) == 2 else "all lead")
+    return f"{text} in one term" if has_other_terms else text
+
+
+def describe_usurper(m: Election) -> str:
+    """Name the nodes that violate ``validity``."""
+    usurpers = [i for i in m.Node if leads(m, i) and not m.is_rightful(i)]
+    return _clause(usurpers, "leads, but may not", "lead, but may not") if usurpers else ""
 
 
 def belief(m: Election, i: int) -> tuple[str, str]:

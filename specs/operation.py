@@ -8,6 +8,7 @@ from functools import reduce
 from operator import and_
 from typing import Any
 
+from conclave.base.text import with_headline
 from conclave.language.election import Election, can_hear, has_lasting_cuts
 from conclave.language.formulas.formula import (
     FALSE,
@@ -93,7 +94,7 @@ def stays_in_office(m: Election, leader: int) -> bool:
 
 
 @in_every_state
-@told_by(lambda m: who_follows_whom(m))
+@told_by(lambda m: with_headline(who_follows_whom(m), "no leader within the limit after the last fault"))
 def leader_within(m: Any) -> bool:
     """Some live node leads at most leader_within after the start, and after the last leader or fault."""
     return bool(m._leaderless_ticks * m.__tick__ <= m.leader_within * m.__unit__ // 1)

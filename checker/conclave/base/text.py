@@ -25,6 +25,8 @@ class Context(Enum):
     """The verdict's own line has the length of a stall."""
     WITH_LINES = auto()
     """The deciding lines stand beside the text."""
+    HEADLINE = auto()
+    """The line of a violated property, which says in a few words what goes wrong."""
 
 
 class Phrase(str):
@@ -60,6 +62,24 @@ def map_parts(function: Callable[[str], str], text: str) -> str:
 def render(text: str, context: Context) -> str:
     """Word the phrases of ``text`` for a context. The other parts stay values."""
     return map_parts(lambda part: part.wordings.get(context, part) if isinstance(part, Phrase) else part, text)
+
+
+def with_headline(sentence: str, headline: str) -> str:
+    """Return a sentence that the line of a verdict replaces. With an empty headline, that line needs no words of it."""
+    return Phrase(sentence, {Context.HEADLINE: render(headline, Context.HEADLINE)})
+
+
+def headline_of(text: str) -> str:
+    return next((render(part, Context.HEADLINE) for part in parts_of(text) if _has_headline(part)), "")
+
+
+def beyond_headline(text: str) -> str:
+    """Return the sentences of ``text`` that no headline replaces."""
+    return "".join(part for part in parts_of(text) if not _has_headline(part)).lstrip(". ")
+
+
+def _has_headline(part: str) -> bool:
+    return isinstance(part, Phrase) and Context.HEADLINE in part.wordings
 
 
 def join_clauses(*clauses: str) -> str:

@@ -44,7 +44,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.show_chances import show_chances
     from conclave.command.show_scope import join_lines, scope_text
     from conclave.command.terminal import labeled
-    from conclave.language.parameter_text import instantiate, parse_parameters
+    from conclave.language.parameter_text import instantiate, parse_parameters, typed_title
     from conclave.language.properties import NO_MODEL_ERROR
     from conclave.language.timers import refuse_instants
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
@@ -81,7 +81,7 @@ def run(args: argparse.Namespace) -> int:
 
         print(json.dumps(run_as_dict(result), indent=2))
     elif result.chances is None:
-        show_run(result)
+        show_run(result, title=typed_title(args.model, type(result.model), args.parameters, result.parameters))
     else:
         print(f"{result.title}\n")
         show_chances(result.chances)

@@ -183,9 +183,9 @@ class _TerminalDisplay(ProgressDisplay):
         return not self._has_slow_values and shown.trace is not None and has_quick_values(shown.trace)
 
     def _print_run(self, shown: Verdict, simplified: Verdict) -> None:
-        from conclave.command.show import violations_text
+        from conclave.command.show import violation_text
 
-        text = violations_text([shown], self._everything, self._diagram, self._verbose)
+        text = violation_text(shown, self._everything, self._diagram, self._verbose)
         if shown.property in self.printed:
             text = f"A simpler run violates {shown.property}, too.\n\n{text}"
 

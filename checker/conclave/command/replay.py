@@ -1,28 +1,42 @@
-"""``conclave replay FILE [MODEL] [name=value ...]``: is a saved run still a counterexample?"""
+"""``conclave replay [FILE] [MODEL] [name=value ...]``: is a saved run, or the last one, still a counterexample?"""
+
+from __future__ import annotations
 
 import argparse
 import json
+import os
 import shlex
 import sys
 from dataclasses import replace
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Deadline
+from conclave.base.errors import UsageError
 from conclave.command.ask_why import answer_questions, parse_questions, print_replies, replies_as_dict
 from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands, add_why
 from conclave.command.write_reports import announce_report, check_targets, write_run
 
+if TYPE_CHECKING:
+    from conclave.checking.saved.replaying import Replayed
+    from conclave.checking.saved.saved_run import SavedRun
+    from conclave.language.model import Model
+    from conclave.semantics.results.verdict import Verdict
+
 
 def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
         "replay",
-        help="replay a saved counterexample after a change",
-        description="Replay a run that conclave run --save has written, in the model or program as it is today.",
+        help="replay a counterexample after a change, or ask it a question",
+        description="Replay the last counterexample of conclave run in this folder, or one that --save has written, "
+        "in the model or program as it is today.",
         epilog="Exit status: 1 if the run is still a counterexample, or if that is unknown; "
         "2 if it names a rule that the model does not have; otherwise 0.",
     )
-    command.add_argument("file", metavar="FILE.json", help="the saved run")
+    command.add_argument(
+        "file", nargs="?", metavar="FILE.json", help="the saved run (default: the last counterexample of this folder)"
+    )
     command.add_argument(
         "changes", nargs="*", default=[], metavar="MODEL|name=value", help="another model, and other parameters"
     )
@@ -48,24 +62,26 @@ def run(args: argparse.Namespace) -> int:
 
 
 def _replay(args: argparse.Namespace) -> int:
-    from conclave.checking.loading.find_model import find_model
     from conclave.checking.saved.fitting import MISFIT, why_misfit
     from conclave.checking.saved.replaying import replay_saved
-    from conclave.checking.saved.saved_run import read_saved_run
     from conclave.checking.shrinking.simplification import simplify_traces, sliced
     from conclave.command.as_json import verdict_as_dict
-    from conclave.command.show import violations_text
-    from conclave.command.show_verdicts import mark
     from conclave.command.terminal import wrap_text
     from conclave.language.compatibility.former_names import as_given
-    from conclave.language.parameter_text import instantiate, parameters_from_table, parse_parameters, shown_parameters
+    from conclave.language.parameter_text import (
+        instantiate,
+        parameters_from_table,
+        parse_parameters,
+        shown_parameters,
+        typed_title,
+    )
     from conclave.semantics.results.verdict import Outcome, Run
 
     check_targets(args)
-    saved = read_saved_run(Path(args.file))
-    changes = list(args.changes)
+    file, changes = _file_and_changes(args)
+    saved = _read(file)
     name = changes.pop(0) if changes and "=" not in changes[0] else saved.model
-    cls = find_model(name)
+    cls = _model_class(name, is_of_last_run=file is None and name == saved.model)
     parse_parameters(cls, changes)  # raises if one is invalid
     renamed = cls.declared_parameters.renamed
     texts = renamed(saved.parameters_for(cls)) | renamed(dict(change.split("=", 1) for change in changes))
@@ -74,14 +90,14 @@ def _replay(args: argparse.Namespace) -> int:
     choice = parse_choice(args, model)
 
     replayed = replay_saved(model, saved)
-    found = () if replayed.verdict is None else (replayed.verdict,)
+    found = () if replayed.verdict is None else (replace(replayed.verdict, keeps_order=True),)
     result = Run(model if not found else replayed.followed.trace.model, name, shown_parameters(model), found)
     verdict = next(iter(simplify_traces(result, explain=()).verdicts), None)
     if verdict is not None:
         verdict = sliced(result, verdict)
         result = with_choice(replace(result, verdicts=(verdict,)), choice)
         verdict = result.verdicts[0]
-    replies = answer_questions(questions, verdict)
+    replies = answer_questions(questions, verdict or _undecided(saved, replayed))
     misfit = why_misfit(saved, replayed)
     reason = misfit or replayed.reason
     if misfit:
@@ -91,18 +107,21 @@ def _replay(args: argparse.Namespace) -> int:
     else:
         answer = "still violated" if verdict.outcome is Outcome.VIOLATED else verdict.outcome.value
 
+    title = typed_title(name, cls, changes, result.parameters)
     if args.json:
         data = {"model": name, "parameters": as_given(result.parameters), "property": saved.property, "result": answer}
         details = {"reason": reason, "verdict": None if verdict is None else verdict_as_dict(verdict)}
         print(json.dumps(data | details | replies_as_dict(replies), indent=2))
     elif verdict is not None:
-        print(f"{result.title}\n\n{violations_text([verdict], args.all, args.diagram)}\n")
-        print(f"{mark(verdict.outcome)} {saved.property}: {answer}")
+        is_known = (
+            file is None and bool(args.why) and not (args.changes or args.file or args.all or args.diagram or choice)
+        )
+        print(f"{title}\n\n{_violation_text(args, verdict, f'{saved.property}: {answer}', has_run=not is_known)}")
     else:
         parameters = [f"{key}={text}" for key, text in result.parameters.items()]
-        saving = ["--save", args.file] if misfit else []
+        saving = ["--save", file] if misfit and file else []
         search = shlex.join(["conclave", "run", name, *parameters, "--property", saved.property, *saving])
-        print(f"{result.title}\n\n{saved.property}: {answer}\n{wrap_text(reason, '  ')}\n\nto check all runs: {search}")
+        print(f"{title}\n\n{saved.property}: {answer}\n{wrap_text(reason, '  ')}\n\nto check all runs: {search}")
     if not args.json:
         print_replies(replies, args.all)
 
@@ -116,3 +135,68 @@ def _replay(args: argparse.Namespace) -> int:
     if misfit:
         return EXIT_USAGE
     return EXIT_FAILED if found or replayed.is_unknown else EXIT_OK
+
+
+def _file_and_changes(args: argparse.Namespace) -> tuple[str | None, list[str]]:
+    """The first argument is no saved run if it is an assignment, or the file of a model."""
+    from conclave.checking.saved.saved_run import is_model_file
+
+    first = args.file
+    if first is None:
+        return None, []
+    is_assignment = "=" in first and not first.endswith(".json") and not os.path.exists(first)
+    if is_assignment or is_model_file(first):
+        return None, [first, *args.changes]
+    return first, [*args.changes]
+
+
+def _read(file: str | None) -> SavedRun:
+    from conclave.checking.saved.last_run import read_last_run
+    from conclave.checking.saved.saved_run import read_saved_run
+
+    return read_last_run() if file is None else read_saved_run(Path(file))
+
+
+def _model_class(name: str, is_of_last_run: bool) -> type[Model]:
+    from conclave.checking.loading.find_model import find_model
+
+    try:
+        return find_model(name)
+    except UsageError as error:
+        if not is_of_last_run:
+            raise
+        remedy = "if the model has moved, name it: conclave replay MODEL.py"
+        raise UsageError(f"the last counterexample of this folder is of {name}, but {error}\n    {remedy}") from None
+
+
+def _undecided(saved: SavedRun, replayed: Replayed) -> Verdict | None:
+    """Questions need only the steps, even if it takes a search to tell whether these are a counterexample."""
+    from conclave.semantics.results.engine_names import REPLAY
+    from conclave.semantics.results.verdict import Outcome, Verdict
+    from conclave.semantics.traces.absolute_counters import with_absolute_counters
+
+    if not replayed.is_unknown or replayed.followed.obstacle:
+        return None
+    return Verdict(saved.property, Outcome.UNKNOWN, "", REPLAY, trace=with_absolute_counters(replayed.followed.trace))
+
+
+def _violation_text(args: argparse.Namespace, verdict: Verdict, answer: str, has_run: bool) -> str:
+    """Format the answer of a replay, the run if the reader has not just seen it, and a question."""
+    from conclave.command.next_step import replay_command
+    from conclave.command.show import PARAGRAPH, counterexample_text, violations_text
+    from conclave.command.show_verdicts import mark
+    from conclave.command.terminal import labeled, wrap_text
+    from conclave.command.verdict_meanings import meaning_of_violation
+    from conclave.semantics.results.verdict import Outcome
+
+    is_violated = verdict.outcome is Outcome.VIOLATED
+    meaning = meaning_of_violation(verdict) if is_violated else ""
+    parts = [wrap_text(f"{answer}; {meaning}" if meaning else answer, f"{mark(verdict.outcome)} ")]
+    if has_run and is_violated and not args.all:
+        parts.append(counterexample_text(verdict, args.diagram))
+    elif has_run:
+        parts.append(violations_text([verdict], args.all, args.diagram))
+    if not args.why:
+        arguments = [*filter(None, [args.file]), *args.changes]
+        parts.append(labeled("next", replay_command(verdict, arguments, has_all_steps=args.all)))
+    return PARAGRAPH.join(filter(None, parts))

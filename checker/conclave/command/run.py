@@ -11,7 +11,7 @@ import json
 import shlex
 import sys
 import time
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -34,7 +34,6 @@ from conclave.command.common import (
     add_configuration,
     add_verbose,
     add_why,
-    options_to_repeat,
 )
 from conclave.command.since_last import PreviousCheck, add_watch, summarize
 from conclave.command.write_reports import (
@@ -50,16 +49,15 @@ from conclave.language.formulas.formula import is_ltl
 from conclave.language.isolation import isolating_faults
 from conclave.language.lemmas import has_dedicated_lemma, lemmas_for
 from conclave.language.model import Model
-from conclave.language.parameter_text import shown_parameters
+from conclave.language.parameter_text import shown_parameters, typed_title
 from conclave.language.properties import Scope
 from conclave.language.timeouts.parameters import start_window
 from conclave.language.timeouts.waits import has_drifting_timers
 from conclave.semantics.interpreter.expression_limits import ExpressionLimits, expression_limits, limiting_expressions
 from conclave.semantics.requests.request import Option, Request
-from conclave.semantics.requests.widening import FACTORS, MAX_WIDER
 from conclave.semantics.results.election_properties import STABILITY
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, POR
-from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, Run, Verdict
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_or
 
@@ -266,8 +264,9 @@ def _check(args: argparse.Namespace, limits: ExpressionLimits) -> int:
     try:
         with supervisor.supervising():
             printed = display.standing(result)
-            answer = partial(answer_questions, questions, _asked(result, printed)) if questions else None
-            result = _print_with_advice(args, request, result, printed, answer)
+            first = _asked(result, printed)
+            answer = partial(answer_questions, questions, first) if questions else None
+            result = _print_with_advice(args, request, result, printed, answer, _kept(result, first))
     finally:  # write the files even if the reader of the output has left
         result = with_example(args, request, result, choice)
         write_run(args, result)
@@ -349,6 +348,15 @@ def _asked(result: Run, printed: Mapping[str, Verdict]) -> Verdict | None:
     _, shown = counterexamples(result, everything=False, printed=printed)
     listed = (one.counterexamples.found[0].verdict for one in result.verdicts if one.counterexamples)
     return next(iter([*printed.values(), *listed, *shown, *result.with_traces]), None)
+
+
+def _kept(result: Run, first: Verdict | None) -> Verdict | None:
+    """Keep the counterexample that is shown for ``conclave replay``, and return its verdict if that succeeds."""
+    if first is None:
+        return None
+    from conclave.checking.saved.last_run import keep_last_run
+
+    return first if keep_last_run(result, first) else None
 
 
 def _with_several(args: argparse.Namespace, request: Request, display: "ProgressDisplay", result: Run) -> Run:
@@ -433,6 +441,7 @@ def _print_with_advice(
     result: Run,
     printed: Collection[str],
     answer: "Callable[[], Replies] | None",
+    kept: Verdict | None,
 ) -> Run:
     """Return the result with its advice as notes. A reader gets the verdicts before answers and advice."""
     if not args.json:
@@ -454,6 +463,11 @@ def _print_with_advice(
         from conclave.command.terminal import labeled
 
         print(labeled("advice", *advice))
+    if not args.json:
+        from conclave.command.next_step import next_text
+
+        if step := next_text(args, result, kept):
+            print(step)
     if replies is not None and not args.json:
         from conclave.command.ask_why import print_replies
 
@@ -481,47 +495,11 @@ def _print(args: argparse.Namespace, result: Run, printed: Collection[str], repl
         print()
     else:
         from conclave.command.show import show_run
-        from conclave.command.show_unknown import unknown_command
         from conclave.command.show_verdicts import shown_verdicts
         from conclave.command.terminal import labeled
 
-        show_run(result, args.all, args.diagram, printed, args.property, args.verbose)
+        title = typed_title(args.model, type(result.model), args.parameters, result.parameters)
+        show_run(result, args.all, args.diagram, printed, args.property, args.verbose, title)
         shown = replace(result, verdicts=tuple(shown_verdicts(result, args.property, args.verbose or args.all)))
         if shown.bounded and args.require_proof:
             print(labeled("failed", f"--require-proof: no proof without limits for {', '.join(shown.bounded)}"))
-        further = unknown_command(args, shown) or "\n".join(
-            [*_wider_limits(args, shown), *_further_faults(args, result)]
-        )
-        if steps := labeled("next", further):
-            print(steps)
-
-
-def _wider_limits(args: argparse.Namespace, result: Run) -> Iterator[str]:
-    cutoffs = (cutoff for verdict in result.bounded.values() for cutoff in verdict.bounded_by)
-    widenable = [cutoff for cutoff in cutoffs if cutoff.can_be_widened and args.engine != EVERY_N]
-    reached = max([args.wider, *(verdict.widening for verdict in result.bounded.values())])
-    caveat = f"{BOUNDED_SIGN} says nothing beyond the limits on its line"
-    if reached < MAX_WIDER and not all(cutoff.is_widest for cutoff in widenable):
-        yield f"{caveat}; --wider {min(FACTORS[0] * reached, MAX_WIDER)} searches further"
-    elif result.bounded and args.races is not None:
-        yield f"{caveat}; --races {args.races + 1} searches further"
-    elif widenable:
-        yield f"{caveat}, and no --wider searches further"
-
-
-def _further_faults(args: argparse.Namespace, result: Run) -> Iterator[str]:
-    """Name the faults that the proofs leave out. After a violation, that needs no commands."""
-    from conclave.checking.faults.untried import untried_in
-
-    untried = untried_in(result)
-    if untried is None:
-        return
-    yield untried.text
-    if result.violated:
-        return
-    if command := untried.command("run", args.model, args.parameters, options_to_repeat(args)):
-        yield f"to check that: {command}"
-    if untried.is_faultless:
-        selection = [word for name in args.property for word in ("--property", name)]
-        table = shlex.join(["conclave", "faults", args.model, *args.parameters, *selection])
-        yield f"to try one fault of each kind: {table}"

@@ -1,8 +1,8 @@
 """Prints a result in the terminal: the verdicts, one counterexample, and what the verdicts cover.
 
 ``show_run`` takes the first part from ``show_verdicts.py``, and the last from ``show_scope.py``. ``counterexamples``
-chooses the run between them, and ``format_trace`` its form: a timeline, a sequence diagram, or a list of steps with
-their values. ``reports/`` draws all three. Nothing is said twice: a run that refutes several properties appears once.
+chooses the run between them, and ``show_trace.py`` its form. The sentences of *Why* come before the run, and its rows
+after it. Nothing is said twice: a run that refutes several properties appears once.
 """
 
 from __future__ import annotations
@@ -12,10 +12,11 @@ from collections.abc import Collection, Hashable, Sequence
 from dataclasses import replace
 
 from conclave.base.numerals import format_count, plural
+from conclave.base.text import beyond_headline
 from conclave.command.show_counterexamples import several_text
 from conclave.command.show_scope import join_lines, notes_text, scope_text
 from conclave.command.show_trace import format_timeline, format_trace
-from conclave.command.show_verdicts import shown_verdicts, summary_line, verdicts_text
+from conclave.command.show_verdicts import finding_text, mark, shown_verdicts, summary_line, verdicts_text
 from conclave.command.terminal import colorize, fits_terminal, for_terminal, terminal_width, wrap_text
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget
@@ -27,7 +28,6 @@ from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace_text import printable
 
 PARAGRAPH = "\n\n"
-_SLICE_INDENT = "    "
 
 _MIN_SECONDS_FOR_SPEED = 0.05
 """The speed of a shorter search is not shown."""
@@ -40,6 +40,7 @@ def show_run(
     printed: Collection[str] = (),
     asked: Collection[str] = (),
     verbose: bool = False,
+    title: str = "",
 ) -> None:
     """Print a result. If it is taller than the terminal, a last line repeats the outcomes.
 
@@ -48,6 +49,7 @@ def show_run(
     printed: the properties whose counterexamples were already printed during the search.
     asked: the properties that the user has named.
     verbose: print all verdicts, deciding lines, sizes and statistics.
+    title: the configuration as the user has typed it.
     """
     verbose = verbose or everything
     listed = shown_verdicts(result, asked, verbose)
@@ -60,20 +62,25 @@ def show_run(
     else:
         reached = witnesses[:1]
 
-    hints = [_hidden_traces_hint(violated, shown)]
-    if witnesses != reached:
-        hints.append("add --all to see the run to each state that is reached")
     # The reason for an unknown stands with the verdicts.
     drawn = [replace(verdict, reason="") if verdict.outcome is Outcome.UNKNOWN else verdict for verdict in shown]
     drawn = [verdict for verdict in drawn if verdict.counterexamples is None]
+    if not verbose and len(drawn) == 1 and drawn[0].outcome is Outcome.VIOLATED:
+        runs = counterexample_text(drawn[0], diagram, _owner_of_run(result, drawn[0], violated))
+        hints = []
+    else:
+        runs = violations_text([*drawn, *reached], everything, diagram, verbose)
+        hints = [_hidden_traces_hint(violated, shown)]
+    if witnesses != reached:
+        hints.append("add --all to see the run to each state that is reached")
     parts = [
-        result.title,
+        title or result.title,
         verdicts_text(result, asked, verbose),
         *(several_text(v, lambda one: violations_text([one], everything, diagram, verbose)) for v in result.verdicts),
-        violations_text([*drawn, *reached], everything, diagram, verbose),
+        runs,
         *map(_failed_proof_text, result.verdicts),
         _outage_text(result, diagram) if everything else "",
-        _failover_text(result, everything),
+        _failover_text(result) if everything else "",
         _isolated_failover_text(result) if everything else "",
         join_lines(hints),
         join_lines([scope_text(result, listed, verbose), notes_text(result, verbose)]),
@@ -124,14 +131,21 @@ def _isolated_failover_text(result: Run) -> str:
     return f"{for_terminal(figure.text_in(time_unit_of(type(result.model))))}{PARAGRAPH}{run}"
 
 
-def _failover_text(result: Run, everything: bool) -> str:
-    """Format the run with the longest time without a leader. If that has no limit, the run is shown unasked."""
+def _failover_text(result: Run) -> str:
+    """Format the run with the longest time without a leader."""
     failover = result.failover
-    if failover is None or failover.trace is None or not (everything or failover.time is None):
+    if failover is None or failover.trace is None:
         return ""
-    run = format_trace(result.verdict("recovery"), failover.trace, everything, diagram=True)
+    run = format_trace(result.verdict("recovery"), failover.trace, everything=True, diagram=True)
     length = for_terminal(failover.text_in(time_unit_of(type(result.model))))
     return f"the longest time without a leader: {length}{PARAGRAPH}{run}"
+
+
+def _owner_of_run(result: Run, shown: Verdict, with_runs: Sequence[Verdict]) -> str:
+    """Return the sentence that says whose run follows, if that is not obvious."""
+    if len(with_runs) > 1:
+        return f"This run violates {shown.property} (--all shows the others)."
+    return f"This run violates {shown.property}." if len(result.violated) > 1 else ""
 
 
 def _hidden_traces_hint(violated: Sequence[Verdict], shown: Sequence[Verdict]) -> str:
@@ -177,15 +191,34 @@ def _explanatory_order(verdict: Verdict) -> tuple[int, ...]:
     return outcome, 1, not verdict.why, goes_on, is_minor
 
 
+def violation_text(verdict: Verdict, everything: bool, diagram: bool, verbose: bool) -> str:
+    """Format one counterexample under the line of its verdict."""
+    if everything or verbose or verdict.outcome is not Outcome.VIOLATED:
+        return violations_text([verdict], everything, diagram, verbose)
+    start = f"{mark(verdict.outcome)} {verdict.property}: {colorize(verdict.outcome.value, verdict.outcome)}"
+    return PARAGRAPH.join([wrap_text(finding_text(verdict), start), counterexample_text(verdict, diagram)])
+
+
+def counterexample_text(violation: Verdict, diagram: bool = False, opening: str = "") -> str:
+    """Format a counterexample for a reader who has the line of its verdict: sentences, the run, and rows."""
+    from conclave.command.reports.why_text import SliceLayout, sentences_of
+
+    assert violation.trace is not None
+    sentences = " ".join(filter(None, [opening, beyond_headline(violation.reason), sentences_of(violation)]))
+    run = format_trace(violation, violation.trace, False, diagram)
+    rows = [*_false_part_lines(violation, False, margin=0), *SliceLayout(terminal_width()).rows(violation)]
+    return PARAGRAPH.join(filter(None, [wrap_text(sentences, hang=0), run, join_lines(rows)]))
+
+
 def violations_text(
     verdicts: Sequence[Verdict], everything: bool = False, diagram: bool = False, verbose: bool = False
 ) -> str:
-    """Format the counterexamples of ``verdicts``. A trace that refutes several properties appears once."""
+    """Format counterexamples, each under a heading. A trace that refutes several properties appears once."""
     if not verdicts:
         return ""
     from conclave.command.reports.why_text import SliceLayout, sentences_of
 
-    layout = SliceLayout(terminal_width() - len(_SLICE_INDENT), verbose or everything)
+    layout = SliceLayout(terminal_width(), verbose or everything)
     first_use: dict[Hashable, str] = {}
     blocks = []
     for verdict in verdicts:
@@ -195,13 +228,13 @@ def violations_text(
             loop_start = trace.loop_start if trace.loop_start != len(trace) else None
             same = first_use.setdefault((trace.initial, *trace.names, loop_start), verdict.property)
             sentences = "" if verdict.property == NO_MODEL_ERROR.name else sentences_of(verdict)
-            why = _why_lines(sentences, layout.rows(verdict, same))
-            heading = "\n".join([_heading(verdict, everything), *why])
+            heading = join_lines([_heading(verdict, everything), sentences and wrap_text(sentences, "  Why: ")])
             if same != verdict.property:
                 blocks.append(f"{heading}\n  (the same run as for {same})")
             else:
-                blocks.append(f"{heading}\n\n{format_trace(verdict, trace, everything, diagram)}")
-    return PARAGRAPH.join(blocks)
+                blocks += [heading, format_trace(verdict, trace, everything, diagram)]
+            blocks.append(join_lines(layout.rows(verdict, same)))
+    return PARAGRAPH.join(filter(None, blocks))
 
 
 def _heading(verdict: Verdict, everything: bool) -> str:
@@ -219,18 +252,12 @@ def _heading(verdict: Verdict, everything: bool) -> str:
     return "\n".join(lines)
 
 
-def _why_lines(sentences: str, slice_rows: Sequence[str]) -> list[str]:
-    if not sentences and not slice_rows:
-        return []
-    return [wrap_text(sentences, "  Why: ").rstrip(), *(_SLICE_INDENT + row for row in slice_rows)]
-
-
-def _false_part_lines(verdict: Verdict, everything: bool) -> list[str]:
+def _false_part_lines(verdict: Verdict, everything: bool, margin: int = 2) -> list[str]:
     from conclave.command.reports.false_parts import false_part_lines
 
     lines = []
     for line in false_part_lines(verdict.false_parts, everything):
-        indent = 2 + len(line) - len(line.lstrip())
+        indent = margin + len(line) - len(line.lstrip())
         lines.append(wrap_text(line.lstrip(), " " * indent, indent + 4))
     return lines
 

@@ -9,7 +9,9 @@ from conclave.base.numerals import plural
 from conclave.base.text import Context, Text, render
 from conclave.command.show_unknown import unknown_text
 from conclave.command.terminal import colorize, for_terminal, wrap_text
+from conclave.command.verdict_meanings import meaning_of_proof, meaning_of_violation
 from conclave.language.diagnostics.warnings import EMPTY_MODEL, ModelWarning
+from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.units import time_unit_of
 from conclave.semantics.results.cutoffs import describe_cutoffs
@@ -20,7 +22,7 @@ from conclave.semantics.results.election_properties import (
 )
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.model_properties import state_properties
-from conclave.semantics.results.outage import AFTER_LAST_FAULT, TIME_LIMIT, WITHOUT_TIES
+from conclave.semantics.results.outage import WITHOUT_TIES
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.trace_text import format_length, printable
 
@@ -56,8 +58,9 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
     open_minor = [v.property for v in verdicts if v.property in minor and not v.is_final]
     if verbose or len(open_minor) == 1:
         open_minor = []
-    listed = [verdict for verdict in verdicts if verdict.property not in open_minor]
-    width = max(map(len, [*(verdict.property for verdict in result.verdicts), *result.unchecked]), default=0)
+    followers = [] if verbose else _failing_with_main(verdicts, minor)
+    listed = [verdict for verdict in verdicts if verdict.property not in (*open_minor, *followers)]
+    width = max(map(len, [*(verdict.property for verdict in listed), *result.unchecked]), default=0)
 
     unit = time_unit_of(type(result.model))
     # That the model is empty comes first, since it makes the verdicts meaningless.
@@ -66,18 +69,23 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
         if verdict.outcome is Outcome.UNKNOWN:
             status = unknown_text(result, verdict, listed[:place], verbose)
         else:
-            details = _proof_text(verdict, verbose, unit) if verdict.is_proof else _finding_text(verdict)
+            details = (
+                _proof_text(verdict, result.model, verbose) if verdict.is_proof else finding_text(verdict, verbose)
+            )
             status = Text(colorize(verdict.outcome.value, verdict.outcome), details)
         if is_shipped(result):
             status = render(status, Context.SHIPPED_MODEL)
         lines.append(
             wrap_text(status, f"  {colorize(verdict.sign, verdict.outcome)} {verdict.property:<{width}}  ", width + 6)
         )
-        if (failover := verdict.failover) is not None and verdict.is_proof:
+        if (failover := verdict.failover) is not None and verdict.is_proof and (verbose or failover.time is None):
             note = for_terminal(failover.note) if failover.is_exact else failover.note  # a lower bound is no worst case
             lines.append(wrap_text(note, " " * (width + 6), width + 6))
     if result.isolated_failover is not None:
         lines.append(wrap_text(for_terminal(result.isolated_failover.text_in(unit)), "    ", 6))
+    if followers:
+        status = f"{', '.join(followers)}: {colorize('violated', Outcome.VIOLATED)}, too"
+        lines.append(wrap_text(status, f"  {mark(Outcome.VIOLATED)} ", 4))
     for name in result.unchecked:
         status = f"{colorize('not checked', Outcome.UNKNOWN)}: {result.left_out[name]}"
         lines.append(wrap_text(status, f"  {mark(Outcome.UNKNOWN)} {name:<{width}}  ", width + 6))
@@ -87,6 +95,13 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
         lines.append(wrap_text(unknown_text(result, further[0], listed), start, width + 6))
     lines += [warning_text(w) for w in result.warnings if w.kind != EMPTY_MODEL]
     return "\n".join(lines)
+
+
+def _failing_with_main(verdicts: Collection[Verdict], minor: Collection[str]) -> list[str]:
+    """Return the violated minor properties that share a line. Validity is about something else than progress."""
+    violated = [verdict.property for verdict in verdicts if verdict.outcome is Outcome.VIOLATED]
+    followers = [name for name in violated if name in minor and name != "validity"]
+    return followers if len(followers) > 1 and set(violated) & set(MAIN_PROPERTIES) else []
 
 
 def is_shipped(result: Run) -> bool:
@@ -121,34 +136,41 @@ def mark(outcome: Outcome) -> str:
     return colorize(outcome.sign, outcome)
 
 
-def _proof_text(proof: Verdict, verbose: bool, unit: str | None) -> str:
-    """Return the words after "holds"."""
-    text = " with probability 1" if proof.is_almost_sure else ""
-    if proof.property == TIME_LIMIT:
-        text += f" {AFTER_LAST_FAULT}"
-    if proof.excludes_ties:
-        text += for_terminal(WITHOUT_TIES)
+def _proof_text(proof: Verdict, model: Model, verbose: bool) -> str:
+    """Return the words after "holds": the scope, then the meaning."""
+    limits = ["with probability 1"] if proof.is_almost_sure else []
     if proof.bounded_by:
-        text += f"{',' if text else ''} {describe_cutoffs(proof.bounded_by)}"
+        limits.append(describe_cutoffs(proof.bounded_by))
     if proof.proviso:
-        text += f"{',' if text else ''} {proof.proviso}"
-    if proof.reason and (verbose or not proof.is_beside_explorer):
-        text += f": {for_terminal(proof.reason)}"
+        limits.append(proof.proviso)
+    text = f" {', '.join(limits)}" if limits else ""
+
+    meaning = "" if proof.vacuous else meaning_of_proof(proof, model)
+    ties = for_terminal(WITHOUT_TIES) if proof.excludes_ties else ""
+    reason = for_terminal(proof.reason) if verbose or not proof.is_beside_explorer else ""
+    text += f": {meaning}{ties}" if meaning else ties
+    if reason:
+        text += f"{';' if meaning else ':'} {reason}"
     if proof.vacuous:
         text = Text(text, ", but vacuously: ", proof.vacuous)
-    if proof.failover is not None:
-        text = Text(text, "; longest time without a leader: ", for_terminal(proof.failover.text_in(unit)))
+    if proof.vacuous and proof.failover is not None:
+        length = proof.failover.text_in(time_unit_of(type(model)))
+        text = Text(text, "; longest time without a leader: ", for_terminal(length))
     return text
 
 
-def _finding_text(verdict: Verdict) -> str:
+def finding_text(verdict: Verdict, verbose: bool = False) -> str:
     """Return the words after the outcome of a verdict that is no proof."""
     trace = verdict.trace
     nodes = f" for n={trace.model.parameters['n']}" if verdict.engine == EVERY_N and trace is not None else ""
     if trace is not None and verdict.has_witness:
         return f"{nodes}: reached in {format_length(trace) if len(trace) else 'an initial state'}"
     if trace is not None and verdict.outcome is Outcome.VIOLATED:
-        return nodes + (f" in {format_length(trace)}" if len(trace) else _empty_trace_text(verdict))
+        meaning = meaning_of_violation(verdict)
+        if not len(trace):
+            return nodes + (f" from the start: {meaning}" if meaning else _empty_trace_text(verdict))
+        length = f" in {format_length(trace)}" if verbose or not meaning else ""
+        return nodes + length + (f": {meaning}" if meaning else "")
     return f"{nodes}: {for_terminal(verdict.reason)}" if verdict.reason else nodes
 
 

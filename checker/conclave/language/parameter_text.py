@@ -134,6 +134,13 @@ def title_of(name: str, model: Model) -> str:
     return format_title(name, shown_parameters(model))
 
 
+def typed_title(name: str, model: type[Model], assignments: Sequence[str], shown: Mapping[str, str]) -> str:
+    """Format a configuration with each assignment as the user has typed it, and then the other ``shown`` values."""
+    typed = {model.declared_parameters.present_name(one.partition("=")[0].strip()) for one in assignments}
+    others = {parameter: value for parameter, value in shown.items() if parameter not in typed}
+    return format_title(" ".join([name, *assignments]), others)
+
+
 def shown_parameters(model: Model) -> dict[str, str]:
     """Format ``n`` and the parameters with non-default values, in the order in which they were given."""
     declared = model.declared_parameters

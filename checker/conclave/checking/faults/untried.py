@@ -86,6 +86,13 @@ class UntriedFaults:
             clauses.append(f"the nodes poll, so let them start apart with {' '.join(_assignments(self.start))}")
         return "; ".join(clauses)
 
+    @property
+    def summary(self) -> str:
+        """The few words that go with ``command``, which names the parameters."""
+        if self.declared == {} and self.is_faultless:
+            return f"{self.finding}, and none is claimed"
+        return self.finding or "the nodes start together"
+
     def added_to(self, assignments: Sequence[str]) -> list[str]:
         """Return the assignments of a command line with these parameters. A range stays, and a value gives way."""
         given = {self.present_name(name): value for name, _, value in (one.partition("=") for one in assignments)}

@@ -4,5 +4,6 @@
 ``following.py`` take the steps in the interpreter, and ``judging.py`` decide whether the result still violates the
 property. Nothing in a file is trusted: only enabled steps are taken, and the property is evaluated again.
 ``times.py`` fits the ticks of a model to the times of a run, and ``fitting.py`` notices a rule that is gone.
-``stalling.py`` turns a run with a cut link into one with a stall.
+``stalling.py`` turns a run with a cut link into one with a stall. ``last_run.py`` keeps the run that
+``conclave replay`` takes without a file.
 """

@@ -65,16 +65,20 @@ class SavedRun:
         """Leave out those that the model has lost since the run was saved."""
         return {name: text for name, text in self.parameters.items() if name in cls.declared_parameters}
 
-    def text(self, folder: Path) -> str:
-        """Return the content of a file in ``folder``, with a line for each step."""
+    def text(self, folder: Path | None = None) -> str:
+        """Return the content of a file, with a line for each step. The model's path becomes relative to ``folder``."""
         fields = {"format": _FORMAT, **asdict(self)}
-        if _MODEL_FILE.search(self.model):
+        if folder is not None and is_model_file(self.model):
             fields["model"] = os.path.relpath(self.model, folder)
         if not self.clock_rates:
             del fields["clock_rates"]
         steps = ",\n".join(f"    {json.dumps(step)}" for step in fields.pop("steps"))
         head = "".join(f'  "{key}": {json.dumps(value)},\n' for key, value in fields.items())
         return f'{{\n{head}  "steps": [\n{steps}\n  ]\n}}\n'
+
+
+def is_model_file(name: str) -> bool:
+    return _MODEL_FILE.search(name) is not None
 
 
 def has_counterexample(verdict: Verdict) -> bool:
@@ -135,17 +139,18 @@ def read_saved_run(path: Path) -> SavedRun:
     """Raise ``UsageError`` if the file is unreadable or has something else in it."""
     remedy = "conclave run MODEL --save FILE.json writes one"
     try:
-        saved = _parse(json.loads(path.read_bytes()))
+        saved = parse_saved_run(json.loads(path.read_bytes()))
     except OSError as problem:
         raise UsageError(f"the saved run {path} cannot be read: {problem.strerror}; {remedy}") from None
     except (ValueError, RecursionError) as problem:
         raise UsageError(f"{path} is not a saved run ({problem}); {remedy}") from None
-    if _MODEL_FILE.search(saved.model):
+    if is_model_file(saved.model):
         return replace(saved, model=os.path.normpath(path.parent / saved.model))
     return saved
 
 
-def _parse(data: Any) -> SavedRun:
+def parse_saved_run(data: Any) -> SavedRun:
+    """Raise ``ValueError`` if the JSON value is something else."""
     if not isinstance(data, dict) or data.get("format") != _FORMAT:
         raise ValueError(f'its "format" is not "{_FORMAT}"')
     kinds = {"model": str, "parameters": dict, "property": str, "beyond": str, "setup": dict, "initial": dict}

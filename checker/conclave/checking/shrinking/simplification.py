@@ -153,7 +153,7 @@ class _Presentation:
         return verdict  # the time has ended
 
     def _reordered(self, verdict: Verdict) -> Verdict:
-        if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED:
+        if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED or verdict.keeps_order:
             return verdict
         if verdict.beyond:  # The proof that a loop repeats holds for one order of its steps.
             return verdict

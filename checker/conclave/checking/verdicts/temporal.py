@@ -12,10 +12,12 @@ import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
+from typing import cast
 from weakref import WeakKeyDictionary
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
+from conclave.base.text import Context, Text, render, with_headline
 from conclave.checking.asking.unknown import starved
 from conclave.checking.verdicts.excused_recovery import ALWAYS_EXCUSED, is_always_excused
 from conclave.checking.verdicts.fair_choices import assumed_choices
@@ -43,6 +45,7 @@ from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.liveness.run_graph import LabeledGraph, RunGraph, check_growing
 from conclave.language.data.lifted_bounds import has_known_progress
 from conclave.language.data.variant import variant_of
+from conclave.language.election import Election
 from conclave.language.formulas.formula import Atom, Formula, always_eventually, atoms_of, is_ctl, steps_of
 from conclave.language.model import position_of
 from conclave.language.properties import TemporalProperty
@@ -53,6 +56,7 @@ from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.election_properties import describe_standard_goal
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder, met_initially
+from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.random_loops import (
     drawn_timers,
     draws_in_loop,
@@ -66,7 +70,7 @@ from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT, none_
 from conclave.semantics.traces.step_wording import BY_NUMBER, StepWording
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
-from conclave.specs.election import recovery
+from conclave.specs.election import recovery, who_follows_whom
 
 _TRAPPED = Atom("chance does not stop the ties")
 
@@ -410,16 +414,37 @@ def formula_errors(prop: TemporalProperty) -> Iterator[None]:
 def describe_violation(trace: Trace, prop: TemporalProperty, formula: Formula, steps: StepWording = BY_NUMBER) -> str:
     """Explain in one sentence how ``trace`` violates a resolved formula. Raise ``ReplayError`` if it does not."""
     hints = prop.hints
+    remarks = []
     if trace.loop_start is not None:
         reason = explain_lasso(trace, confirm_lasso(trace, formula), formula, hints, steps)
         if needs_trap(prop, trace):
             rules = join_with_and(draws_in_loop(trace))
-            reason += f". Other outcomes of {rules} do not help: after each, a fair scheduler can go on in such loops"
+            remarks.append(
+                f" Other outcomes of {rules} do not help: after each, a fair scheduler can go on in such loops."
+            )
         if repeats_ties(trace):
-            reason += ". Chance does not stop the ties in this loop: the race returns whichever durations are drawn"
+            remarks.append(
+                " Chance does not stop the ties in this loop: the race returns whichever durations are drawn."
+            )
     elif not is_ctl(formula):
         reason = explain_bad_prefix(trace, formula, hints, steps)
     else:
         confirm_dead_end(trace, formula)
         reason = explain_dead_end(trace, formula, hints, steps)
-    return f"{reason[0].upper()}{reason[1:]}."
+
+    sentence = f"{reason[0].upper()}{reason[1:]}."
+    headline = _headline(trace, prop)
+    return Text(with_headline(sentence, headline) if headline else sentence, *remarks)
+
+
+def _headline(trace: Trace, prop: TemporalProperty) -> str:
+    """Return what goes wrong, in the words of the property. For recovery, that is whom the nodes keep following."""
+    if prop.function is recovery and trace.loop_start is not None:
+        absolute = with_absolute_counters(trace)
+        beliefs = set()
+        for state in absolute.states[trace.loop_start :]:
+            absolute.model.load(state)
+            beliefs.add(render(who_follows_whom(cast(Election, absolute.model)), Context.HEADLINE))
+        if len(beliefs) == 1:
+            return f"{beliefs.pop()}, forever"
+    return prop.hints.problem(trace.model)

@@ -36,13 +36,19 @@ from conclave.language.properties import ReportHints
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timers import has_instants, runs
+from conclave.language.timers import runs
 from conclave.semantics.interpreter.interpreter import Message
 from conclave.semantics.interpreter.parties import parties
 from conclave.semantics.traces.absolute_counters import loop_growth, shift_step, with_absolute_counters
 from conclave.semantics.traces.step_wording import BY_NUMBER, StepWording
 from conclave.semantics.traces.trace import Trace, TraceStep
-from conclave.semantics.traces.trace_text import format_content, join_with_and, node_name, short_node_name
+from conclave.semantics.traces.trace_text import (
+    format_content,
+    join_with_and,
+    node_name,
+    short_node_name,
+    steps_enabled_at_end,
+)
 
 MAX_NAMED_STEPS = 3
 
@@ -53,7 +59,7 @@ def explain_lasso(trace: Trace, run: ObservedRun, formula: Formula, wording: Rep
     denormalized = with_absolute_counters(trace)
     has_ended = trace.loop_start == len(trace)
     if has_ended:
-        behavior = _describe_end(trace, observer, steps)
+        behavior = _describe_end(trace, steps)
     else:
         behavior = _describe_loop(trace, observer, denormalized, steps)
 
@@ -101,12 +107,10 @@ def _refuting_positions(run: ObservedRun, formula: Formula) -> list[int]:
     return sorted(chosen) or [0]
 
 
-def _describe_end(trace: Trace, observer: Observer, steps: StepWording) -> str:
+def _describe_end(trace: Trace, steps: StepWording) -> str:
     """Describe why the run may end in its last state."""
     rules = {rule.name: rule for rule in trace.model.rules}
-    enabled = [step for step in observer.enabled(trace.states[-1]) if not rules[step.rule].is_delivery_optional]
-    if has_instants(trace.model):  # time still passes, but changes nothing
-        enabled = [step for step in enabled if rules[step.rule].timing is not Pace.TICK]
+    enabled = steps_enabled_at_end(trace)
     if not enabled:
         text = "no step is enabled" if len(trace) else "no step is ever enabled"
     elif all(rules[step.rule].kind is RuleKind.FAULT for step in enabled):

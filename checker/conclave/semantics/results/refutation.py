@@ -3,6 +3,7 @@
 from contextlib import suppress
 
 from conclave.base.errors import ModelFault
+from conclave.base.text import Text, with_headline
 from conclave.language.model import State
 from conclave.language.properties import Property, Scope, is_checked_if_enabled
 from conclave.language.rules import Pace
@@ -85,8 +86,10 @@ def describe_violation(prop: Property, trace: Trace, is_shortest: bool, steps: S
             when += f" (a shortest {kind})"
 
     if prop.told_by is None:
-        return f"{when}, the property is {'true' if prop.is_witness else 'false'}."
+        return with_headline(f"{when}, the property is {'true' if prop.is_witness else 'false'}.", "")
 
     absolute = with_absolute_counters(trace)
     absolute.model.load(absolute.states[-1])
-    return f"{when}: {prop.told_by(absolute.model)}."
+    place = "" if prop.scope is Scope.ALWAYS else "at the end of a run, "
+    state = prop.told_by(absolute.model)
+    return with_headline(f"{when}: {state}.", Text(place, state if isinstance(state, str) else str(state)))

@@ -217,6 +217,8 @@ class Verdict:
     """Whether only runs of a stand-in are known to put the proved property to the test."""
     counterexamples: Counterexamples | None = None
     """The violations that differ by their rules and faults, if several were asked for."""
+    keeps_order: bool = False
+    """Whether the user knows the steps of the trace by their numbers, so that they must not be reordered."""
     next_question: str = ""
     """The argument for ``--why`` that leads on from ``deciding_lines``; empty if there is none."""
 

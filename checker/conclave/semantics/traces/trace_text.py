@@ -21,7 +21,7 @@ from conclave.language.diagnostics.source_positions import SHIPPED_DIRS
 from conclave.language.model import InitialKind, Model, Rule, RuleAction, State
 from conclave.language.partitions import Partitions, side_of
 from conclave.language.party import PartyType
-from conclave.language.rules import RuleKind
+from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step
 from conclave.language.tables import NumberedType
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS_LEFT, budget_of
@@ -307,6 +307,16 @@ def describe_irrelevant_steps(trace: Trace) -> str:
     return f"steps {numbers} have no part in this"
 
 
+def steps_enabled_at_end(trace: Trace) -> list[Step]:
+    """Return the steps that could go on with a run that ends, apart from those that change nothing."""
+    rules = {rule.name: rule for rule in trace.model.rules}
+    enabled = Interpreter(trace.model).enabled_steps(trace.states[-1])
+    steps = [step for step in enabled if not rules[step.rule].is_delivery_optional]
+    if has_instants(trace.model):  # time still passes
+        return [step for step in steps if rules[step.rule].timing is not Pace.TICK]
+    return steps
+
+
 def describe_loop(trace: Trace) -> str:
     """Describe how a lasso ends; empty for a finite run."""
     from conclave.semantics.traces.time_axis import TimeAxis
@@ -314,7 +324,7 @@ def describe_loop(trace: Trace) -> str:
     if trace.loop_start is None:
         return ""
     if trace.loop_start == len(trace):
-        if not Interpreter(trace.model).enabled_steps(trace.states[-1]):
+        if not steps_enabled_at_end(trace):
             return "the run ends here: no step is enabled"
         return "the run may end here: all enabled steps are optional"
 

@@ -1,0 +1,82 @@
+"""The block "next", with which a result ends: one ready command. ``--verbose`` prints each that applies."""
+
+import argparse
+import shlex
+from collections.abc import Iterator
+from dataclasses import replace
+from itertools import islice
+
+from conclave.command.common import options_to_repeat
+from conclave.command.show_unknown import unknown_command
+from conclave.command.show_verdicts import shown_verdicts
+from conclave.command.terminal import labeled
+from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.widening import FACTORS, MAX_WIDER
+from conclave.semantics.results.engine_names import EVERY_N
+from conclave.semantics.results.verdict import BOUNDED_SIGN, Run, Verdict
+from conclave.semantics.traces.trace_text import printable
+
+
+def next_text(args: argparse.Namespace, result: Run, kept: Verdict | None) -> str:
+    """Format the block for ``conclave run``. ``kept``: the violation that ``conclave replay`` takes."""
+    verbose = args.verbose or args.all
+    shown = replace(result, verdicts=tuple(shown_verdicts(result, args.property, verbose)))
+    steps = filter(None, _steps(args, result, shown, kept))
+    return labeled("next", *islice(steps, None if verbose else 1))
+
+
+def _steps(args: argparse.Namespace, result: Run, shown: Run, kept: Verdict | None) -> Iterator[str]:
+    """Yield the most urgent step first."""
+    if kept is not None and not args.why:
+        yield replay_command(kept, [], has_all_steps=args.all)
+    if result.violated and not (args.verbose or args.all):
+        return
+    yield unknown_command(args, shown)
+    yield from _further_faults(args, result)
+    yield _wider_limits(args, shown)
+
+
+def replay_command(violation: Verdict, arguments: list[str], has_all_steps: bool) -> str:
+    """Return the command that asks about a counterexample or, if there is no question, shows all its values."""
+    assert violation.trace is not None
+    command = ["conclave", "replay", *arguments]
+    if violation.next_question and not Traits.of(violation.trace.model).holds_objects:
+        question = violation.next_question
+        option = [f"--why={question}"] if question.startswith("-") else ["--why", question]
+        return printable(shlex.join([*command, *option]))
+    return "" if has_all_steps else f"to see each step with its values: {shlex.join([*command, '--all'])}"
+
+
+def _further_faults(args: argparse.Namespace, result: Run) -> Iterator[str]:
+    """Propose the faults that the proofs leave out."""
+    from conclave.checking.faults.untried import untried_in
+
+    untried = untried_in(result)
+    if untried is None:
+        return
+    finding = untried.text if args.verbose or args.all else untried.summary
+    if command := untried.command("run", args.model, args.parameters, options_to_repeat(args)):
+        yield f"{finding}: {command}"
+        finding = "to try one fault of each kind"
+    if untried.is_faultless:
+        selection = [word for name in args.property for word in ("--property", name)]
+        yield f"{finding}: {shlex.join(['conclave', 'faults', args.model, *args.parameters, *selection])}"
+    elif not command:
+        yield untried.text
+
+
+def _wider_limits(args: argparse.Namespace, result: Run) -> str:
+    cutoffs = (cutoff for verdict in result.bounded.values() for cutoff in verdict.bounded_by)
+    widenable = [cutoff for cutoff in cutoffs if cutoff.can_be_widened and args.engine != EVERY_N]
+    reached = max([args.wider, *(verdict.widening for verdict in result.bounded.values())])
+    if reached < MAX_WIDER and not all(cutoff.is_widest for cutoff in widenable):
+        changes = {"wider": min(FACTORS[0] * reached, MAX_WIDER)}
+    elif result.bounded and args.races is not None:
+        changes = {"races": args.races + 1}
+    elif widenable:
+        return f"{BOUNDED_SIGN} says nothing beyond the limits on its line, and no --wider searches further"
+    else:
+        return ""
+    options = options_to_repeat(argparse.Namespace(**vars(args) | changes))
+    command = shlex.join(["conclave", "run", args.model, *args.parameters, *options])
+    return f"to search beyond the limits of {BOUNDED_SIGN}: {command}"

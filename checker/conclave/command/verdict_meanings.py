@@ -1,0 +1,100 @@
+"""Says in a few words what a verdict means, such as "never two leaders". ``show_verdicts.py`` adds its scope."""
+
+from conclave.base.text import Text, headline_of
+from conclave.command.terminal import for_terminal
+from conclave.language.election import Election, takes_turns
+from conclave.language.model import Model
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.units import time_unit_of
+from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.results.election_properties import NO_DEPOSAL, STABILITY, election_property_names
+from conclave.semantics.results.outage import AFTER_LAST_FAULT, TIME_LIMIT, Failover
+from conclave.semantics.results.verdict import Verdict
+from conclave.semantics.traces.trace_text import printable
+
+_MAX_CLAIM = 68
+"""A docstring with a longer first paragraph does not fit on the line of a verdict."""
+
+_MEANINGS = {
+    "validity": "only a node that may lead does",
+    "no dead leader": "no run ends with a node that follows a crashed leader",
+    "agreement": "if only faults can still happen, all follow one leader",
+    "no stuck state": "no run gets stuck without a common leader",
+    "no dead end": "a common leader always stays reachable",
+}
+_MEANINGS_ON_REQUEST = {
+    STABILITY: "only a fault deposes a leader that all follow",
+    NO_DEPOSAL: "a leader that all follow is never deposed",
+}
+_OUTAGES = ("crashes", "partitions", "broken_links")
+
+
+def meaning_of_proof(proof: Verdict, model: Model) -> str:
+    """Return what is true if a property holds, or "" if there are no short words for it."""
+    name = proof.property
+    if name == NO_MODEL_ERROR.name:
+        return ""
+    if not isinstance(model, Election):
+        return _claim(proof)
+    if name == "uniqueness":
+        return _uniqueness(model)
+    if name == "termination":
+        return f"a leader is elected{_if_electable(model)}"
+    if name == "recovery":
+        return _recovery(model, proof.failover)
+    if name in election_property_names(type(model)):
+        return _MEANINGS[name]
+    if name == TIME_LIMIT and "leader_within" in model.parameters:
+        return f"a leader within the limit {AFTER_LAST_FAULT}"
+    if name in _MEANINGS_ON_REQUEST and not hasattr(model, name.replace(" ", "_")):
+        return _MEANINGS_ON_REQUEST[name]
+    return _claim(proof)
+
+
+def meaning_of_violation(violation: Verdict) -> str:
+    """Return what goes wrong in a counterexample, or "" if there are no short words for it."""
+    if headline := headline_of(violation.reason):
+        return printable(headline)
+    claim = _claim(violation)
+    return f'"{claim}" is false' if claim else ""
+
+
+def _claim(verdict: Verdict) -> str:
+    """Return the docstring of a property as a clause."""
+    words = verdict.doc.split("\n\n")[0].split()
+    if words and words[0][1:] == words[0][1:].lower():  # an abbreviation keeps its capitals
+        words[0] = words[0].lower()
+    claim = " ".join(words).removesuffix(".")
+    return printable(claim) if len(claim) <= _MAX_CLAIM else ""
+
+
+def _uniqueness(model: Election) -> str:
+    leaders = "never two leaders awake" if model.parameters.get("suspends") else "never two leaders"
+    if Traits.of(model).holds_objects:
+        return f"{leaders} (in one term, if there are terms)"
+    return leaders if type(model).term_of is Election.term_of else f"{leaders} in one term"
+
+
+def _if_electable(model: Election) -> str:
+    """No leader is required while ``can_elect`` is false."""
+    if type(model).can_elect is Election.can_elect:
+        may_be_excused = not 0 <= model.parameters.get("crashes", 0) < model.n
+    else:
+        may_be_excused = any(model.parameters.get(fault) for fault in _OUTAGES)
+    return ", if enough nodes are available" if may_be_excused else ""
+
+
+def _recovery(model: Election, failover: Failover | None) -> str:
+    if takes_turns(model):
+        turns = ", not always the same"
+        outcome = f"a leader again {AFTER_LAST_FAULT}{turns}"
+    else:
+        turns = ""
+        outcome = f"one lasting leader {AFTER_LAST_FAULT}"
+    if failover is None:
+        return outcome
+
+    length = failover.length_in(time_unit_of(type(model)))
+    if failover.time is None or not (failover.is_exact or failover.is_upper_bound):
+        return for_terminal(Text(outcome, "; longest time without a leader: ", length, failover.caveat))
+    return for_terminal(Text("a leader again within ", length, f" {AFTER_LAST_FAULT}", turns, failover.caveat))
