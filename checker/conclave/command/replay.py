@@ -69,11 +69,11 @@ def _replay(args: argparse.Namespace) -> int:
     from conclave.command.terminal import wrap_text
     from conclave.language.compatibility.former_names import as_given
     from conclave.language.parameter_text import (
+        format_title,
         instantiate,
         parameters_from_table,
         parse_parameters,
         shown_parameters,
-        typed_title,
     )
     from conclave.semantics.results.verdict import Outcome, Run
 
@@ -84,7 +84,8 @@ def _replay(args: argparse.Namespace) -> int:
     cls = _model_class(name, is_of_last_run=file is None and name == saved.model)
     parse_parameters(cls, changes)  # raises if one is invalid
     renamed = cls.declared_parameters.renamed
-    texts = renamed(saved.parameters_for(cls)) | renamed(dict(change.split("=", 1) for change in changes))
+    typed = renamed(dict(change.split("=", 1) for change in changes))
+    texts = renamed(saved.parameters_for(cls)) | typed
     model = instantiate(cls, parameters_from_table(cls, texts))
     questions = parse_questions(args.why, model)
     choice = parse_choice(args, model)
@@ -97,7 +98,7 @@ def _replay(args: argparse.Namespace) -> int:
         verdict = sliced(result, verdict)
         result = with_choice(replace(result, verdicts=(verdict,)), choice)
         verdict = result.verdicts[0]
-    replies = answer_questions(questions, verdict or _undecided(saved, replayed))
+    replies = answer_questions(questions, _undecided(saved, replayed) if verdict is None else verdict)
     misfit = why_misfit(saved, replayed)
     reason = misfit or replayed.reason
     if misfit:
@@ -107,7 +108,7 @@ def _replay(args: argparse.Namespace) -> int:
     else:
         answer = "still violated" if verdict.outcome is Outcome.VIOLATED else verdict.outcome.value
 
-    title = typed_title(name, cls, changes, result.parameters)
+    title = format_title(name, {**result.parameters, **typed})
     if args.json:
         data = {"model": name, "parameters": as_given(result.parameters), "property": saved.property, "result": answer}
         details = {"reason": reason, "verdict": None if verdict is None else verdict_as_dict(verdict)}
