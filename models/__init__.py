@@ -17,7 +17,9 @@ entry with "" in place of methods is printed with every proof: it names what the
 
 If the source of a real system does not bound a delay, the delay is a parameter, and no text gives a value that covers
 it. Its entry in ``__assumes__`` has ``{parameter}`` once, which a proof prints with the value. If a longer delay can
-give two leaders, list it in ``__unsafe_delays__``, too: the verdict on uniqueness then names it.
+give two leaders, list it in ``__unsafe_delays__``, too: the verdict on uniqueness then names it. The
+parameter is the longest delay, so the model must also allow each shorter one. If that takes a rule, return its name
+from ``__switched_off__`` while the delay is 0: a rule that is never enabled would fail recorded suites.
 
 Users derive from these models, so their names are public. If you add a name to one, list it in
 ``language/compatibility/shipped_additions.py``, so that a subclass which has that name already keeps its meaning.

@@ -37,7 +37,7 @@ class ClientGo(Election, survives="party_cuts=1 drift_rate=1%"):
     """
 
     __assumes__ = {
-        "a call of the API server takes effect or fails in one step": "renew poll",
+        "a call of the API server takes effect or fails in one step": "renew poll stop_sooner",
         "the calls of one poll or renewal take at most {response}; the election sets no deadline for a poll": "",
         "a leader's work stops within {demotion} after its deadline; client-go does not bound that, and "
         "ReleaseOnCancel adds to it": "",
@@ -81,6 +81,18 @@ class ClientGo(Election, survives="party_cuts=1 drift_rate=1%"):
         if self.reaches(i, self.server) and self.holder == i:
             self.update(i)
 
+    @rule(i=Election.Node, fair=None)
+    def stop_sooner(self, i: int) -> None:
+        """A leader's deadline has passed, and its delays were shorter than the longest."""
+        when(self.monotonic(i) < self.until[i])
+        # A leader that can renew waits for that renewal, which a quick response would have brought forward, too.
+        can_renew = self.reaches(i, self.server) and self.holder == i
+        when(self.monotonic(i) + self.demotion + (0 if can_renew else self.response) >= self.until[i])
+        self.until[i] = 0
+
+    def __switched_off__(self) -> tuple[str, ...]:
+        return ("stop_sooner",) if self.response == self.demotion == 0 else ()
+
     @rule(i=Election.Node, prompt=True)
     def poll_at_once(self, i: int) -> None:
         """A node that has started, or has lost its lease, polls without waiting."""
@@ -114,7 +126,7 @@ class ClientGo(Election, survives="party_cuts=1 drift_rate=1%"):
         return self.monotonic(i) >= self.observed_at[i] + self.lease - self.lease % _second(self)
 
     def update(self, i: int) -> None:
-        """Write the record, and lead until the deadline of the next renewal."""
+        """Write the record, and lead until the deadline of the next renewal, with the longest delays."""
         self.holder = i
         self.renew_time = self.now(i)
         self.until[i] = self.monotonic(i) + self.response + self.retry + self.deadline + self.demotion

@@ -26,7 +26,7 @@ CASES = [
     ("zookeeper", "Zookeeper", "joins_this_round", {"n": 2, "crashes": 1, "restarts": 1}),
     ("zookeeper", "Zookeeper", "names", {"n": 2, "crashes": 1, "restarts": 1}),
 ]
-OF_CLIENT_GO = ["has_acquired", "has_polled", "observed_holder", "poll_at_once", "response", "demotion"]
+OF_CLIENT_GO = ["has_acquired", "has_polled", "observed_holder", "poll_at_once", "stop_sooner", "response", "demotion"]
 """That model has instants, so only a search of zones can compare its subclasses."""
 DELAYS = {("patroni_timed", "overrun"), ("patroni_timed", "takeover_delay"), ("read_lease", "takeover_delay")}
 """``tests/models/test_unbounded_delays.py`` has their cases."""

@@ -9,8 +9,10 @@ from typing import Any
 import pytest
 
 from conclave import check
+from conclave.checking.faults.isolated_failover import isolated_failover
 from conclave.checking.loading.find_model import shipped_models
 from conclave.command.main import main
+from conclave.semantics.requests.request import Request
 from tests.language.own_names import ROLES, derive
 from tests.random_cases import large
 
@@ -85,6 +87,25 @@ def test_delays_lengthen_a_failover(name: str, delays: dict[str, Any], failover:
     found = check(name, properties="recovery", n=2, crashes=1, **delays).failover
     assert found is not None
     assert found.time == failover
+
+
+@pytest.mark.parametrize("delays", [{"demotion": 2000}, large({"response": 100})], ids=str)
+def test_a_delay_may_also_be_shorter(delays: dict[str, int]) -> None:
+    """The leader stops as early as it can, and both polls of the candidate are as late as they can be."""
+    figure = isolated_failover(Request(SHIPPED["client-go"](n=2, party_cuts=1, **delays)))
+    assert figure is not None and figure.failover is not None
+    longest_poll = 4400 + 2 * delays.get("response", 0)
+    assert figure.failover.time == 15000 + 2 * longest_poll - 1 - (2000 + 10000)
+
+
+def test_the_rule_for_shorter_delays_exists_only_with_a_delay() -> None:
+    def has_rule(model: Any) -> bool:
+        return any(rule.name == "stop_sooner" for rule in model.rules)
+
+    client_go = SHIPPED["client-go"]
+    assert has_rule(client_go(demotion=1)) and has_rule(client_go(response=1)) and not has_rule(client_go())
+    assert has_rule(derive(client_go, ROLES["rule"], "stop_sooner")())
+    assert not has_rule(derive(client_go, ROLES["parameter"], "demotion")())
 
 
 @pytest.mark.middle

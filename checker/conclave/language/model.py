@@ -23,7 +23,7 @@ from conclave.language.classes.model_state import Namespace, State
 from conclave.language.classes.overriding import overriding_warnings
 from conclave.language.classes.probing import class_for, is_probed
 from conclave.language.compatibility import flags
-from conclave.language.compatibility.additions import addition_warnings
+from conclave.language.compatibility.additions import addition_warnings, is_shadowed
 from conclave.language.data.initial_values import InitialKind, InitialValues
 from conclave.language.data.values import Slot
 from conclave.language.data.variant import AS_WRITTEN, SIZES, VARIANT
@@ -127,8 +127,9 @@ class Model(Namespace):
             from conclave.language.faults.suspends import reject_ignored_suspends
 
             reject_ignored_suspends(self)
-        if variant.absent_rules:  # last, since the checks above are about the rules as written
-            vars(self)["rules"] = tuple(rule for rule in self.rules if rule.name not in variant.absent_rules)
+        # Last, since the checks above are about the rules as written.
+        if absent := variant.absent_rules | _switched_off_rules(self):
+            vars(self)["rules"] = tuple(rule for rule in self.rules if rule.name not in absent)
 
     def check_environment(self) -> None:
         """Hook for the environment classes: raise ``UsageError`` for parameters that have no effect on this model."""
@@ -160,6 +161,12 @@ class Model(Namespace):
         """Return whether a message sent now enters the link: ``target`` is up, and ``reaches`` (if defined) holds."""
         model: Any = self
         return self.is_up(target) and (not hasattr(type(self), "reaches") or bool(model.reaches(source, target)))
+
+
+def _switched_off_rules(model: Any) -> set[str]:
+    """Return the rules that a shipped model lacks with these parameters, unless a subclass has taken their names."""
+    names = model.__switched_off__() if hasattr(type(model), "__switched_off__") else ()
+    return {name for name in names if not is_shadowed(type(model), name)}
 
 
 def _check_environment(model: Model) -> None:

@@ -30,6 +30,7 @@ GAINED: dict[str, dict[str, int | None]] = {
         "observed_holder": None,
         "poll_at_once": None,
         "response": 0,
+        "stop_sooner": None,
     },
     "conclave.models.patroni_timed": {"overrun": 0, "takeover_delay": 0},
     "conclave.models.raft": {"was_wished": False},
