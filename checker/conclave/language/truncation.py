@@ -82,18 +82,30 @@ def truncation_unit(model: Any) -> int:
 
 
 def unit_of_method(model: Any, method: object) -> int:
-    """Return the unit of one ``Truncation``."""
-    return int(vars(model).get(_UNITS, {}).get(method) or truncation_unit(model))
+    """Return the unit of one ``Truncation``. Raise ``ModelMistake`` if the boundaries do not fit it."""
+    if unit := vars(model).get(_UNITS, {}).get(method):
+        return int(unit)
+
+    # It is no member of the class, as when a method overrides it and calls it through super().
+    declaration: _Declaration = getattr(method, _DECLARATION)
+    unit = _unit_of(model, "a Truncation", declaration)
+    if truncation_unit(model) % unit:
+        problem = f"{type(model).__name__} calls a Truncation to {unit} that it overrides or does not declare"
+        raise ModelMistake(
+            problem, "declare that Truncation in the class, under a name of its own", declaration.position
+        )
+    return unit
 
 
 def bind_truncation(model: Any) -> dict[str, HiddenVariable]:
     """Note the units of a model with instants, and return the hidden variable. Raise ``ModelMistake`` for a misuse."""
     cls = type(model)
+    units = vars(model).setdefault(_UNITS, {})
     for name in truncation_names(cls):
         declaration: _Declaration = getattr(getattr(cls, name), _DECLARATION)
         unit = _unit_of(model, name, declaration)
         overridden = filter(is_truncation, (vars(base).get(name) for base in cls.__mro__))
-        vars(model).setdefault(_UNITS, {}).update(dict.fromkeys(overridden, unit))
+        units.update(dict.fromkeys(overridden, unit))
         if (period := truncation_unit(model)) > _MAX_UNIT:
             problem = f"the unit {unit} of {name} coincides with the others only every {period}, beyond {_MAX_UNIT}"
             raise ModelMistake(problem, "keep the coarser Truncation, and remove the other", declaration.position)

@@ -157,3 +157,15 @@ def test_two_truncations_lose_as_much_as_in_plain_arithmetic(first, second):
     most = min(rounded(now + 17, 1) - now for now in range(first * second))
     verdicts = [signs(Twice(first=first, second=second, hold=hold), "row outlasts") for hold in (most, most + 1)]
     assert verdicts == ["✓", "✗"]
+
+
+class Wrapped(Twice):
+    def inner(self, instant):
+        return super().inner(instant)
+
+
+def test_an_overridden_truncation_keeps_its_own_unit():
+    verdicts = [signs(Wrapped(first=2, second=6, hold=hold), "row outlasts") for hold in (12, 13)]
+    assert verdicts == ["✓", "✗"]  # as in plain arithmetic: the row ends at 17 // 6 * 6 if the time is 0
+    with pytest.raises(ModelMistake, match="calls a Truncation to 6 that it overrides"):
+        signs(Wrapped(first=6, second=2), "row outlasts")
