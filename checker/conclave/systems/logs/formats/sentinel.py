@@ -447,7 +447,7 @@ FORMAT = LogFormat(
     prepare=prepare,
     older=OLDER,
     mentions=mention_finder(
-        rf"(?:-sdown|\+sentinel-address-(?:switch|update)) sentinel (?P<target>{ID}) \S+ \d+{AT_GROUP}",
+        rf"(?:-sdown|\+sentinel-address-update) sentinel (?P<target>{ID}) \S+ \d+{AT_GROUP}",
         rf"\+sentinel-address-switch {PRIMARY} ip \S+ port \d+ for (?P<target>{ID})",
     ),
 )
