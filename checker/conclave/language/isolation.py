@@ -12,7 +12,8 @@ from itertools import combinations
 from typing import Any
 
 from conclave.language.classes.bound_rules import Rule
-from conclave.language.classes.bytecode import uses_any
+from conclave.language.classes.bytecode import is_environment_class, uses_any
+from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.data.variant import Isolation, copy_model, variant_of
 from conclave.language.election import Election, has_leaders, lacks_leader, uses_parties
 from conclave.language.faults.party_cuts import PARTY_CUTS, can_lose_store
@@ -47,6 +48,12 @@ def with_isolation_counted(model: Election, parameters: Mapping[str, Any]) -> El
         stores_may_crash="party_is_up" in model.variables,
     )
     return copy_model(model, parameters=parameters, variant=replace(variant_of(model), isolation=isolation))
+
+
+def has_fixed_quorums(cls: Any) -> bool:
+    """Return whether ``can_elect`` reads none of the model's own variables, which may change the quorums in a run."""
+    own = {name for base in cls.__mro__ if not is_environment_class(base) for name in vars(base)}
+    return reachable_names(cls, ["can_elect"]).isdisjoint(own & cls.declared_variables.keys())
 
 
 def _quorums(model: Election) -> tuple[int, ...]:

@@ -186,6 +186,20 @@ def test_no_figure_if_an_election_needs_every_node():
     assert "time" not in isolated_failover_as_dict(found)
 
 
+def test_no_figure_if_the_quorums_depend_on_the_state():
+    class Warming(Lock):
+        is_warm = Var(bool)
+
+        @timeout(after=1)
+        def warm_up(self):
+            self.is_warm = True
+
+        def can_elect(self):
+            return self.is_warm and super().can_elect()
+
+    assert length(Warming(party_cuts=1)).startswith("not decided (can_elect reads a variable")
+
+
 def test_only_an_isolating_fault_has_a_figure():
     assert figure(Lock(crashes=1)) is None
     assert isolated_failover(Request(Lock(pauses=1), properties=["uniqueness"])) is None
