@@ -18,7 +18,7 @@ FEATURES = (
     *("guarded receive", "peers", "duplicates", "prompt", "partitions", "early_timeouts", "drawn", "ties"),
     *("slow_links", "three nodes", "no process", "Truncation"),
 )
-_ATTEMPTS = 100
+_ATTEMPTS = 1000
 
 
 def first_suitable(seed: int, draw: Callable[[Random], Case | None]) -> Case:

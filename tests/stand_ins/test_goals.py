@@ -78,10 +78,11 @@ def draw(rng):
     later = [one for one in simple_conditions(runs) if not runs.where(one) & runs.graph.initial]
     drawn = Case(source, [with_goal(rng, later) for _ in range(40)])
     with_goals = (drawn.claims[name] for name in goals_of(drawn))
-    return [Case(source, [claim]) for claim in true_and_false(with_goals, runs, true=2, false=4)], runs
+    claims = true_and_false(with_goals, runs, true=2, false=4)
+    return ([Case(source, [claim]) for claim in claims], runs) if len(claims) >= 4 else None
 
 
-@batches(1, middle=5, full=100)
+@batches(1, middle=5, full=100, first=3)
 def test_protocols(seeds: range, answers, monkeypatch) -> None:
     """With an odd seed, the search uses hulls, and drops obsolete messages."""
     compared = Counter()

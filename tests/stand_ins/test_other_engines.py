@@ -39,7 +39,7 @@ def test_timed_runs_prove_nothing_and_are_real(seeds: range, answers) -> None:
     assert any(map(has_run, verdicts_by(TIMED_RUNS, answers))) and compared["runs"], compared
 
 
-@batches(1, middle=4, full=40)
+@batches(2, middle=4, full=40)
 def test_turns_of_zones_and_short_proofs(seeds: range, answers, monkeypatch) -> None:
     """The first turn ends at once with an odd seed, so that short proofs get theirs."""
     compared = Counter()

@@ -29,10 +29,11 @@ def draw(rng):
     for state in rng.sample(states, 3):
         claims += [never(f"{state} and self.x[0] == self.x[1] + {gap}") for gap in (rng.choice([1, 3]), 2)]
     claims.append(formula("invariant", "self.x[1] <= self.x[0] + 1"))
+    claims.append(never("self.x[0] == self.x[1] + 1"))  # a saturated gap has no parity, so this may need a bound
     return source, Case(source, claims), runs
 
 
-@batches(2, middle=8, full=100, first=1)
+@batches(2, middle=8, full=100, first=2)
 def test_counters(seeds: range, answers) -> None:
     compared = Counter()
     for seed in seeds:
