@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection
+from dataclasses import replace
 
 from conclave.base.numerals import plural
 from conclave.base.text import Context, Text, render
@@ -22,7 +23,7 @@ from conclave.semantics.results.election_properties import (
 )
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.model_properties import state_properties
-from conclave.semantics.results.outage import WITHOUT_TIES
+from conclave.semantics.results.outage import WITHOUT_TIES, IsolatedFailover
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.trace_text import format_length, printable
 
@@ -82,7 +83,7 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
             note = for_terminal(failover.note) if failover.is_exact else failover.note  # a lower bound is no worst case
             lines.append(wrap_text(note, " " * (width + 6), width + 6))
     if result.isolated_failover is not None:
-        lines.append(wrap_text(for_terminal(result.isolated_failover.text_in(unit)), "    ", 6))
+        lines.append(_isolated_failover_line(result.isolated_failover, listed, unit))
     if followers:
         status = f"{', '.join(followers)}: {colorize('violated', Outcome.VIOLATED)}, too"
         lines.append(wrap_text(status, f"  {mark(Outcome.VIOLATED)} ", 4))
@@ -102,6 +103,13 @@ def _failing_with_main(verdicts: Collection[Verdict], minor: Collection[str]) ->
     violated = [verdict.property for verdict in verdicts if verdict.outcome is Outcome.VIOLATED]
     followers = [name for name in violated if name in minor and name != "validity"]
     return followers if len(followers) > 1 and set(violated) & set(MAIN_PROPERTIES) else []
+
+
+def _isolated_failover_line(figure: IsolatedFailover, above: Collection[Verdict], unit: str | None) -> str:
+    """The line stands below recovery, and does not repeat its limits."""
+    if any(verdict.property == "recovery" and verdict.bounded_by == figure.bounded_by for verdict in above):
+        figure = replace(figure, bounded_by=())
+    return wrap_text(for_terminal(figure.brief_in(unit)), "    ", 6)
 
 
 def is_shipped(result: Run) -> bool:

@@ -69,7 +69,7 @@ def _claim(verdict: Verdict) -> str:
 
 
 def _uniqueness(model: Election) -> str:
-    leaders = "never two leaders awake" if model.parameters.get("suspends") else "never two leaders"
+    leaders = "never two leaders that are awake" if model.parameters.get("suspends") else "never two leaders"
     if Traits.of(model).holds_objects:
         return f"{leaders} (in one term, if there are terms)"
     return leaders if type(model).term_of is Election.term_of else f"{leaders} in one term"

@@ -434,7 +434,11 @@ def describe_violation(trace: Trace, prop: TemporalProperty, formula: Formula, s
 
     sentence = f"{reason[0].upper()}{reason[1:]}."
     headline = _headline(trace, prop)
-    return Text(with_headline(sentence, headline) if headline else sentence, *remarks)
+    if not headline:
+        return Text(sentence, *remarks)
+    if hints.told_by is not None and not prop.function.__module__.startswith("conclave.specs."):
+        return Text(with_headline("", headline), sentence, *remarks)  # no diagram has the author's words for a state
+    return Text(with_headline(sentence, headline), *remarks)
 
 
 def _headline(trace: Trace, prop: TemporalProperty) -> str:

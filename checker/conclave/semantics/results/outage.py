@@ -201,6 +201,16 @@ class IsolatedFailover:
             return f"{during}, no other can be elected"
         return Text(f"{during}, longest time without a working leader: ", self._length_in(unit))
 
+    def brief_in(self, unit: str | None) -> str:
+        """Return the same as ``text_in``, in fewer words if the time is known."""
+        failover = self.failover
+        if self.is_vacuous or failover is None or failover.time is None:
+            return self.text_in(unit)
+        limit = "up to " if failover.is_exact else ""
+        return Text(
+            f"while a node is {join_with_or(self.faults)}: no working leader for {limit}", self._length_in(unit)
+        )
+
     def _length_in(self, unit: str | None) -> str:
         if self.failover is None:
             return Text("not decided (", self.reason, ")")
