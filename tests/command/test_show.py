@@ -51,12 +51,11 @@ def bully() -> Run:
 def test_a_screen_has_the_first_counterexample_alone(bully: Run, capsys: pytest.CaptureFixture[str]) -> None:
     show_run(bully)
     out = capsys.readouterr().out
-    assert out.count("Why: ") == 1
     assert "★ no_answer" in out
-    assert "5 more violations: add --all to see them" in out
+    assert out.count("This run violates uniqueness (--all shows the others).") == out.count("This run") == 1
     deciding_rows = 12
     assert len(out.splitlines()) < 40 + deciding_rows and max(map(len, out.splitlines())) <= 120
-    assert out.index("✗ uniqueness") < out.index("Why: ") < out.index("covered  all interleavings")
+    assert out.index("✗ uniqueness") < out.index("★ no_answer") < out.index("covered  all interleavings")
     assert "(22 362 states" in out
 
 
@@ -75,7 +74,7 @@ def test_counterexamples_printed_during_the_search_are_not_repeated(
     show_run(bully, printed=["uniqueness"])
     out = capsys.readouterr().out
     assert "✗ uniqueness" in out
-    assert "Why: " not in out
+    assert "★ no_answer" not in out
     assert "5 more violations" in out
 
 
@@ -85,7 +84,7 @@ def test_verdicts_stay_in_sight_on_a_terminal(
     monkeypatch.setattr("conclave.command.show.fits_terminal", lambda text: False)
     show_run(bully)
     out = capsys.readouterr().out
-    assert out.index("✗ uniqueness") < out.index("Why: ") < out.index("5 more violations")
+    assert out.index("✗ uniqueness") < out.index("★ no_answer")
     assert out.endswith("\n✗ uniqueness, validity, agreement, no stuck state, recovery, no dead end  ✓ 1 check\n")
 
 
@@ -110,7 +109,7 @@ def test_a_violation_comes_before_a_model_error(capsys: pytest.CaptureFixture[st
     show_run(run)
     out = capsys.readouterr().out
     assert "! no model error" in out
-    assert "once: violated" in out and "1 more violation: add --all to see it" in out
+    assert "This run violates once (--all shows the others)." in out
 
 
 RUNS = Path(__file__).parents[1] / "examples" / "runs.py"
@@ -119,8 +118,8 @@ RUNS = Path(__file__).parents[1] / "examples" / "runs.py"
 def test_a_lasso_is_shown_with_its_reason(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["run", f"{RUNS}:Ties", "--property", "decided"]) == 1
     out = capsys.readouterr().out
-    assert "decided         violated in a loop of 3" in out
-    assert "Why: Nodes 0 and 1 choose the same value, 0, infinitely often" in out
+    assert "decided  violated: nobody wins" in out
+    assert "Nodes 0 and 1 choose the same value, 0, infinitely often" in out
     assert "loop:" in out
 
 
@@ -176,4 +175,4 @@ def test_comparisons_are_part_of_a_check(capsys: pytest.CaptureFixture[str]) -> 
 def test_a_run_that_ends_without_a_leader_is_shown_as_termination(capsys: pytest.CaptureFixture[str]) -> None:
     """The same run violates four other properties."""
     assert main(["run", "chang-roberts", "n=2", "crashes=1"]) == 1
-    assert re.findall("^(.*): violated$", capsys.readouterr().out, re.M) == ["termination"]
+    assert re.findall(r"^This run violates (\w+)", capsys.readouterr().out, re.M) == ["termination"]
