@@ -14,9 +14,10 @@ a model by its code, which includes these descriptions but no docstring.
 
 If a step reads other nodes or links, ``__assumes__`` says what that means, and names the methods that do it. An
 entry with "" in place of methods is printed with every proof: it names what the model leaves out of the real system.
+A key is a pair: a few plain words, which a result prints, and the explanation for ``--verbose``.
 
 If the source of a real system does not bound a delay, the delay is a parameter, and no text gives a value that covers
-it. Its entry in ``__assumes__`` has ``{parameter}`` once, which a proof prints with the value. If a longer delay can
+it. Its entry in ``__assumes__`` has ``{parameter}`` in both texts, and a proof prints the value. If a longer delay can
 give two leaders, list it in ``__unsafe_delays__``, too: the verdict on uniqueness then names it. The
 parameter is the longest delay, so the model must also allow each shorter one. If that takes a rule, return its name
 from ``__switched_off__`` while the delay is 0: a rule that is never enabled would fail recorded suites.

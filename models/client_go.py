@@ -37,10 +37,16 @@ class ClientGo(Election, survives="party_cuts=1 drift_rate=1%"):
     """
 
     __assumes__ = {
-        "a call of the API server takes effect or fails in one step": "renew poll stop_sooner",
-        "the calls of one poll or renewal take at most {response}; the election sets no deadline for a poll": "",
-        "a leader's work stops within {demotion} after its deadline; client-go does not bound that, and "
-        "ReleaseOnCancel adds to it": "",
+        ("a call is one step", "a call of the API server takes effect or fails in one step"): "renew poll stop_sooner",
+        (
+            "calls take at most {response}",
+            "the calls of one poll or renewal take at most {response}; the election sets no deadline for a poll",
+        ): "",
+        (
+            "work stops within {demotion} of the deadline",
+            "a leader's work stops within {demotion} after its deadline; client-go does not bound that, and "
+            "ReleaseOnCancel adds to it",
+        ): "",
     }
     __unsafe_delays__ = ("response", "demotion")
 

@@ -52,9 +52,15 @@ class Etcd(Election, survives="crashes=1"):
     """
 
     __assumes__ = {
-        "a message and its write to disk take at most {latency}; etcd bounds neither": "",
-        "all logs are equally long, so every member can win": "",
-        "a member that starts waits a whole timeout, as with --initial-election-tick-advance=false": "",
+        (
+            "a message with its disk write takes at most {latency}",
+            "a message and its write to disk take at most {latency}; etcd bounds neither",
+        ): "",
+        ("all logs are equally long", "all logs are equally long, so every member can win"): "",
+        (
+            "a new member waits a whole timeout",
+            "a member that starts waits a whole timeout, as with --initial-election-tick-advance=false",
+        ): "",
     }
 
     claims = with_probability_1("termination", "recovery")

@@ -84,8 +84,8 @@ class GarciaMolina(Election, survives="crashes=1"):
     """
 
     __assumes__ = {
-        "synchronous: a call times out only if no reply can arrive": "is_calling",
-        "the coordinator polls the state of a node in one step": "check",
+        ("timeouts wait for replies", "synchronous: a call times out only if no reply can arrive"): "is_calling",
+        ("a poll is one step", "the coordinator polls the state of a node in one step"): "check",
     }
 
     beginning = Param(Beginning.NOBODY, "what the nodes know initially")

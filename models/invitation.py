@@ -74,8 +74,14 @@ class Invitation(Election, survives="crashes=1 restarts=1 partitions=1"):
     """
 
     __assumes__ = {
-        "synchronous: a timeout waits for the messages in transit": "speaks_of waits_in_vain",
-        "a query is answered in one step, after earlier calls": "merge time_out is_in_group is_leader",
+        (
+            "timeouts wait for messages",
+            "synchronous: a timeout waits for the messages in transit",
+        ): "speaks_of waits_in_vain",
+        (
+            "a query is one step",
+            "a query is answered in one step, after earlier calls",
+        ): "merge time_out is_in_group is_leader",
     }
 
     patient = Param(True, "whether a coordinator waits long enough for higher ones to go first")

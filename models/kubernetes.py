@@ -35,10 +35,19 @@ class Kubernetes(Election, survives="crashes=1 party_cuts=1"):
     """
 
     __assumes__ = {
-        "a write to the API server is one step, and outdates what all nodes have seen": "update",
-        "no response is slow, and a leader's work stops at its deadline; client-go bounds neither, and the model "
-        "client-go has both delays": "",
-        "the lease is whole seconds, and renewals are a second or more apart; for other times, run client-go": "",
+        (
+            "a write is one step",
+            "a write to the API server is one step, and outdates what all nodes have seen",
+        ): "update",
+        (
+            "no response is slow; work stops at the deadline",
+            "no response is slow, and a leader's work stops at its deadline; client-go bounds neither, and the model "
+            "client-go has both delays",
+        ): "",
+        (
+            "times are whole seconds",
+            "the lease is whole seconds, and renewals are a second or more apart; for other times, run client-go",
+        ): "",
     }
 
     lease_duration = Param(4, "ticks without a renewal after which another node takes over", least=1)

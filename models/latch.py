@@ -43,7 +43,10 @@ class Latch(Coordination, survives="party_cuts=1"):
     """
 
     __assumes__ = {
-        "a leader steps down by its own clock; etcd's Session.Done may come over 1 s after the session has ended": "",
+        (
+            "a leader steps down by its own clock",
+            "a leader steps down by its own clock; etcd's Session.Done may come over 1 s after the session has ended",
+        ): "",
     }
 
     phase = Map(Election.Node, Phase)

@@ -27,8 +27,14 @@ class Lock(Coordination, survives="crashes=1 party_cuts=1"):
     """
 
     __assumes__ = {
-        "only its timeout ends a session; Consul's default health check may end it sooner": "",
-        "a leader steps down by its own clock; etcd's Session.Done may come over 1 s after the session has ended": "",
+        (
+            "only its timeout ends a session",
+            "only its timeout ends a session; Consul's default health check may end it sooner",
+        ): "",
+        (
+            "a leader steps down by its own clock",
+            "a leader steps down by its own clock; etcd's Session.Done may come over 1 s after the session has ended",
+        ): "",
     }
 
     may_acquire = Map(Election.Node, Bool)  # the client has read an empty record

@@ -31,10 +31,19 @@ class Patroni(Election, survives="crashes=1 restarts=1 party_cuts=1"):
     """
 
     __assumes__ = {
-        "the lock expires only if its holder is down, hangs or is cut off": "renews",
-        "a primary that loses etcd stops taking writes before its lock expires, which no setting of Patroni "
-        "ensures (see patroni-timed)": "",
-        "an agent is not killed while its database goes on, failsafe_mode is off, and the cluster is not paused": "",
+        (
+            "a healthy holder keeps its lock",
+            "the lock expires only if its holder is down, hangs or is cut off",
+        ): "renews",
+        (
+            "a cut-off primary stops before its lock expires",
+            "a primary that loses etcd stops taking writes before its lock expires, which no setting of Patroni "
+            "ensures (see patroni-timed)",
+        ): "",
+        (
+            "no agent dies alone; no failsafe_mode or pause mode",
+            "an agent is not killed while its database goes on, failsafe_mode is off, and the cluster is not paused",
+        ): "",
     }
 
     hangs = Param(0, "times in a run that an agent hangs while its database goes on", least=0, unlimited=True)

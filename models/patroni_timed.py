@@ -64,18 +64,42 @@ class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
     """
 
     __assumes__ = {
-        "a member that loses etcd cannot tell the others that it is still primary": "acquire answer last_try",
-        "a call of etcd outlasts retry_timeout by at most {overrun}, and the keepalive follows a renewal within a "
-        "third of retry_timeout and that overrun; Patroni does not bound it, and a silent etcd has given two "
-        "primaries, even with the defaults": "",
-        "PostgreSQL stops within {demotion} after a call has failed; Patroni does not bound that": "",
-        "a takeover needs two calls of etcd, promotion= and at most {takeover_delay} more; Patroni does not bound "
-        "that": "",
-        "a crash takes the whole host; if only PostgreSQL crashes, Patroni keeps the lock while it restarts it, and a "
-        "failover can take primary_start_timeout (by default 300 s) and more": "",
-        "a host that its watchdog resets is back at once, so a real failover can take longer": "",
-        "a takeover takes at least promotion=, and no agent hangs between taking the lock and promoting": "",
-        "failsafe_mode is off, the cluster is not paused, and the timeouts are whole seconds": "",
+        (
+            "a cut-off primary cannot tell the others",
+            "a member that loses etcd cannot tell the others that it is still primary",
+        ): "acquire answer last_try",
+        (
+            "calls are at most {overrun} late",
+            "a call of etcd outlasts retry_timeout by at most {overrun}, and the keepalive follows a renewal within a"
+            " third of retry_timeout and that overrun; Patroni does not bound it, and a silent etcd has given two "
+            "primaries, even with the defaults",
+        ): "",
+        (
+            "PostgreSQL stops within {demotion}",
+            "PostgreSQL stops within {demotion} after a call has failed; Patroni does not bound that",
+        ): "",
+        (
+            "takeovers are at most {takeover_delay} late",
+            "a takeover needs two calls of etcd, promotion= and at most {takeover_delay} more; Patroni does not bound"
+            " that",
+        ): "",
+        (
+            "only whole hosts crash",
+            "a crash takes the whole host; if only PostgreSQL crashes, Patroni keeps the lock while it restarts it, "
+            "and a failover can take primary_start_timeout (by default 300 s) and more",
+        ): "",
+        (
+            "reboots are instant",
+            "a host that its watchdog resets is back at once, so a real failover can take longer",
+        ): "",
+        (
+            "promotions are never early or hung",
+            "a takeover takes at least promotion=, and no agent hangs between taking the lock and promoting",
+        ): "",
+        (
+            "no failsafe_mode or pause mode; timeouts are whole seconds",
+            "failsafe_mode is off, the cluster is not paused, and the timeouts are whole seconds",
+        ): "",
     }
     __unsafe_delays__ = ("overrun", "demotion")
 

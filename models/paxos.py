@@ -87,8 +87,11 @@ class Paxos(Election, survives="crashes=1 restarts=1 losses=1"):
 
     __rivals__ = {"wrong_suspicions": 1}  # safety needs no timing, so the default check tries this too
     __assumes__ = {
-        "synchronous: a proposer retries only when no message of its ballot is in transit": "is_silent",
-        "a full link drops a new message": "tell",
+        (
+            "retries wait for messages",
+            "synchronous: a proposer retries only when no message of its ballot is in transit",
+        ): "is_silent",
+        ("a full link drops messages", "a full link drops a new message"): "tell",
     }
 
     claims = ()

@@ -42,9 +42,18 @@ class Promotion(Election, survives="crashes=1 restarts=1 partitions=1"):
     """
 
     __assumes__ = {
-        "a replica copies and confirms the data of its primary in one step": "replicate acknowledge rejoin",
-        "the controller reads and changes all nodes that it reaches in one step": "promote",
-        "fencing never fails, and a primary without a quorum never falls back to asynchronous replication": "",
+        (
+            "replication is one step",
+            "a replica copies and confirms the data of its primary in one step",
+        ): "replicate acknowledge rejoin",
+        (
+            "a promotion is one step",
+            "the controller reads and changes all nodes that it reaches in one step",
+        ): "promote",
+        (
+            "fencing never fails; no fallback to asynchronous replication",
+            "fencing never fails, and a primary without a quorum never falls back to asynchronous replication",
+        ): "",
     }
 
     replication = Param(Replication.QUORUM, "when a write is acknowledged")

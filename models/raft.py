@@ -98,10 +98,19 @@ class Raft(Election, survives="crashes=1 restarts=1 partitions=1"):
 
     __rivals__ = {"early_timeouts": 2}  # safety needs no timing, so the default check tries this too
     __assumes__ = {
-        "synchronous: a timeout waits until no message is in transit, and no leader is heard": "timeout",
-        "nodes know at once whom they hear, and who needs a heartbeat": "heartbeat reaches_quorum is_in_lease",
-        "a full or cut link drops a new message": "tell",
-        "a restarted node still has its term, vote and log: no write is left unsynced": "",
+        (
+            "timeouts wait for messages",
+            "synchronous: a timeout waits until no message is in transit, and no leader is heard",
+        ): "timeout",
+        (
+            "nodes know at once whom they hear",
+            "nodes know at once whom they hear, and who needs a heartbeat",
+        ): "heartbeat reaches_quorum is_in_lease",
+        ("full or cut links drop messages", "a full or cut link drops a new message"): "tell",
+        (
+            "a restart loses no write",
+            "a restarted node still has its term, vote and log: no write is left unsynced",
+        ): "",
     }
 
     prevote = Param(False, "whether nodes ask if they would be elected before they begin a new term")

@@ -67,11 +67,23 @@ class RaftLog(Election, survives="crashes=1 restarts=1"):
     """
 
     __assumes__ = {
-        "a timeout that is not early waits until no leader is heard, and no election is under way": "timeout",
-        "no messages: a request and its answer are one step": "request_vote write replicate heartbeat read",
-        "a leader knows at once which logs have an entry": "followers_with begins_as_committed drop_first",
-        "a node knows at once who leads in its term": "leader_of",
-        "a restarted node still has its term, vote and log: no write is left unsynced": "",
+        (
+            "timeouts wait for elections unless early",
+            "a timeout that is not early waits until no leader is heard, and no election is under way",
+        ): "timeout",
+        (
+            "a request with its answer is one step",
+            "no messages: a request and its answer are one step",
+        ): "request_vote write replicate heartbeat read",
+        (
+            "a leader sees all logs",
+            "a leader knows at once which logs have an entry",
+        ): "followers_with begins_as_committed drop_first",
+        ("nodes know their leader at once", "a node knows at once who leads in its term"): "leader_of",
+        (
+            "a restart loses no write",
+            "a restarted node still has its term, vote and log: no write is left unsynced",
+        ): "",
     }
 
     entries = Param(2, "entries that a log holds", least=1)

@@ -72,7 +72,12 @@ class RaftMembers(RaftLog):
     appended, not when it is applied as in etcd.
     """
 
-    __assumes__ = {"a change of members takes effect when it is appended, not when it is applied as in etcd": ""}
+    __assumes__ = {
+        (
+            "members change on append, unlike in etcd",
+            "a change of members takes effect when it is appended, not when it is applied as in etcd",
+        ): "",
+    }
 
     members = Param(3, "nodes that are members at first", least=1)
     lease = Param(True, "whether a node that hears from a leader ignores vote requests")

@@ -22,7 +22,12 @@ class RaftTimeouts(Model):
     as it is cast, and after a split vote all servers start again together. The rest of the election is in ``raft``.
     """
 
-    __assumes__ = {"no messages: a request reaches every server within the latency": "grant grant_at_last"}
+    __assumes__ = {
+        (
+            "requests reach every server in time",
+            "no messages: a request reaches every server within the latency",
+        ): "grant grant_at_last",
+    }
 
     counted = {"rounds": "draw(i=0)", "ticks": "tick"}
 

@@ -38,10 +38,19 @@ class ReadLease(Election, survives="partitions=1"):
     """
 
     __assumes__ = {
-        "the leadership is never transferred, and a follower that restarts casts no vote for a whole silence": "",
-        "waking a follower and electing it take at most {takeover_delay}; in TiKV, the followers of an idle region "
-        "hibernate, and votes may be split, so a real failover can take longer": "",
-        "clocks drift by at most drift_rate=, by default not at all; the defaults of TiKV tolerate no drift": "",
+        (
+            "no leader transfer; no vote soon after a restart",
+            "the leadership is never transferred, and a follower that restarts casts no vote for a whole silence",
+        ): "",
+        (
+            "an election takes at most {takeover_delay}",
+            "waking a follower and electing it take at most {takeover_delay}; in TiKV, the followers of an idle "
+            "region hibernate, and votes may be split, so a real failover can take longer",
+        ): "",
+        (
+            "no drift beyond drift_rate",
+            "clocks drift by at most drift_rate=, by default not at all; the defaults of TiKV tolerate no drift",
+        ): "",
     }
 
     time_unit = "ms"

@@ -40,8 +40,14 @@ class Redlock(Election, survives="crashes=1 pauses=1"):
     """
 
     __assumes__ = {
-        "a store keeps its keys in a crash, which needs appendonly yes and appendfsync always": "",
-        "a leader's work stops when its lock ends, even if it is paused": "",
+        (
+            "stores keep their keys in a crash",
+            "a store keeps its keys in a crash, which needs appendonly yes and appendfsync always",
+        ): "",
+        (
+            "work stops with the lock, even in a pause",
+            "a leader's work stops when its lock ends, even if it is paused",
+        ): "",
     }
 
     stores = Param(3, "stores, each with a key that expires", least=1)

@@ -27,8 +27,14 @@ class RowLease(Election, survives="pauses=1 skew=500"):
     """
 
     __assumes__ = {
-        "a leader stops when its clock says so: no pause or delay comes between that check and its work": "",
-        "a statement takes no time, and the row stores the expiry time without rounding": "",
+        (
+            "no delay between checking the clock and working",
+            "a leader stops when its clock says so: no pause or delay comes between that check and its work",
+        ): "",
+        (
+            "statements are instant and store exact times",
+            "a statement takes no time, and the row stores the expiry time without rounding",
+        ): "",
     }
 
     time_unit = "ms"

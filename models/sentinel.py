@@ -74,11 +74,17 @@ class Sentinel(Election, survives="crashes=1 restarts=1"):
     """
 
     __assumes__ = {
-        "synchronous: a sentinel waits for the votes and the news of others": "try_failover ask_again give_up demote",
-        "a sentinel learns the view of another in one step": "stand hello hear_epoch",
-        "a full link drops a new message": "tell",
-        "every sentinel reaches every server; a primary that is cut off or slow goes on taking writes (see naps=)": "",
-        "no data: a failover may lose acknowledged writes": "",
+        (
+            "timeouts wait for messages",
+            "synchronous: a sentinel waits for the votes and the news of others",
+        ): "try_failover ask_again give_up demote",
+        ("news spreads in one step", "a sentinel learns the view of another in one step"): "stand hello hear_epoch",
+        ("a full link drops messages", "a full link drops a new message"): "tell",
+        (
+            "sentinels reach every server",
+            "every sentinel reaches every server; a primary that is cut off or slow goes on taking writes (see naps=)",
+        ): "",
+        ("lost writes are not checked", "no data: a failover may lose acknowledged writes"): "",
     }
 
     claims = ("uniqueness",)

@@ -73,10 +73,22 @@ class Zookeeper(Election, survives="crashes=1 restarts=1"):
 
     __rivals__ = {"final_wait": False}  # safety needs no timing, so the default check tries this too
     __assumes__ = {
-        "synchronous: a timeout waits until no notification is in transit": "is_quiet is_calm reconsider",
-        "a leader and its followers see and synchronize each other in one step": "has_lost serve",
-        "a full link keeps the newest notification, and a restarted server gets the last one again": "send wake",
-        "all servers have the same members and one vote each; tickTime, initLimit and syncLimit are not checked": "",
+        (
+            "timeouts wait for messages",
+            "synchronous: a timeout waits until no notification is in transit",
+        ): "is_quiet is_calm reconsider",
+        (
+            "followers sync in one step",
+            "a leader and its followers see and synchronize each other in one step",
+        ): "has_lost serve",
+        (
+            "links keep the newest notification",
+            "a full link keeps the newest notification, and a restarted server gets the last one again",
+        ): "send wake",
+        (
+            "fixed members with one vote each; time limits are not checked",
+            "all servers have the same members and one vote each; tickTime, initLimit and syncLimit are not checked",
+        ): "",
     }
 
     led = Param(False, "whether the highest server leads at first, and all follow it")

@@ -32,7 +32,10 @@ class PlainBully(Election):
     """
 
     __assumes__ = {
-        "synchronous: a timeout waits until the awaited message cannot arrive": "is_gone is_overdue is_silent tell"
+        (
+            "timeouts wait for messages",
+            "synchronous: a timeout waits until the awaited message cannot arrive",
+        ): "is_gone is_overdue is_silent tell",
     }
 
     phase = Map(Election.Node, Phase)

@@ -34,7 +34,9 @@ class PlainLamport(Election):
     detector tells a node that the leader is down.
     """
 
-    __assumes__ = {"synchronous: a candidate waits until no reply can arrive": "is_silent"}
+    __assumes__ = {
+        ("timeouts wait for replies", "synchronous: a candidate waits until no reply can arrive"): "is_silent",
+    }
     Time = Counter(spread=9)
     Message = Record(kind=Kind, time=Time)
 

@@ -1,5 +1,6 @@
 """No limit or assumption of any verdict is lost, each stands once, and what was lifted is absent."""
 
+import pickle
 import re
 from dataclasses import replace
 from unittest.mock import patch
@@ -25,6 +26,8 @@ from conclave import (
     within,
 )
 from conclave.base.text import Context, Phrase
+from conclave.checking.loading.dependencies import _normalized_code
+from conclave.checking.loading.find_model import shipped_models
 from conclave.command.main import main
 from conclave.command.show_scope import notes_text, scope_text
 from conclave.command.show_verdicts import shown_verdicts, verdicts_text
@@ -36,6 +39,7 @@ from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.outage import Failover
 from conclave.semantics.results.scope_text import Extent, Method, Setting
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.systems.programs import departures
 
 pytestmark = pytest.mark.usefixtures("wrapping")
 
@@ -46,7 +50,9 @@ ERRORS = {LimitKind.CAPACITY, LimitKind.OPEN_SIZE, LimitKind.MODEL_ERRORS}
 # Each value has a token in angle brackets, by which the output is searched.
 LIMITS = [Limit(kind, f"<{kind.name}>") for kind in LimitKind if kind is not LimitKind.TIMING]
 ASSUMPTIONS = [
-    Assumption(kind, **{form: f"<{kind.name}-{form}>"}) for kind in AssumptionKind for form in ("text", "condition")
+    Assumption(kind, **{form: f"<{kind.name}-{form}>"}, brief=f"<{kind.name}-{form}-brief>")
+    for kind in AssumptionKind
+    for form in ("text", "condition")
 ]
 
 
@@ -93,7 +99,7 @@ def results(draw):
     return Run(MODEL, "m", {}, tuple(verdicts)).with_assumptions(lambda _: draw(st.lists(st.sampled_from(pool))))
 
 
-def tokens_of(verdict, result):
+def tokens_of(verdict, result, verbose):
     lifted = set()
     for other in result.verdicts:
         if other.property == "no model error" and other.is_proof and verdict.is_proof:
@@ -103,7 +109,11 @@ def tokens_of(verdict, result):
     if verdict.is_proof:  # its cutoffs name these, on its own line
         lifted |= {*LimitKind} - {LimitKind.MODEL_ERRORS}
     limits = [limit.text for limit in verdict.limits if limit in LIMITS and limit.kind not in lifted]
-    return {*limits, *verdict.extent.setting.faults, *(one.text or one.condition for one in verdict.assumptions)}
+    assumed = (
+        one.brief if not verbose and (one.text or one.kind is not AssumptionKind.EARLY_TIMEOUTS) else one.phrase
+        for one in verdict.assumptions
+    )
+    return {*limits, *verdict.extent.setting.faults, *assumed}
 
 
 @settings(max_examples=150)
@@ -119,9 +129,13 @@ def test_each_limit_stands_once_and_names_its_verdicts(result, width, verbose):
         text = "\n".join(parts)
     assert max(map(len, text.splitlines())) <= width
 
-    tokens = {verdict.property: tokens_of(verdict, result) for verdict in shown}
+    tokens = {verdict.property: tokens_of(verdict, result, verbose) for verdict in shown}
     environment = {line for line in result.assumptions if "ENVIRONMENT" in line}  # it bears on counterexamples, too
+    if not verbose:
+        environment = {line.replace(">", "-brief>") for line in environment}
     assert sorted(re.findall("<.*?>", text)) == sorted(environment.union(*tokens.values()))
+    if not verbose:
+        return
 
     proofs = {verdict.property for verdict in shown if verdict.is_proof}
     for token in set().union(*(tokens[name] for name in proofs)):
@@ -162,13 +176,53 @@ def test_an_ordinary_timed_result_is_short_and_plain(stalls, capsys):
     text = " ".join(" ".join(lines).split())
     assert "longest time without a leader" in text
     assert not re.search(r"\b(vacuous|resolution|symbolic|ties?|outages?|further checks)\b", text)
-    assert re.findall(r"\S+ zones?\b", text) == re.findall(r"\S*\d zones?\b", text), "zones are only counted"
+    assert not re.search(r"zone|hull|horizon|tick|interleaving|prompt=|party", text)
 
 
 def test_a_proof_with_drift_names_its_resolution(capsys):
     main(["run", "bully-timed", "n=2", "drift=100", "resolution=100", "--property", "termination"])
-    out = capsys.readouterr().out
-    assert "the resolution of time is 100" in out and "on time" not in out
+    out = " ".join(capsys.readouterr().out.split())
+    assert "time passes in steps of 100 ms" in out and "on time" not in out
+
+
+def test_an_assumption_needs_a_brief_form():
+    with pytest.raises(TypeError, match="brief"):
+        Assumption(AssumptionKind.LATENCY, text="messages are fast")
+    with pytest.raises(AssertionError, match="no brief form"):
+        Assumption(AssumptionKind.LATENCY, text="messages are fast", brief="")
+
+
+def test_all_that_a_shipped_model_states_has_a_few_words():
+    for model in shipped_models().values():
+        for brief, explanation in (key for base in model.__mro__ for key in vars(base).get("__assumes__", {})):
+            assert len(brief.split()) <= 12
+            assert re.findall(r"{\w+}", brief) == re.findall(r"{\w+}", explanation)
+
+
+def test_a_model_states_an_assumption_in_one_text_or_two():
+    class Stating(Knocking):
+        __assumes__ = {"the door is thin": "", ("nobody is deaf", "each node hears each knock"): ""}
+
+    result = check(Stating, properties=["termination"])
+    brief, explained = (" ".join(scope_text(result, result.verdicts, verbose).split()) for verbose in (False, True))
+    assert "the door is thin; nobody is deaf" in brief and "hears" not in brief
+    assert "the door is thin each node hears each knock" in explained
+
+
+def test_each_line_of_a_program_has_a_brief_form_with_its_values():
+    line = departures.HASH_SEEDS.format(count=3)
+    copy = pickle.loads(pickle.dumps(departures.summarized(line)))
+    assert (copy, copy.brief) == (line, "3 seeds of hash() suffice")
+    for one in departures.DEPARTURES:
+        if one.treatment is departures.Treatment.NAMED:
+            assert len(departures.summarized(one.text).brief.split()) <= 10
+    assert departures.summarized("my server never fails") == "my server never fails"
+
+
+def test_brief_forms_do_not_outdate_a_checkpoint(tmp_path):
+    (tmp_path / "one.py").write_text('__assumes__ = {"all is well": ""}')
+    (tmp_path / "two.py").write_text('__assumes__ = {("fine", "all is well"): ""}')
+    assert _normalized_code(tmp_path / "one.py") == _normalized_code(tmp_path / "two.py")
 
 
 def test_a_lower_bound_is_not_called_the_worst_case():

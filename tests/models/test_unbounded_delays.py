@@ -130,7 +130,7 @@ def test_a_subclass_keeps_its_own_name(name: str, delay: str, parameters: dict[s
 @pytest.mark.parametrize("name", SHIPPED)
 def test_each_delay_is_a_parameter_with_a_line_of_its_own(name: str) -> None:
     model = SHIPPED[name]
-    lines = [line for base in model.__mro__ for line in vars(base).get("__assumes__", {})]
+    lines = [line for base in model.__mro__ for _, line in vars(base).get("__assumes__", {})]
     named = [re.findall(r"\{(\w+)\}", line) for line in lines]
     assert all(len(names) <= 1 for names in named)
     delays = {delay for names in named for delay in names}

@@ -51,6 +51,24 @@ class Text(str):
         return text
 
 
+class Summarized(Text):
+    """An explanation with a brief form, which the terminal prints in its place unless ``--verbose`` is given."""
+
+    brief: str
+
+    def __new__(cls, explanation: str, brief: str) -> Self:
+        text = super().__new__(cls, explanation)
+        text.brief = brief
+        return text
+
+    def __getnewargs__(self) -> tuple[str, str]:  # type: ignore[override]
+        return str(self), self.brief
+
+
+def brief_of(text: str) -> str:
+    return text.brief if isinstance(text, Summarized) else text
+
+
 def parts_of(text: str) -> tuple[str, ...]:
     return text.parts if isinstance(text, Text) else (text,)
 

@@ -7,6 +7,7 @@ part of the question, as ``crashes=1`` is. If an engine cannot tell whether a li
 from collections import Counter
 from collections.abc import Iterator
 
+from conclave.base.text import Context, Phrase
 from conclave.checking.decision import decide
 from conclave.checking.evidence import BoundedBy
 from conclave.checking.questions import has_default_stall, longest_stall
@@ -19,6 +20,7 @@ from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION, SLOW_LI
 from conclave.language.timeouts.suspend_parameters import suspends_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import has_instants
+from conclave.language.units import with_unit
 from conclave.semantics.compiler.reuse import kept_systems
 from conclave.semantics.requests.checker import Checker
 from conclave.semantics.results.assumptions import AssumptionKind
@@ -84,7 +86,9 @@ def stall_cutoffs(model: Model, stall: str = "") -> Iterator[Cutoff]:
     can_stall = model.parameters[SLOW_LINKS] and any(map(timing.must_be_received, model.rules))
     faults = [name for name, is_possible in (("stalls", can_stall), ("pauses", timing.pauses)) if is_possible]
     if faults:
-        yield Cutoff(CutoffKind.STALL, f"for {' and '.join(faults)} up to {stall or longest_stall(model)}")
+        start = f"for {' and '.join(faults)} up to"
+        plain = f"{start} {stall or with_unit(model, longest_stall(model))}"
+        yield Cutoff(CutoffKind.STALL, Phrase(f"{start} {stall or longest_stall(model)}", {Context.TERMINAL: plain}))
 
 
 def _of_early_timeouts(model: Model, proof: Verdict) -> Iterator[Cutoff]:
@@ -98,7 +102,8 @@ def _of_ticks(model: Model, proof: Verdict) -> Iterator[Cutoff]:
     timing = timing_of(model)
     has_drift = timing.has_durations and has_drift_steps(model)
     if proof.skips_near_ties or (has_drift and model.parameters[RESOLUTION] == AUTOMATIC):
-        yield Cutoff(CutoffKind.RESOLUTION, f"in ticks of {timing.resolution}")
+        plain = f"for times in steps of {with_unit(model, timing.resolution)}"
+        yield Cutoff(CutoffKind.RESOLUTION, Phrase(f"in ticks of {timing.resolution}", {Context.TERMINAL: plain}))
 
 
 def _of_queued_faults(model: Model, proof: Verdict) -> Iterator[Cutoff]:

@@ -48,7 +48,7 @@ def add_to(commands: Subcommands) -> None:
     command.add_argument("--json", action="store_true", help="print the table as JSON")
     command.add_argument("--report", metavar="FILE.html", help="write a page with the table and its counterexamples")
     command.add_argument("--suite", metavar="FILE.toml", help="write the rows as a new suite for conclave check")
-    add_verbose(command)
+    add_verbose(command, "explain each assumption, and print what runs when on standard error")
     command.set_defaults(action=run)
 
 
@@ -92,7 +92,7 @@ def run(args: argparse.Namespace) -> int:
             schedule.plan.title, schedule.plan.candidates, deadline, schedule.plan.has_outages
         ) as display:
             table = schedule.run(deadline, display.show_row, display.show_status)
-        display.show_end(table, args.require_proof)
+        display.show_end(table, args.require_proof, args.verbose)
 
     if args.report is not None:
         from conclave.command.reports.fault_page import fault_report

@@ -3,7 +3,7 @@
 from dataclasses import fields, replace
 from typing import Any, TypeVar, cast
 
-from conclave.base.text import Phrase, Text
+from conclave.base.text import Phrase, Summarized, Text
 
 T = TypeVar("T")
 
@@ -15,7 +15,7 @@ def with_plain_strings(result: T, *records: type) -> T:
     """
 
     def plain(value: Any) -> Any:
-        if type(value) in (Text, Phrase):
+        if type(value) in (Text, Phrase, Summarized):
             return str(value)
         if type(value) in records:
             return replace(value, **{field.name: plain(getattr(value, field.name)) for field in fields(value)})

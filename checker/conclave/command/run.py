@@ -20,7 +20,7 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.deadline import Deadline, GaveUp, deferring_first_ctrl_c, time_limit
 from conclave.base.errors import UsageError
 from conclave.base.stopwatch import activity, recording_activities
-from conclave.base.text import Context, Phrase, Text
+from conclave.base.text import Context, Phrase
 from conclave.checking.asking.findings import unless_ended
 from conclave.checking.asking.log import recording
 from conclave.checking.asking.simplest import is_timed_run
@@ -57,6 +57,7 @@ from conclave.semantics.interpreter.expression_limits import ExpressionLimits, e
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.results.election_properties import STABILITY
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, POR
+from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_or
@@ -430,7 +431,7 @@ def _suggest_every_n(args: argparse.Namespace, request: Request, result: Run) ->
     untried = untried_faults(request.model, is_for_every_n=True)
     faults = [] if untried is None else untried.added_to([])
     purpose = Phrase("this can be asked for every n", {Context.TERMINAL: "to prove it for every n"})
-    hint = Text(purpose, f": {shlex.join(['--engine', EVERY_N, '--property', names[0], *faults])}")
+    hint = DetailNote(purpose, f": {shlex.join(['--engine', EVERY_N, '--property', names[0], *faults])}")
     return replace(result, notes=(*result.notes, hint))
 
 

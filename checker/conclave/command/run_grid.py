@@ -12,10 +12,12 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
+from conclave.base.text import brief_of
 from conclave.checking.faults.untried import untried_in
 from conclave.checking.loading.find_model import violated_by_mistake
 from conclave.checking.shrinking.simplification import simplify_traces
@@ -23,6 +25,7 @@ from conclave.command.as_json import cutoffs_as_list, run_as_dict
 from conclave.command.common import EXIT_FAILED, EXIT_OK, options_to_repeat
 from conclave.command.progress import ProgressCounter, load_kernels
 from conclave.command.reports.output import output_formats
+from conclave.command.show_scope import phrases_by_subject, run_together
 from conclave.command.terminal import colorize, for_terminal, wrap_text
 from conclave.command.write_reports import announce_report, write_file
 from conclave.language.model import Model
@@ -37,6 +40,7 @@ from conclave.semantics.results.covering import describe_limits
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.outage import AFTER_LAST_FAULT
+from conclave.semantics.results.scope_text import summarize_runs
 from conclave.semantics.results.verdict import VACUOUS_SIGN, Outcome, Verdict
 
 _ABOUT_ONE_RUN = ("plan", "all", "diagram", "debug", "save", "show", "hide", "why")
@@ -64,12 +68,12 @@ def run_grid(args: argparse.Namespace, model: type[Model], grid: Grid, options: 
         if args.report:
             from conclave.command.reports.grid_page import grid_report
 
-            write_file(args.report, grid_report(grid, list(_remarks(args, grid))))
+            write_file(args.report, grid_report(grid, list(_remarks(args, grid, verbose=True))))
     finally:
         if args.json:
             print(json.dumps([_as_dict(cell) for cell in cells], indent=2))
         else:
-            print("\n".join([grid.title, "", *_table(grid), "", *map(wrap_text, _remarks(args, grid))]))
+            print("\n".join([grid.title, "", *_table(grid), "", *map(wrap_text, _remarks(args, grid, args.verbose))]))
     announce_report(args)
     lacks_proof = args.require_proof and any(cell.bounded_by for cell in cells)
     return EXIT_OK if all(cell.outcome is Outcome.HOLDS for cell in cells) and not lacks_proof else EXIT_FAILED
@@ -122,7 +126,7 @@ def _padded(text: str, outcome: Outcome, width: int) -> str:
     return colorize(text, outcome) + " " * (width - len(text))
 
 
-def _remarks(args: argparse.Namespace, grid: Grid) -> Iterator[str]:
+def _remarks(args: argparse.Namespace, grid: Grid, verbose: bool) -> Iterator[str]:
     cells = list(grid.cells.values())
     holding = [cell for cell in cells if cell.outcome is Outcome.HOLDS]
     yield f"{len(holding)} of {plural(len(cells), 'cell')} hold"
@@ -136,9 +140,10 @@ def _remarks(args: argparse.Namespace, grid: Grid) -> Iterator[str]:
     yield from _grouped(holding, _scope)
     if args.require_proof and (bounded := [cell for cell in cells if cell.bounded_by]):
         yield f"--require-proof: no proof without limits in {plural(len(bounded), 'cell')}"
-    yield from _folded(holding, "covered", _faults)
-    yield from _folded(holding, "assumed", _assumptions)
-    yield from _grouped(holding, _limits)
+    yield from _grouped(holding, _labeled("covered", _folded(holding, _faults)))
+    assumed = _folded(holding, partial(_assumptions, verbose=verbose))
+    yield from _grouped(holding, _labeled("assumed", assumed if verbose else _run_together(assumed)))
+    yield from _grouped(holding, partial(_limits, verbose=verbose))
     yield from _grouped([cell for cell in cells if cell.failures], _failures)
     unknown = [cell for cell in cells if cell.outcome is Outcome.UNKNOWN]
     yield from _grouped(unknown, lambda cell: [f"? {cell.obstacle}"])
@@ -162,7 +167,7 @@ def _untried(args: argparse.Namespace, grid: Grid, holding: list[Cell]) -> Itera
 
 
 def _scope(cell: Cell) -> list[str]:
-    limits = [describe_cutoffs(cell.bounded_by)] if cell.bounded_by else []
+    limits = [for_terminal(describe_cutoffs(cell.bounded_by))] if cell.bounded_by else []
     provisos = [proof.proviso for proof in _proofs(cell) if proof.proviso]
     return [f"{cell.sign} holds {words}" for words in (*limits, *provisos)]
 
@@ -176,30 +181,44 @@ def _faults(cell: Cell) -> list[str]:
     settings = [proof.extent.setting for proof in _proofs(cell)]
     phrases = [[*setting.faults, setting.early_timeouts] for setting in settings]
     shared = [phrase for phrase in next(iter(phrases), []) if phrase and all(phrase in own for own in phrases)]
-    return [", ".join(shared)] if shared else []
+    return [summarize_runs("", shared).removeprefix("with ")] if shared else []
 
 
-def _assumptions(cell: Cell) -> list[str]:
-    return [for_terminal(one.phrase) for proof in _proofs(cell) for one in proof.assumptions if one.phrase]
+def _assumptions(cell: Cell, verbose: bool) -> list[str]:
+    phrases = (one.phrase for proof in _proofs(cell) for one in proof.assumptions if one.phrase)
+    return [*dict.fromkeys(map(for_terminal if verbose else brief_of, phrases))]
 
 
-def _folded(cells: list[Cell], label: str, phrases_of: Callable[[Cell], list[str]]) -> Iterator[str]:
-    """Phrases that differ only in their numbers share a line."""
+def _folded(cells: list[Cell], phrases_of: Callable[[Cell], list[str]]) -> dict[str, list[str]]:
+    """Return the phrases of each cell, by its label. Those that differ only in their numbers become one."""
     phrases = {cell.label: phrases_of(cell) for cell in cells}
     forms = {phrase: re.sub(r" \d[\d.]*\b", " …", phrase) for own in phrases.values() for phrase in own}
     counts = Counter(forms.values())
     shared = {phrase: f"{form}, depending on the cell" for phrase, form in forms.items() if counts[form] > 1}
-    return _grouped(cells, lambda cell: [f"{cell.sign} {label}: {shared.get(one, one)}" for one in phrases[cell.label]])
+    return {label: [shared.get(one, one) for one in own] for label, own in phrases.items()}
 
 
-def _limits(cell: Cell) -> Iterator[str]:
+def _run_together(phrases: Mapping[str, list[str]]) -> dict[str, list[str]]:
+    """Join the phrases that are about the same cells."""
+    groups: dict[tuple[str, ...], list[str]] = {}
+    for phrase, labels in phrases_by_subject(phrases).items():
+        groups.setdefault(labels, []).append(phrase)
+    return {label: [run_together(group) for labels, group in groups.items() if label in labels] for label in phrases}
+
+
+def _labeled(label: str, phrases: Mapping[str, list[str]]) -> Callable[[Cell], list[str]]:
+    return lambda cell: [f"{cell.sign} {label}: {phrase}" for phrase in phrases[cell.label]]
+
+
+def _limits(cell: Cell, verbose: bool) -> Iterator[str]:
     assert cell.run is not None
     verdicts = cell.run.verdicts
     for proof in (verdict for verdict in verdicts if verdict.is_proof):
-        yield from (f"{cell.sign} covered: {phrase}" for phrase in describe_limits(proof, verdicts))
+        yield from (f"{cell.sign} covered: {brief_of(phrase)}" for phrase in describe_limits(proof, verdicts))
         if proof.is_almost_sure and not proof.vacuous:
             yield f"{proof.sign} {proof.property}: with probability 1"
-    if beyond := [verdict.property for verdict in verdicts if verdict.is_proved_beyond and not verdict.vacuous]:
+    beyond = [verdict.property for verdict in verdicts if verdict.is_proved_beyond and not verdict.vacuous]
+    if beyond and verbose:
         yield f"{cell.sign} also proved beyond the horizon: {', '.join(beyond)}"
     if vacuous := [verdict.property for verdict in verdicts if verdict.vacuous]:
         yield f"{VACUOUS_SIGN} vacuous: {', '.join(vacuous)}"

@@ -9,7 +9,7 @@ import json
 
 from conclave.base.deadline import Deadline, GaveUp, time_limit
 from conclave.base.errors import UsageError
-from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration
+from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration, add_verbose
 from conclave.command.write_reports import announce_report, check_targets, write_file
 
 
@@ -36,6 +36,7 @@ def add_to(commands: Subcommands) -> None:
     command.add_argument("--require-proof", action="store_true", help="fail if a proof has limits (◐)")
     command.add_argument("--json", action="store_true", help="print the result as JSON")
     command.add_argument("--report", metavar="FILE.html", help="write a page that draws the safe region")
+    add_verbose(command, "explain each assumption")
     command.set_defaults(action=run)
 
 
@@ -79,7 +80,9 @@ def run(args: argparse.Namespace) -> int:
         print_verdict(result)
         options = _options_to_repeat(args)
         command = result.untried.command("settings", args.model, args.parameters, options) if result.untried else ""
-        print(json.dumps(settings_as_dict(result), indent=2) if args.json else details_text(result, command))
+        print(
+            json.dumps(settings_as_dict(result), indent=2) if args.json else details_text(result, command, args.verbose)
+        )
     finally:  # write the file even if the reader of the output has left
         if args.report:
             from conclave.command.reports.settings_page import settings_report

@@ -2,17 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from conclave.base.deadline import Deadline
-from conclave.base.text import Text
+from conclave.base.text import Text, brief_of
 from conclave.command.progress import StatusLine
-from conclave.command.show_scope import join_lines, joined, named_lines, phrases_by_subject
+from conclave.command.show_scope import (
+    assumed_block,
+    brief_notes,
+    join_lines,
+    joined,
+    named_lines,
+    phrases_by_subject,
+    run_together,
+)
 from conclave.command.show_verdicts import warning_text
 from conclave.command.terminal import colorize, for_terminal, labeled, terminal_width, wrap_text
+from conclave.language.election import Election
 from conclave.regression.faults.rows import FaultRow, FaultTable
 from conclave.semantics.results.cutoffs import describe_cutoffs
-from conclave.semantics.results.election_properties import MAIN_PROPERTIES
+from conclave.semantics.results.election_properties import MAIN_PROPERTIES, election_property_names
 from conclave.semantics.results.outage import AFTER_LAST_FAULT, Failover
 from conclave.semantics.results.verdict import Outcome
 from conclave.semantics.traces.trace_text import printable
@@ -21,6 +30,8 @@ _MIN_RESULT_WIDTH = 32
 """With less room beside the names, the result of a row goes below them."""
 _INDENT = 6
 _OUTAGE = "without leader"
+_PLAIN_NAMES = {"cut from a party": "cut from a server", "slow link": "stalled link"}
+"""Suites, ``--json`` and ``FaultTable.row`` know a fault by the first name."""
 
 
 class FaultDisplay:
@@ -33,7 +44,7 @@ class FaultDisplay:
         self._title = title
         self._deadline = deadline
         self._status = StatusLine()
-        self._name_width = max(len(row.fault) for row in candidates)
+        self._name_width = max(len(_plain(row.fault)) for row in candidates)
         self._switch_width = max(len(row.switch_text) for row in candidates)
 
     def __enter__(self) -> FaultDisplay:
@@ -68,9 +79,9 @@ class FaultDisplay:
         else:
             time = str(row.outage or "")
             without_ties = ""
-        names = self._columns(row.fault, row.switch_text, time)
+        names = self._columns(_plain(row.fault), row.switch_text, time)
         vacuous = [name for name in row.vacuous if name in MAIN_PROPERTIES]
-        caveat = f" {describe_cutoffs(row.bounded_by)}" if row.bounded_by else ""  # the assumptions follow the table
+        caveat = f" {for_terminal(describe_cutoffs(row.bounded_by))}" if row.bounded_by else ""
         caveat += f"; {', '.join(vacuous)} only vacuously" if vacuous else ""
         result = printable(for_terminal(row.describe(caveat)))
         if row.outcome is Outcome.HOLDS and not all(name in row.checked for name in MAIN_PROPERTIES):
@@ -81,7 +92,7 @@ class FaultDisplay:
             result += f"; the time applies{for_terminal(without_ties)}" if without_ties else ""
             text = wrap_text(result, f"  {sign} {names}", len(names) + 4)
         else:
-            names = f"{row.fault} ({row.switch_text})" if row.switches else row.fault
+            names = _plain(row.fault) + (f" ({row.switch_text})" if row.switches else "")
             result += for_terminal(Text(f"; {_OUTAGE}: ", row.outage_text)) if row.outage else ""
             text = wrap_text(f"{names}: {result}", f"  {sign} ", _INDENT)
 
@@ -89,8 +100,8 @@ class FaultDisplay:
             text += f"\n{' ' * _INDENT}{printable(row.command)}"
         return text
 
-    def show_end(self, table: FaultTable, requires_proof: bool = False) -> None:
-        lines = [wrap_text(for_terminal(line), "    ", _INDENT) for line in table.isolated_failovers]
+    def show_end(self, table: FaultTable, requires_proof: bool = False, verbose: bool = False) -> None:
+        lines = [wrap_text(_plain(for_terminal(line)), "    ", _INDENT) for line in table.isolated_failovers]
         lines += [warning_text(warning) for warning in table.warnings]
         lines.append(f"\n{table.summary}, {table.seconds:.1f} s")
 
@@ -104,26 +115,64 @@ class FaultDisplay:
             lines.append(wrap_text(advice, f"{colorize('unknown', Outcome.UNKNOWN)}: "))
             lines.append(f"{' ' * _INDENT}{printable(unknown.command)}")
 
-        lines += [wrap_text(printable(line), "", 2) for line in table.coverage]
-        for reason, faults in table.not_tried_by_reason.items():
-            lines.append(wrap_text(printable(f"{', '.join(faults)} ({reason})"), "not tried: "))
-        lines += [*_limits(table), labeled("note", *map(printable, table.notes))]
+        lines += _explained_omissions(table) if verbose else _brief_omissions(table)
+        notes = table.notes if verbose else brief_notes(table.notes)
+        lines += [*_limits(table, verbose), labeled("note", *(printable(_plain(note)) for note in notes))]
         if requires_proof and table.bounded:
             lines.append(labeled("failed", f"--require-proof: no proof without limits for {', '.join(table.bounded)}"))
         print(join_lines(lines), flush=True)
 
 
-def _limits(table: FaultTable) -> Iterator[str]:
+def _plain(text: str) -> str:
+    """Return a text that names faults, with their plain names."""
+    for stored, plain in _PLAIN_NAMES.items():
+        text = text.replace(stored, plain)
+    return text
+
+
+def _limits(table: FaultTable, verbose: bool) -> Iterator[str]:
     """State each limit once, for the rows that say that something holds."""
     rows = list(filter(_claims_something, table.rows))
-    covered = {row.fault: row.covered for row in rows}
+    worded = for_terminal if verbose else brief_of
+    covered = {row.fault: [*map(worded, row.covered)] for row in rows}
     # An unfinished row may not have got to naming its assumptions, so it is no exception to those of the others.
-    assumed = {row.fault: [*map(for_terminal, row.assumed)] for row in rows if row.assumed or not row.undecided}
-    for label, by_row in (("covered", covered), ("assumed", assumed)):
-        yield labeled(label, *map(printable, named_lines(phrases_by_subject(by_row), list(by_row))))
+    assumed = {row.fault: [*map(worded, row.assumed)] for row in rows if row.assumed or not row.undecided}
+    if verbose:
+        yield labeled("covered", *_named(covered))
+        yield labeled("assumed", *_named(assumed))
+    else:
+        yield labeled("covered", run_together(_named(covered)))
+        yield assumed_block(run_together(_named(assumed)))
 
-    vacuous = {row.fault: [name for name in row.vacuous if name not in MAIN_PROPERTIES] for row in rows}
-    yield labeled("vacuous", *map(printable, named_lines(joined(phrases_by_subject(vacuous)), list(vacuous))))
+    unlisted = {*MAIN_PROPERTIES, *(() if verbose else _minor_properties())}  # a row names its main properties
+    vacuous = {row.fault: [name for name in row.vacuous if name not in unlisted] for row in rows}
+    lines = named_lines(joined(phrases_by_subject(vacuous)), list(vacuous))
+    yield labeled("vacuous", *(printable(_plain(line)) for line in lines))
+
+
+def _minor_properties() -> set[str]:
+    return {*election_property_names(Election)} - {*MAIN_PROPERTIES}
+
+
+def _explained_omissions(table: FaultTable) -> Iterator[str]:
+    yield from (wrap_text(printable(line), "", 2) for line in table.coverage)
+    for reason, faults in table.not_tried_by_reason.items():
+        yield wrap_text(printable(f"{_plain(', '.join(faults))} ({reason})"), "not tried: ")
+
+
+def _brief_omissions(table: FaultTable) -> Iterator[str]:
+    """Name the properties of all rows, those that a row leaves out unless they are minor, and the untried faults."""
+    left_out = dict.fromkeys(name for row in table.rows for name in row.left_out)
+    lacking = ", ".join(name for name in left_out if name not in _minor_properties())
+    is_ever_checked = any(name in left_out for row in table.rows for name in row.checked)
+    exception = lacking and f"{'not in every row' if is_ever_checked else 'not checked'}: {lacking}"
+    yield labeled("checked", printable(run_together([table.checked_text, exception])))
+    if table.not_tried:
+        yield wrap_text(printable(f"{_plain(', '.join(table.not_tried))} (--verbose says why)"), "not tried: ")
+
+
+def _named(by_row: Mapping[str, Sequence[str]]) -> list[str]:
+    return [printable(_plain(line)) for line in named_lines(phrases_by_subject(by_row), list(by_row))]
 
 
 def _claims_something(row: FaultRow) -> bool:

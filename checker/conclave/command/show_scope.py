@@ -1,34 +1,39 @@
 """Formats what the verdicts of a result cover and assume, and its notes.
 
 Each verdict contributes phrases, which come from its ``extent`` and its ``assumptions``. A phrase stands once. If it is
-not about all verdicts of its block, it names those that it is about.
+not about all verdicts of its block, it names those that it is about. By default, a block runs the brief forms together,
+and states each assumption as if all verdicts made it. ``verbose`` gives each explanation a line.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from conclave.base.numerals import plural
-from conclave.base.text import Context, render
-from conclave.command.show_verdicts import is_shipped
+from conclave.base.text import Context, Phrase, Summarized, Text, brief_of, render
 from conclave.command.terminal import for_terminal, labeled
-from conclave.semantics.results.assumptions import COMMON_START, DEFAULT_START, ON_TIME, AssumptionKind
+from conclave.language.diagnostics.source_positions import is_shipped_model
+from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.covering import describe_limits
 from conclave.semantics.results.cutoffs import CutoffKind
 from conclave.semantics.results.election_properties import unclaimed_among
-from conclave.semantics.results.notes import AssumptionNote, DetailNote, NeverEnabledNote, TimeNote
-from conclave.semantics.results.scope_text import SKIPS_IGNORED, Method, describe_runs
+from conclave.semantics.results.notes import AlmostSureNote, AssumptionNote, AuthorNote, DetailNote, TimeNote
+from conclave.semantics.results.scope_text import BY_HULLS, SKIPS_IGNORED, Method, describe_runs, summarize_runs
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 Phrases = dict[str, tuple[str, ...]]
 """For each phrase, the names of the properties or rows that it is about."""
 
 
+class _MethodPhrase(Text):
+    """Says how the runs were covered, and not what happens in them."""
+
+
 def scope_text(result: Run, shown: Sequence[Verdict], verbose: bool = False) -> str:
     """Format the blocks "covered" for the shown proofs, "searched" for what is unknown, and "assumed"."""
     proofs = [v for v in shown if v.outcome is not Outcome.UNKNOWN and v.trace is None]
     unknown = [v for v in shown if v.outcome is Outcome.UNKNOWN and v.extent.method is not Method.NONE]
-    assumed = _assumed(result, proofs, verbose)
+    assumed = _explained_assumptions(result, proofs) if verbose else _brief_assumptions(result, proofs)
     if not proofs and not unknown:  # a run needs no scope
-        return join_lines([labeled("searched", _effort(result, result.verdicts)), assumed])
+        return join_lines([labeled("searched", _effort(result, result.verdicts, verbose)), assumed])
 
     stated: set[str] = set()
     blocks = []
@@ -36,8 +41,11 @@ def scope_text(result: Run, shown: Sequence[Verdict], verbose: bool = False) -> 
         runs = _phrases(verdicts, lambda verdict: _runs(verdict, result, verbose), stated)
         limits = _phrases(verdicts, lambda verdict: describe_limits(verdict, result.verdicts), stated)
         names = [verdict.property for verdict in (shown if stated else verdicts)]
-        lines = [*named_lines(joined(runs), names), *named_lines(limits, names)]
-        if lines and not stated and (effort := _effort(result, verdicts)):
+        if verbose:
+            lines = [*named_lines(joined(runs), names), *named_lines(limits, names)]
+        else:
+            lines = _brief_runs(runs, limits, names)
+        if lines and not stated and (effort := _effort(result, verdicts, verbose)):
             lines[0] += f" ({effort})"
         stated |= {*runs, *limits}
         blocks.append(labeled(label, *lines))
@@ -46,14 +54,35 @@ def scope_text(result: Run, shown: Sequence[Verdict], verbose: bool = False) -> 
 
 def notes_text(result: Run, verbose: bool = False) -> str:
     """Format the notes that neither the verdicts nor ``scope_text`` state. Details come only with ``verbose``."""
-    details = (DetailNote, NeverEnabledNote) if is_shipped(result) else (DetailNote,)
+    details: tuple[type, ...] = (DetailNote, AuthorNote) if is_shipped_model(type(result.model)) else (DetailNote,)
+    if not result.violated:
+        details += (AlmostSureNote,)
     notes = [note for note in result.remarks if not isinstance(note, AssumptionNote | TimeNote)]
     if result.failover is not None:
         notes.remove(result.failover.note)
-    lines = [for_terminal(note) for note in notes if verbose or not isinstance(note, details)]
     if unclaimed := unclaimed_among(type(result.model), [verdict.property for verdict in result.verdicts]):
-        lines.insert(0, f"not claimed by the model: {', '.join(unclaimed)}; the algorithm does not promise this")
-    return labeled("note", *dict.fromkeys(lines))
+        notes.insert(0, f"not claimed by the model: {', '.join(unclaimed)}; the algorithm does not promise this")
+    if verbose:
+        return labeled("note", *dict.fromkeys(map(for_terminal, notes)))
+    return labeled("note", *brief_notes([note for note in notes if not isinstance(note, details)]))
+
+
+def brief_notes(notes: Sequence[str]) -> list[str]:
+    """Return a line for all brief forms, and one for each note that has none."""
+    others = (for_terminal(note) for note in notes if not isinstance(note, Summarized))
+    return [run_together(note for note in notes if isinstance(note, Summarized)), *dict.fromkeys(others)]
+
+
+def run_together(phrases: Iterable[str]) -> str:
+    """Join the brief forms of the phrases, each once."""
+    return "; ".join(dict.fromkeys(filter(None, map(brief_of, phrases))))
+
+
+def assumed_block(briefs: str) -> str:
+    """Format brief forms of assumptions. The hint on their explanations never takes a line of its own."""
+    block = labeled("assumed", briefs)
+    with_hint = labeled("assumed", f"{briefs} (--verbose explains)")
+    return with_hint if briefs and with_hint.count("\n") == block.count("\n") else block
 
 
 def join_lines(blocks: Iterable[str]) -> str:
@@ -93,13 +122,27 @@ def joined(phrases: Phrases) -> Phrases:
     return {", ".join(group): names for names, group in groups.items()}
 
 
+def _brief_runs(runs: Phrases, limits: Phrases, everyone: Sequence[str]) -> list[str]:
+    """Return one line, or none. It begins with what is about all verdicts."""
+    common = [phrase for phrase, names in runs.items() if len(names) == len(everyone)]
+    methods = [phrase for phrase in common if isinstance(phrase, _MethodPhrase)]
+    circumstances = (phrase for phrase in common if phrase not in methods)
+    start = summarize_runs(", ".join(map(for_terminal, methods)), circumstances)
+
+    others = {for_terminal(phrase): names for phrase, names in runs.items() if phrase not in common}
+    others.pop("", None)
+    brief_limits = {brief_of(phrase): names for phrase, names in limits.items()}
+    line = run_together([start, *named_lines(joined(others), everyone), *named_lines(brief_limits, everyone)])
+    return [line] if line else []
+
+
 def _runs(verdict: Verdict, result: Run, verbose: bool) -> Iterator[str]:
     """Yield which runs a verdict is about, without the parameters that the title has."""
     extent = verdict.extent
     if verdict.outcome is not Outcome.UNKNOWN or extent.method in (Method.EXHAUSTIVE, Method.RANDOM_RUNS):
-        yield describe_runs(extent)
+        yield _MethodPhrase(describe_runs(extent))
     elif extent.method is Method.PARTIAL:
-        yield "some interleavings"
+        yield _MethodPhrase(Phrase("some interleavings", {Context.TERMINAL: "some orders of events"}))
 
     in_title = {f"{name}={value}" for name, value in result.parameters.items()}
     yield from (phrase for phrase in extent.setting.parameters if phrase not in in_title)
@@ -107,38 +150,42 @@ def _runs(verdict: Verdict, result: Run, verbose: bool) -> Iterator[str]:
 
     # Liveness assumes that early timeouts stop, even if the search has allowed any number.
     assumed = (one for one in verdict.assumptions if one.kind is AssumptionKind.EARLY_TIMEOUTS and not one.text)
-    yield next((one.condition for one in assumed if one.condition), extent.setting.early_timeouts)
+    if verbose or not any(cutoff.kind is CutoffKind.EARLY_TIMEOUTS for cutoff in verdict.bounded_by):
+        yield next((one.condition for one in assumed if one.condition), extent.setting.early_timeouts)
     if verbose or not verdict.is_beside_explorer or not extent.is_confirmed:
-        yield from (detail for detail in extent.details if verbose or detail != SKIPS_IGNORED)
+        yield from (_MethodPhrase(one) for one in extent.details if verbose or one not in (SKIPS_IGNORED, BY_HULLS))
 
 
-def _assumptions(verdict: Verdict, is_literal: bool) -> list[str]:
-    """Return a phrase for each assumption. Unless ``is_literal``, they are plain, and those on time share one."""
-    phrases = [one.text if one.kind is AssumptionKind.EARLY_TIMEOUTS else one.phrase for one in verdict.assumptions]
-    if is_literal:
-        return phrases
-
-    delays = next((one.text for one in verdict.assumptions if one.kind is AssumptionKind.LATENCY), "")
-    phrases = [for_terminal(phrase) for phrase in phrases if phrase != delays]
-    if any(cutoff.kind is CutoffKind.STALL for cutoff in verdict.bounded_by):
-        delays = render(delays, Context.STALL_STATED)
-    timing = [delays, *(phrase for phrase in (ON_TIME, COMMON_START.text, DEFAULT_START.text) if phrase in phrases)]
-    return ["; ".join(filter(None, timing)), *(phrase for phrase in phrases if phrase not in timing)]
+def _listed_assumptions(proof: Verdict) -> list[Assumption]:
+    """How many timeouts expire early is a part of what the proof covers."""
+    return [one for one in proof.assumptions if one.text or one.kind is not AssumptionKind.EARLY_TIMEOUTS]
 
 
-def _assumed(result: Run, proofs: Sequence[Verdict], verbose: bool) -> str:
+def _of_environment(result: Run) -> list[str]:
     """What the environment of a program assumes also bears on its counterexamples, so it needs no proof."""
-    is_literal = verbose or bool(result.model.parameters.get("drift"))  # a proof with drift rests on its ticks
-    phrases = _phrases(proofs, lambda proof: _assumptions(proof, is_literal), set())
     own = {one.text for v in result.verdicts for one in v.assumptions if one.kind is not AssumptionKind.ENVIRONMENT}
-    general = [line for line in result.assumptions if line not in own and line not in phrases]
+    return [line for line in result.assumptions if line not in own]
+
+
+def _explained_assumptions(result: Run, proofs: Sequence[Verdict]) -> str:
+    phrases = _phrases(proofs, lambda proof: (one.phrase for one in _listed_assumptions(proof)), set())
+    general = [line for line in _of_environment(result) if line not in phrases]
     return labeled("assumed", *general, *named_lines(phrases, [v.property for v in proofs if v.is_proof]))
 
 
-def _effort(result: Run, verdicts: Sequence[Verdict]) -> str:
+def _brief_assumptions(result: Run, proofs: Sequence[Verdict]) -> str:
+    briefs = []
+    for proof in proofs:
+        has_stall = any(cutoff.kind is CutoffKind.STALL for cutoff in proof.bounded_by)
+        for one in _listed_assumptions(proof):
+            briefs.append(render(one.brief, Context.STALL_STATED) if has_stall else one.brief)
+    return assumed_block(run_together([*briefs, *_of_environment(result)]))
+
+
+def _effort(result: Run, verdicts: Sequence[Verdict], verbose: bool) -> str:
     """Return the size of the largest search behind the verdicts, and the time of the whole check."""
     states, unit = max(((verdict.extent.states or 0, verdict.extent.unit) for verdict in verdicts), default=(0, ""))
-    parts = [plural(states, unit)] if states else []
+    parts = [plural(states, unit)] if states and (verbose or unit == "state") else []
     timed = next((note for note in result.notes if isinstance(note, TimeNote)), None)
     if timed is not None:
         parts += [*timed.work, f"{timed.seconds:.1f} s"]

@@ -3,10 +3,11 @@
 from collections.abc import Iterator
 from typing import Any
 
+from conclave.base.text import brief_of
 from conclave.checking.settings.result import Bug, Faces, SafeSettings
 from conclave.checking.settings.sampled import Sample, SampledSettings, Side
 from conclave.command.as_json import cutoffs_as_list
-from conclave.command.show_scope import join_lines
+from conclave.command.show_scope import assumed_block, join_lines, run_together
 from conclave.command.show_verdicts import warning_text
 from conclave.command.terminal import colorize, labeled, wrap_text
 from conclave.language.compatibility.former_names import as_given
@@ -18,12 +19,18 @@ def verdict_text(result: SafeSettings) -> str:
     return "\n\n".join([result.title, join_lines([*_verdict_lines(result), *map(warning_text, result.warnings)])])
 
 
-def details_text(result: SafeSettings, with_faults: str = "") -> str:
+def details_text(result: SafeSettings, with_faults: str = "", verbose: bool = False) -> str:
     """``with_faults`` is the command that also tries the faults that the result leaves out."""
     blocks = [labeled(label, *lines) for label, lines in result.details().items()]
     for k, bug in enumerate(result.bugs):  # a command is never wrapped, so that it can be copied
         blocks += [labeled("" if k else "unsafe", f"{bug.text}:"), _COMMAND_INDENT + bug.command]
-    blocks += [labeled(label, *lines) for label, lines in result.remarks().items()]
+    for label, lines in result.remarks().items():
+        if verbose:
+            blocks.append(labeled(label, *lines))
+        elif label == "assumed":
+            blocks.append(assumed_block(run_together(lines)))
+        else:
+            blocks.append(labeled(label, *map(brief_of, lines)))
     return join_lines([*blocks, labeled("", with_faults and f"to check that: {with_faults}")])
 
 

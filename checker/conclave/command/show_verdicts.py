@@ -148,7 +148,7 @@ def _proof_text(proof: Verdict, model: Model, verbose: bool) -> str:
     """Return the words after "holds": the scope, then the meaning."""
     limits = ["with probability 1"] if proof.is_almost_sure else []
     if proof.bounded_by:
-        limits.append(describe_cutoffs(proof.bounded_by))
+        limits.append(for_terminal(describe_cutoffs(proof.bounded_by)))
     if proof.proviso:
         limits.append(proof.proviso)
     text = f" {', '.join(limits)}" if limits else ""

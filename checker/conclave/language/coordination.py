@@ -63,7 +63,12 @@ class Coordination(Election):
                 return self.position(i) == 0 and self.holds_session(i)
     """
 
-    __assumes__ = {"a client counts its session from the same instant as the service, not from a later response": ""}
+    __assumes__ = {
+        (
+            "client and service time a session alike",
+            "a client counts its session from the same instant as the service, not from a later response",
+        ): "",
+    }
 
     session_timeout = Param(2, "ticks without a word from a client after which its session ends", least=1)
     margin = Param(0, "ticks before that at which a client gives up its session", least=0)

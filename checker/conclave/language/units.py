@@ -58,3 +58,9 @@ def _default(cls: type, name: str) -> Fraction | float:
     member = getattr(cls, name, None)
     value = member.default if isinstance(member, Parameter) else member
     return max(value, 0) if isinstance(value, int | float | Fraction) else 0
+
+
+def with_unit(model: object, duration: float) -> str:
+    """Return text such as "600 ms", or the bare number if the model has no unit."""
+    unit = time_unit_of(type(model))
+    return f"{duration} {unit}" if unit else str(duration)

@@ -108,7 +108,7 @@ def test_only_times_take_decimals(load):
 
 
 def test_a_suite_compares_decimal_assumptions():
-    low, high = (Assumption(AssumptionKind.LATENCY, covered=exact(time)) for time in (0.00001, 0.3))
+    low, high = (Assumption(AssumptionKind.LATENCY, covered=exact(time), brief="") for time in (0.00001, 0.3))
     assert gained([low, high], [high.stored]) == [low]
     assert not gained([low, high], [low.stored])
 

@@ -65,7 +65,7 @@ def test_of_several_bounds_on_one_fault_a_row_names_the_lowest():
     run = Run(model, "", {}, (VerdictBuilder(SIMULATE, model).build(NO_MODEL_ERROR, Outcome.HOLDS),))
 
     def proof(budget):
-        bound = Assumption(AssumptionKind.EARLY_TIMEOUTS, covered=budget, condition=f"budget {budget}")
+        bound = Assumption(AssumptionKind.EARLY_TIMEOUTS, covered=budget, condition=f"budget {budget}", brief="few")
         return run.with_assumptions(lambda _: [bound]).verdicts[0]
 
     for budgets in permutations((1, 3, None), 2):

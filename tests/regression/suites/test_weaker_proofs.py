@@ -64,6 +64,6 @@ def test_only_the_same_assumption_to_a_lesser_degree_is_no_news() -> None:
     degrees = [0, 2, 10, None]
     cases = list(product(AssumptionKind, ["", "stand", "stand2"], range(len(degrees))))
     for old, new in product(cases, repeat=2):
-        before = Assumption(old[0], old[1], degrees[old[2]], text="at line 1")
-        after = Assumption(new[0], new[1], degrees[new[2]], text="at line 2")
+        before = Assumption(old[0], old[1], degrees[old[2]], text="at line 1", brief="one")
+        after = Assumption(new[0], new[1], degrees[new[2]], text="at line 2", brief="two")
         assert bool(gained([after], [before.stored])) == (old[:2] != new[:2] or new[2] < old[2])

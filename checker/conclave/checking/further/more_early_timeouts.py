@@ -34,6 +34,7 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EVERY_N
+from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 
@@ -46,7 +47,7 @@ With much less, ``randomized-tolerant crashes=1`` makes one more search in vain.
 partial search with three, and the violations that only it would find.
 """
 _SAMPLED = "runs with more early timeouts were sampled"
-_TOO_LARGE = f"any timing has too many states, so {_SAMPLED}; early_timeouts= covers more"
+_TOO_LARGE = DetailNote(f"any timing has too many states, so {_SAMPLED}; early_timeouts= covers more")
 
 
 def start_any_timing(check: Check, of_states: Run) -> None:
@@ -122,7 +123,7 @@ class _Search:
         self._first = check.result
         self._sized = check.result.model
         self._open = [v.property for v in self._first.verdicts if _needs_search(self._request, self._first, v)]
-        self._obstacle = _TOO_LARGE
+        self._obstacle: str = _TOO_LARGE
         """The note on why the open properties were only sampled."""
         self._refuted: set[str] = set()
         self._covered = check.early_timeouts

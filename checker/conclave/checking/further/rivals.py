@@ -9,6 +9,7 @@ from functools import partial
 
 from conclave.base.deadline import Cause, GaveUp, Interrupted
 from conclave.base.errors import UsageError
+from conclave.base.text import Summarized
 from conclave.checking import budgets
 from conclave.checking.asking.findings import report_finding
 from conclave.checking.asking.follow_up import follow_up, with_limits_of
@@ -29,6 +30,7 @@ from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.language.timeouts.rivals import present_timing, rival_timing
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EVERY_N, SIMULATE
+from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.verdict import Run, Stop
 from conclave.semantics.traces.trace_text import join_with_and
 
@@ -64,13 +66,14 @@ def competing_candidates(check: Check) -> Iterator[Evidence]:
         yield f"{competing} {effect}; {_timing(request.model)} stops checking such runs"
     elif found.holds:
         limit = ", up to the horizon" if any(verdict.horizon for verdict in found.verdicts) else ""
-        yield f"with {competing}, the invariants hold too{limit}"
+        yield DetailNote(f"with {competing}, the invariants hold too{limit}")
     elif cause := obstacle_of(found):
         yield from _untried(check, names, competing, cause)
     elif any(verdict.overflow for verdict in found.verdicts):
         yield f"{competing} are not covered: they lead to a model error, which that parameter shows"
     else:
-        yield f"{competing} were only sampled for the invariants; give that parameter to check all such runs"
+        note = f"{competing} were only sampled for the invariants; give that parameter to check all such runs"
+        yield Summarized(note, f"{competing} were only sampled")
         if request.deadline.seconds is not None:
             yield CutShort()
 

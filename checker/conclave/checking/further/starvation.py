@@ -30,6 +30,7 @@ from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT, descr
 NONE_STARVES = Assumption(
     AssumptionKind.NO_STARVATION,
     text="no loop of steps keeps a timeout from expiring; the search for one did not finish",
+    brief="no endless loop holds up a timeout",
 )
 
 

@@ -21,7 +21,11 @@ from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Run, Stop
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 
-_NO_TIE = Assumption(AssumptionKind.UNTIED_OUTAGES, condition="no tie in a leaderless period")
+_NO_TIE = Assumption(
+    AssumptionKind.UNTIED_OUTAGES,
+    condition="no tie in a leaderless period",
+    brief="nodes do not time out together in a failover",
+)
 
 
 def tied_outages(check: Check) -> Iterator[Evidence]:

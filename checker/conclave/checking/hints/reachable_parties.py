@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from conclave.language.coordination import Coordination
+from conclave.language.diagnostics.source_positions import is_shipped_model
 from conclave.language.faults.party_cuts import has_party_cuts
 from conclave.language.model import Model
 from conclave.language.partitions import Partitions, Topology
@@ -24,9 +25,20 @@ def assumed_reachable(model: Model) -> Iterator[Assumption]:
         if links_fail and not has_party_cuts(model):
             yield _reachable(party.title, "when links between nodes fail; party_cuts=1 cuts a node off from it")
         elif has_party_cuts(model) and all(links.excludes(member) for links in model.networks.values()):
-            yield _reachable(party.title, "for steps that do not ask reaches(i, party), since it has no network")
+            circumstances = "for steps that do not ask reaches(i, party), since it has no network"
+            brief = (
+                "a cut stops all calls"
+                if is_shipped_model(type(model))
+                else "a cut stops only steps that ask reaches()"
+            )
+            yield _reachable(party.title, circumstances, brief)
 
 
-def _reachable(title: str, circumstances: str) -> Assumption:
+def _reachable(title: str, circumstances: str, brief: str = "") -> Assumption:
     subject = title.replace(":", "")
-    return Assumption(AssumptionKind.REACHABLE, subject, text=f"{title} stays reachable {circumstances}")
+    return Assumption(
+        AssumptionKind.REACHABLE,
+        subject,
+        text=f"{title} stays reachable {circumstances}",
+        brief=brief or f"{title} stays reachable",
+    )

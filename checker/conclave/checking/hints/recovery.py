@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from conclave.base.text import Summarized
 from conclave.language.election import Election, takes_turns
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
@@ -24,4 +25,5 @@ def recovery_notes(result: Run) -> Iterator[str]:
         reason = "leaders take turns"
         if type(model).leader_of is Election.leader_of:
             reason = "the model has no leader_of(i)"
-        yield f"recovery means that a live node leads infinitely often, and not that it is the same one: {reason}"
+        note = f"recovery means that a live node leads infinitely often, and not that it is the same one: {reason}"
+        yield Summarized(note, "recovery allows the leader to keep changing")

@@ -1,4 +1,7 @@
-"""Names the findings in each *holds*. A shipped model says in ``__assumes__`` what those of its methods mean."""
+"""Names the findings in each *holds*. A shipped model says in ``__assumes__`` what those of its methods mean.
+
+A key of ``__assumes__`` is a pair of a brief form and an explanation. In a user's model, one text may serve as both.
+"""
 
 import re
 from collections import defaultdict
@@ -6,7 +9,8 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from conclave.base.errors import ConclaveError, Position
+from conclave.base.errors import ConclaveError, Position, UsageError
+from conclave.base.text import Summarized, brief_of
 from conclave.checking.knowledge.findings import LINK_STATE, OBSERVERS, Finding, Use, findings_in
 from conclave.language.compatibility.additions import is_shadowed
 from conclave.language.data.lifted_bounds import is_lifted, replaces_bounds
@@ -53,7 +57,7 @@ def assumed_knowledge(model: Model, compiled: Sequence[CompiledSteps] = ()) -> l
     compiled = compiled or compile_small(model)
     if not compiled:
         text = "steps read only what their node can know; that is not checked, since the model does not compile"
-        return [Assumption(AssumptionKind.READS, text=text)]
+        return [Assumption(AssumptionKind.READS, text=text, brief="steps read only what their node knows")]
 
     # One line for each meaning, and else for each step.
     lines: defaultdict[tuple[str, str], list[Finding]] = defaultdict(list)
@@ -64,10 +68,11 @@ def assumed_knowledge(model: Model, compiled: Sequence[CompiledSteps] = ()) -> l
     assumptions: dict[Assumption, None] = {}
     for (meaning, _), findings in lines.items():
         text = _with_callers(meaning, findings) if meaning else _describe_step(model, findings)
+        brief = brief_of(meaning or text)
         for finding in findings:
             subject = f"{finding.variable} in {finding.step}".lstrip()
             kind = AssumptionKind.OBSERVES if finding.step in OBSERVERS else _KINDS[finding.use]
-            assumptions[Assumption(kind, subject, text=text)] = None
+            assumptions[Assumption(kind, subject, text=str(text), brief=brief)] = None
     return list(assumptions)
 
 
@@ -78,21 +83,35 @@ def assumed_omissions(model: Model) -> list[Assumption]:
 
 def _omission(model: Model, text: str) -> Assumption:
     """Return an entry of ``__assumes__``, with a parameter and its value in place of ``{parameter}``."""
+    brief = brief_of(text)
     placeholder = _PLACEHOLDER.search(text)
     if placeholder is None:
-        return Assumption(AssumptionKind.NOT_MODELED, text=text)
+        return Assumption(AssumptionKind.NOT_MODELED, text=str(text), brief=brief)
 
     name = placeholder[1]
     if is_shadowed(type(model), name) or name not in model.declared_parameters:  # a subclass has taken the name
-        return Assumption(AssumptionKind.NOT_MODELED, text=text.replace(placeholder[0], "0"))
+        return Assumption(
+            AssumptionKind.NOT_MODELED, text=text.replace(placeholder[0], "0"), brief=brief.replace(placeholder[0], "0")
+        )
 
     setting = f"{name}={model.declared_parameters[name].show(model.parameters[name])}"
     kind = AssumptionKind.DELAY if name in getattr(model, "__unsafe_delays__", ()) else AssumptionKind.NOT_MODELED
-    return Assumption(kind, setting, text=text.replace(placeholder[0], setting), names=(name,))
+    brief = brief.replace(placeholder[0], setting)
+    return Assumption(kind, setting, text=text.replace(placeholder[0], setting), names=(name,), brief=brief)
 
 
 def _stated(model: Model) -> list[tuple[str, str]]:
-    return [entry for base in type(model).__mro__ for entry in vars(base).get("__assumes__", {}).items()]
+    entries = (entry for base in type(model).__mro__ for entry in vars(base).get("__assumes__", {}).items())
+    return [(_statement(key), methods) for key, methods in entries]
+
+
+def _statement(key: object) -> str:
+    match key:
+        case str():
+            return key
+        case (str(brief), str(explanation)) if brief and explanation:
+            return Summarized(explanation, brief)
+    raise UsageError(f"__assumes__ has the key {key!r}: write a text, or a pair of a few words and their explanation")
 
 
 def compile_small(model: Model) -> list[CompiledSteps]:
@@ -114,7 +133,9 @@ def _is_users(position: Position | None) -> bool:
 def _meaning(model: Model, finding: Finding) -> str:
     """Return the words of the innermost shipped method that has any. They never cover a line of the user's."""
     if finding.use is Use.SUSPECT:
-        return f"{'an eventually' if model.parameters['wrong_suspicions'] else 'a'} perfect failure detector"
+        if model.parameters["wrong_suspicions"]:
+            return Summarized("an eventually perfect failure detector", "wrong suspicions stop eventually")
+        return Summarized("a perfect failure detector", "failure detection is never wrong")
 
     stated = _stated(model)
     for function, position in zip(reversed(finding.functions), reversed(finding.positions), strict=True):
@@ -122,7 +143,7 @@ def _meaning(model: Model, finding: Finding) -> str:
             break
         for text, methods in stated:
             if getattr(function, "__name__", "") in methods.split():
-                return str(text)
+                return text
     return ""
 
 
@@ -153,7 +174,7 @@ def _describe_step(model: Model, findings: Sequence[Finding]) -> str:
     is_plain = any(rule.name == step and rule.network is None and rule.expiry is None for rule in model.rules)
     if is_plain and any(finding.use is Use.READ and finding.variable in model.networks for finding in findings):
         text += "; if that stands for a timeout, write @timeout(after=...) in its place"
-    return text
+    return Summarized(text, f"{step} {join_with_and(list(places))}")
 
 
 def _describe(model: Model, finding: Finding) -> str:

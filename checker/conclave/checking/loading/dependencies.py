@@ -117,11 +117,14 @@ def source_fingerprint(model: type[Model]) -> SourceInfo:
 
 
 def _normalized_code(path: Path) -> str:
-    """Return the code of a file without comments, docstrings and formatting."""
+    """Return the code of a file without comments, docstrings, formatting and the brief forms of its assumptions."""
     tree = ast.parse(path.read_bytes())
     for node in ast.walk(tree):
         if isinstance(node, ast.Module | ast.ClassDef | ast.FunctionDef):
             node.body = [s for s in node.body if not (isinstance(s, ast.Expr) and isinstance(s.value, ast.Constant))]
+        match node:
+            case ast.Assign(targets=[ast.Name("__assumes__")], value=ast.Dict() as stated):
+                stated.keys = [key.elts[-1] if isinstance(key, ast.Tuple) and key.elts else key for key in stated.keys]
     return ast.unparse(tree)
 
 

@@ -48,6 +48,7 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import MAY_BE_ALMOST_SURE
 from conclave.semantics.results.limits import describe_bounds
+from conclave.semantics.results.notes import AlmostSureNote, DetailNote
 from conclave.semantics.results.probabilistic_results import DEFAULT_GOAL, Average, Chances, Unfinished, format_rounded
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.replay import replay
@@ -56,7 +57,7 @@ from conclave.semantics.traces.trace import Trace
 from conclave.semantics.transitions.system import LabeledSystem
 from conclave.specs.election import elected
 
-_AGREED_ALMOST_SURELY = (
+_AGREED_ALMOST_SURELY = DetailNote(
     "under every fair scheduler, a leader is agreed on with probability 1; conclave chance shows how soon"
 )
 _MAY_MISS = "under some fair scheduler, the goal may never be reached"
@@ -162,11 +163,13 @@ def almost_sure_notes(runs: RunGraph, violated: Sequence[tuple[TemporalProperty,
             continue
 
         note = f"under every fair scheduler, {prop.name} holds with probability 1"
+        brief = f"{prop.name} holds with probability 1"
         if runs.sink is not None:
             note += " up to the horizon"
+            brief += " within the model's bounds"
         elif prop.name == "termination":
             note += "; conclave chance --until elected shows how soon"
-        notes.append(note)
+        notes.append(AlmostSureNote(note, brief))
     return notes
 
 

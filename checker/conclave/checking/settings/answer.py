@@ -25,6 +25,7 @@ from conclave.base.form_text import number_text
 from conclave.base.numerals import plural
 from conclave.base.open_time import CannotOpen, value_at
 from conclave.base.stack import call_on_large_stack
+from conclave.base.text import Summarized, brief_of
 from conclave.checking.faults.untried import UntriedFaults, faults_to_add, untried_faults, untried_in
 from conclave.checking.settings.question import Question, Unopened, invariants_of, open_question, share_of
 from conclave.checking.settings.ranges import Box
@@ -314,7 +315,7 @@ class _Answer:
             clauses=self._clauses(safe),
             room={name: _room_text(name, one, *parametric.ranges[name]) for name, one in intervals if one},
             bounded_by=tuple(dict.fromkeys(cutoffs_in_box(parametric, proved, self._oracle.horizon))),
-            scope=f"{covered_runs(proved)} ({', '.join(effort)})",
+            scope=Summarized(f"{covered_runs(proved)} ({', '.join(effort)})", brief_of(covered_runs(proved))),
             assumptions=tuple(dict.fromkeys(assumed_in_box(parametric, proved))),
             proviso=proviso_in_box(parametric, proved),
             notes=(*self._result.notes, *vacuous),

@@ -17,7 +17,7 @@ from conclave.base.worker import Worker, wait_for_message
 from conclave.checking.asking.serialization import to_bytes
 from conclave.checking.hints.idle_parameters import with_idle_parameters
 from conclave.checking.run_engine import run_engine
-from conclave.checking.settings.scope import covered_runs
+from conclave.checking.settings.scope import covered_runs, in_plain_words
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
 from conclave.language.units import time_unit_of
@@ -127,7 +127,7 @@ def _finding_of(result: Run) -> Finding:
         return finding(Outcome.UNKNOWN, f"{name} is not checked: {result.left_out[name]}", Cause.UNSUPPORTED)
 
     vacuous = [_plain(f"{one.property}: {one.vacuous}") for one in result.verdicts if one.vacuous]
-    phrases = (assumption.phrase for verdict in result.verdicts for assumption in verdict.assumptions)
+    assumed = (one for verdict in result.verdicts for one in verdict.assumptions if one.phrase)
     return finding(
         Outcome.HOLDS,
         "; ".join(vacuous),
@@ -135,7 +135,7 @@ def _finding_of(result: Run) -> Finding:
         is_vacuous=bool(vacuous),
         failover=_plain(result.failover.text_in(time_unit_of(type(result.model)))) if result.failover else "",
         scope=covered_runs(result),
-        assumptions=tuple(dict.fromkeys(_plain(phrase) for phrase in phrases if phrase)),
+        assumptions=tuple(dict.fromkeys(map(in_plain_words, assumed))),
         proviso=next((verdict.proviso for verdict in result.verdicts if verdict.proviso), ""),
     )
 

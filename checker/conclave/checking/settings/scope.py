@@ -4,16 +4,16 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from conclave.base.form_text import form_text
-from conclave.base.text import Context, render
+from conclave.base.text import Context, Summarized, render
 from conclave.checking.cutoffs import cutoffs_of
 from conclave.checking.settings.standstills import may_stop_anywhere
 from conclave.checking.timing.assumptions import assumption_on_outages, assumptions_on_links
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.language.timeouts.parameters import LONGEST_STALL
-from conclave.semantics.results.assumptions import AssumptionKind, describe_delays
+from conclave.semantics.results.assumptions import Assumption, AssumptionKind, describe_delays
 from conclave.semantics.results.cutoffs import Cutoff
 from conclave.semantics.results.limits import Limit
-from conclave.semantics.results.scope_text import describe_runs
+from conclave.semantics.results.scope_text import describe_runs, summarize_runs
 from conclave.semantics.results.verdict import Run
 
 _ABOUT_LINKS = (AssumptionKind.LATENCY, AssumptionKind.SLOW_LINKS, AssumptionKind.LONGEST_STALL)
@@ -32,7 +32,9 @@ def cutoffs_in_box(parametric: ParametricAutomaton, proved: Run, horizon: Sequen
 
 def covered_runs(proved: Run) -> str:
     extent = proved.verdicts[-1].extent
-    return ", ".join(filter(None, [describe_runs(extent), *extent.setting.faults, extent.setting.early_timeouts]))
+    runs = describe_runs(extent)
+    circumstances = [*extent.setting.faults, extent.setting.early_timeouts]
+    return Summarized(", ".join(filter(None, [runs, *circumstances])), summarize_runs(runs, circumstances))
 
 
 def proviso_in_box(parametric: ParametricAutomaton, proved: Run) -> str:
@@ -46,12 +48,17 @@ def assumed_in_box(parametric: ParametricAutomaton, proved: Run) -> Iterator[str
     names = parametric.names if parametric.default_stall is None else (*parametric.names, LONGEST_STALL)
     for assumption in (one for proof in proved.verdicts for one in proof.assumptions):
         if assumption.kind in _ABOUT_LINKS:
-            yield str(next(assumptions_on_links(proved.model, open_names=names)).text)
+            yield next(assumptions_on_links(proved.model, open_names=names)).phrase
         elif assumption.kind is AssumptionKind.LONGEST_OUTAGE:
-            yield assumption_on_outages(proved.model, names).text
+            yield assumption_on_outages(proved.model, names).phrase
         elif assumption.kind in _ABOUT_DELAYS and assumption.names and assumption.names[0] in names:
-            yield assumption.text.replace(assumption.subject, assumption.names[0])
+            setting, name = assumption.subject, assumption.names[0]
+            yield Summarized(assumption.text.replace(setting, name), assumption.brief.replace(setting, name))
         elif assumption.phrase:
-            yield str(render(assumption.phrase, Context.TERMINAL))
+            yield in_plain_words(assumption)
     if may_stop_anywhere(parametric):
-        yield "no loop of steps stops time (only spot checks ask that)"
+        yield Summarized("no loop of steps stops time (only spot checks ask that)", "no endless loop stops time")
+
+
+def in_plain_words(assumption: Assumption) -> str:
+    return Summarized(render(assumption.phrase, Context.TERMINAL), assumption.brief)

@@ -31,6 +31,7 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.deciding_lines import Finding
 from conclave.semantics.results.engine_names import REPLAY
+from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.refutation import describe_violation as why_refuted
 from conclave.semantics.results.refutation import holds_at_end
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
@@ -324,7 +325,7 @@ def _notes_on_replaced_ends(found: list[Verdict], shown: dict[str, Verdict]) -> 
     names = [verdict.property for verdict in found if ends(verdict) and not ends(shown[verdict.property])]
     if not names:
         return []
-    return [f"with more faults than the loop has, a run that ends also violates {join_with_and(names)}"]
+    return [DetailNote(f"with more faults than the loop has, a run that ends also violates {join_with_and(names)}")]
 
 
 def _may_shrink(verdict: Verdict) -> bool:

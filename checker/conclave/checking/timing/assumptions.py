@@ -21,6 +21,7 @@ from conclave.language.timeouts.parameters import (
 )
 from conclave.language.timeouts.timing import Timing, timing_of
 from conclave.language.timers import has_instants
+from conclave.language.units import time_unit_of, with_unit
 from conclave.semantics.results.assumptions import ON_TIME, Assumption, AssumptionKind
 from conclave.semantics.results.notes import certificate_note
 from conclave.semantics.results.scope_text import Method
@@ -47,15 +48,19 @@ def timing_assumptions(model: Model, checked: int, is_linear: bool) -> Iterator[
     yield from _assumptions_on_clock(model, clock)
     if checked == 0 and clock.has_durations:
         text = f"timers keep their durations; the resolution of time is {clock.resolution}"
-        yield Assumption(early, covered=0, text=Phrase(text, {Context.TERMINAL: ON_TIME}))
+        is_inexact = bool(model.parameters.get("drift"))  # a proof with drift rests on its ticks
+        brief = f"time passes in steps of {with_unit(model, clock.resolution)}" if is_inexact else ON_TIME
+        yield Assumption(early, covered=0, text=Phrase(text, {Context.TERMINAL: ON_TIME}), brief=brief)
     elif checked == 0:
-        yield Assumption(early, covered=0, text=RELIES_ON_TIMING, condition="no early timeout")
+        yield Assumption(
+            early, covered=0, text=RELIES_ON_TIMING, condition="no early timeout", brief="no timeout expires early"
+        )
     elif checked != UNLIMITED:
         # A bound that the user has chosen is shown with the other faults.
         condition = f"at most {plural(checked, 'early timeout')}" if has_unstated_budget(model) else ""
-        yield Assumption(early, covered=checked, condition=condition)
+        yield Assumption(early, covered=checked, condition=condition, brief=condition)
     elif is_linear:
-        yield Assumption(early, condition="finitely many early timeouts")
+        yield Assumption(early, condition="finitely many early timeouts", brief="early timeouts stop eventually")
     if is_linear:
         yield from _assumptions_on_ties(model)
 
@@ -65,9 +70,15 @@ def _assumptions_on_clock(model: Model, clock: Timing) -> Iterator[Assumption]:
         exact = {timer.timeout.rule.name for timer in clock.timers.values() if timer.node is None} & clock.waits.keys()
         for name in sorted(exact):
             text = f"drift does not affect {join_with_and(sorted(exact))}, which no node's clock drives"
-            yield Assumption(AssumptionKind.NO_DRIFT, name, text=text)
+            yield Assumption(
+                AssumptionKind.NO_DRIFT, name, text=text, brief=f"drift spares {join_with_and(sorted(exact))}"
+            )
     if has_instants(model):
-        yield Assumption(AssumptionKind.WHOLE_UNITS, text="clocks show whole units")
+        yield Assumption(
+            AssumptionKind.WHOLE_UNITS,
+            text="clocks show whole units",
+            brief=f"clocks count whole {time_unit_of(type(model)) or 'units'}",
+        )
         yield from _assumptions_on_wall_clocks(model)
     if clock.outages:
         yield assumption_on_outages(model)
@@ -79,8 +90,9 @@ def assumption_on_outages(model: Model, open_names: Collection[str] = ()) -> Ass
     """Return the limit on temporary faults. The text gives a parameter in ``open_names`` by its name."""
     limit = outage_limit(model)
     shown = LONGEST_OUTAGE if LONGEST_OUTAGE in open_names else f"{limit} (see {LONGEST_OUTAGE}=)"
+    length = LONGEST_OUTAGE if LONGEST_OUTAGE in open_names else with_unit(model, limit)
     text = f"a fault that ends with {' or '.join(timing_of(model).outages)} lasts at most {shown}"
-    return Assumption(AssumptionKind.LONGEST_OUTAGE, covered=limit, text=text)
+    return Assumption(AssumptionKind.LONGEST_OUTAGE, covered=limit, text=text, brief=f"outages last at most {length}")
 
 
 def _assumptions_on_wall_clocks(model: Model) -> Iterator[Assumption]:
@@ -90,12 +102,19 @@ def _assumptions_on_wall_clocks(model: Model) -> Iterator[Assumption]:
     if not may_read_wall_clock(type(model)):
         return
     if has_skew_parameter(model) and not skew_of(model):
-        yield Assumption(AssumptionKind.WALL_CLOCKS, "agree", text="wall clocks agree (see skew=)")
+        yield Assumption(
+            AssumptionKind.WALL_CLOCKS, "agree", text="wall clocks agree (see skew=)", brief="clocks agree"
+        )
     if skew_of(model) and may_use_start(model):
         text = "no wall clock is ever behind START plus the real time"
-        yield Assumption(AssumptionKind.WALL_CLOCKS, "not behind", text=text)
+        yield Assumption(AssumptionKind.WALL_CLOCKS, "not behind", text=text, brief="no wall clock is behind real time")
     if drift_rate_of(model):
-        yield Assumption(AssumptionKind.NO_DRIFT, "now", text="drift_rate does not affect now(), the wall clock")
+        yield Assumption(
+            AssumptionKind.NO_DRIFT,
+            "now",
+            text="drift_rate does not affect now(), the wall clock",
+            brief="wall clocks do not drift",
+        )
 
 
 def assumptions_on_links(
@@ -120,12 +139,22 @@ def assumptions_on_links(
     if clock.pauses:
         text = join_clauses(text, f"a node is paused or hung for up to {shown_stall}")
 
-    yield Assumption(AssumptionKind.LATENCY, covered=latency, text=text)
+    delay = LATENCY if LATENCY in open_names else with_unit(model, latency)
+    length = LONGEST_STALL if LONGEST_STALL in open_names else with_unit(model, stall)
+    brief = f"messages take at most {delay}" if shown_latency else "messages arrive at once"
+    if has_any_stall:
+        brief += " unless a link stalls, for any time"
+    elif slow_links:
+        brief = Text(brief, " unless a link stalls", Phrase(f", for up to {length}", {Context.STALL_STATED: ""}))
+    if clock.pauses:
+        brief = Text(brief, Phrase(f"; pauses last up to {length}", {Context.STALL_STATED: ""}))
+
+    yield Assumption(AssumptionKind.LATENCY, covered=latency, text=text, brief=brief)
     if slow_links != UNLIMITED:
-        yield Assumption(AssumptionKind.SLOW_LINKS, covered=slow_links, text=text)
+        yield Assumption(AssumptionKind.SLOW_LINKS, covered=slow_links, text=text, brief=brief)
     # The automatic length follows the timeouts, so a shorter timeout is no weaker proof.
     if (slow_links or clock.pauses) and model.parameters[LONGEST_STALL] != AUTOMATIC:
-        yield Assumption(AssumptionKind.LONGEST_STALL, covered=stall, text=text)
+        yield Assumption(AssumptionKind.LONGEST_STALL, covered=stall, text=text, brief=brief)
 
 
 def _assumptions_on_ties(model: Model) -> Iterator[Assumption]:
@@ -133,7 +162,7 @@ def _assumptions_on_ties(model: Model) -> Iterator[Assumption]:
         plain = "nodes do not time out together forever"
         text = Phrase(f"ties of {join_with_and(random)} stop eventually", {Context.TERMINAL: plain})
         for name in random:
-            yield Assumption(AssumptionKind.TIES_STOP, name, text=text, condition="finitely many ties")
+            yield Assumption(AssumptionKind.TIES_STOP, name, text=text, condition="finitely many ties", brief=plain)
 
 
 def notes_on_first_budget(result: Run) -> Iterator[str]:

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from conclave.language.diagnostics.source_positions import is_shipped_model
 from conclave.language.faults.clocks import Clocks
 from conclave.language.model import Model, Rule
 from conclave.language.rules import Pace
@@ -11,7 +12,7 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.results.verdict import Verdict
-from conclave.semantics.traces.trace_text import join_with_or
+from conclave.semantics.traces.trace_text import join_with_and, join_with_or
 
 
 def has_clock(model: Model) -> bool:
@@ -35,7 +36,10 @@ def assumed_delays(model: Model, proof: Verdict) -> Iterator[Assumption]:
     condition = "no message later than the bound on its link allows"
     problem = f"time stops if a bound on a link cuts off {join_with_or(names)}, which limits how late a message can be"
     text = f"{problem}; raise the bound until the link holds all that is sent during the longest timer"
-    return (Assumption(AssumptionKind.SHORT_DELAYS, name, text=text, condition=condition) for name in names)
+    brief = "no message is later than its link's bound allows"
+    return (
+        Assumption(AssumptionKind.SHORT_DELAYS, name, text=text, condition=condition, brief=brief) for name in names
+    )
 
 
 def assumed_clocks(model: Model) -> Iterator[Assumption]:
@@ -46,16 +50,24 @@ def assumed_clocks(model: Model) -> Iterator[Assumption]:
 
     if Traits.of(model).has_editable_rules and has_node_clocks(model):
         hint = " (see suspends=)" if has_suspend_parameter(model) else ""
-        yield Assumption(AssumptionKind.CLOCKS_RUN_ON, text=f"the clocks of a paused node run on{hint}")
+        yield Assumption(
+            AssumptionKind.CLOCKS_RUN_ON,
+            text=f"the clocks of a paused node run on{hint}",
+            brief="clocks run on in a pause",
+        )
 
 
 def assumed_urgency(model: Model) -> Iterator[Assumption]:
     names = [rule.name for rule in prompt_rules(model)]
     condition = "no delay of steps with prompt=True"
     text = f"no time passes while {join_with_or(names)} is enabled (prompt=True), so late steps are not checked"
+    unless_paused = ""
     if model.parameters.get("pauses"):
+        unless_paused = " unless paused"
         condition += " except by a pause"
         text += ", except those of a paused node"
     elif isinstance(model, Clocks):
         text += "; pauses=1 makes a node late"
-    return (Assumption(AssumptionKind.PROMPT, name, text=text, condition=condition) for name in names)
+    by_name = f"{join_with_and(names)} {'is' if len(names) == 1 else 'are'} never late{unless_paused}"
+    brief = f"nodes act at once{unless_paused}" if is_shipped_model(type(model)) else by_name
+    return (Assumption(AssumptionKind.PROMPT, name, text=text, condition=condition, brief=brief) for name in names)

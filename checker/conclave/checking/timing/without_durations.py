@@ -34,7 +34,9 @@ def assumed_expiries(model: Model) -> Iterator[Assumption]:
         text += ", since early_timeouts=any ignores after= and restart_timer"
     else:
         text += ", and no other is always first; after= and restart_timer check that"
-    return (Assumption(AssumptionKind.EXPIRES, name, text=text) for name in names)
+    return (
+        Assumption(AssumptionKind.EXPIRES, name, text=text, brief="every timeout expires eventually") for name in names
+    )
 
 
 def assumed_waiting(model: Model) -> Iterator[Assumption]:
@@ -49,8 +51,9 @@ def _awaited_steps(model: Model) -> Iterator[Assumption]:
     steps = [rule.name for rule in own if rule.delays_timeouts]
     faults = [rule.name for rule in own if rule.kind is RuleKind.FAULT and rule.expiry is None]
 
+    has_messages = any(rule.delays_timeouts and rule.network for rule in model.rules)
     obstacles = []
-    if any(rule.delays_timeouts and rule.network for rule in model.rules):
+    if has_messages:
         obstacles.append("a message is in transit")
     if steps:
         obstacles.append(f"{join_with_or(steps)} is enabled")
@@ -63,7 +66,9 @@ def _awaited_steps(model: Model) -> Iterator[Assumption]:
         text += f", not even after a long {join_with_or(stops)}"
     if steps and faults:
         text += f"; if such a step ends {join_with_or(faults)}, that fault never outlasts a timeout"
-    yield Assumption(AssumptionKind.WAITS, text=f"{text}; a timeout with after= does not wait")
+    awaited = ["messages", *steps] if has_messages else steps
+    brief = f"timeouts wait for {join_with_and(awaited)} unless early"
+    yield Assumption(AssumptionKind.WAITS, text=f"{text}; a timeout with after= does not wait", brief=brief)
 
 
 def _missing_ties(model: Model) -> Iterator[Assumption]:
@@ -72,12 +77,13 @@ def _missing_ties(model: Model) -> Iterator[Assumption]:
     apart = [rule for rule in timeouts if not _is_of_nodes(model, rule)]
     names = [rule.name for rule in apart if len(timeouts) > 1 or any(p.type.size > 1 for p in rule.parameters)]
 
-    text = f"no two steps of {join_with_or(names)} expire together"
+    brief = f"no two steps of {join_with_or(names)} expire together"
+    text = brief
     if DUE in model.variables:
         text += f", since only nodes join a tie; give {join_with_and(names)} a duration with after= to allow such ties"
     else:
         text += "; name the type of the processes Node to allow such ties"
-    return (Assumption(AssumptionKind.NO_TIES, name, text=text) for name in names)
+    return (Assumption(AssumptionKind.NO_TIES, name, text=text, brief=brief) for name in names)
 
 
 def _is_of_nodes(model: Model, rule: Rule) -> bool:

@@ -28,4 +28,4 @@ def assumed_choices(runs: RunGraph, formula: Formula, valuation: Valuation) -> t
         return ()
     names = ", ".join(f"{parameter} in {rule}" for rule, parameter in choices)
     text = f'each value of {names} is chosen eventually if it stays enabled; see fair="weak per rule"'
-    return (Assumption(AssumptionKind.FAIR_CHOICES, text=text),)
+    return (Assumption(AssumptionKind.FAIR_CHOICES, text=text, brief=f"each value of {names} gets its turn"),)

@@ -120,11 +120,16 @@ def never_enabled_notes(model: Model, rules: Sequence[RuleStatistics]) -> list[s
     timed = {rule.name for rule in model.rules if timing_of(model).has_timer(rule)}
     idle = never_enabled_rules(model, rules)
     groups = {
-        "rules that were never enabled, and so not checked": [name for name in idle if name not in timed],
-        "timeouts that never expired, and so were not checked": [name for name in idle if name in timed],
+        ("rules that were never enabled, and so not checked", "never enabled"): [
+            name for name in idle if name not in timed
+        ],
+        ("timeouts that never expired, and so were not checked", "never expired"): [
+            name for name in idle if name in timed
+        ],
     }
     suffix = early_timeouts_suffix(model)
-    return [NeverEnabledNote(f"{text}: {', '.join(names)}{suffix}") for text, names in groups.items() if names]
+    listed = {words: f"{', '.join(names)}{suffix}" for words, names in groups.items() if names}
+    return [NeverEnabledNote(f"{text}: {names}", f"{brief}: {names}") for (text, brief), names in listed.items()]
 
 
 def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:

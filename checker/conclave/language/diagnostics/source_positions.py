@@ -165,3 +165,8 @@ def as_mistake(error: Exception, subject: str, fallback: Position | None) -> Con
     problem = f"{subject} raised {type(error).__name__}: {error}"
     remedy = "this is computed once the parameters are known: see that it can be"
     return ModelMistake(problem, remedy, exception_position(error) or fallback)
+
+
+def is_shipped_model(cls: type) -> bool:
+    """Return whether a model comes with Conclave, so that its reader knows no names of its rules."""
+    return cls.__module__.startswith("conclave.models.")

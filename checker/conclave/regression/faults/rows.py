@@ -289,6 +289,13 @@ class FaultTable:
         return lines + [f"not checked{place}: {', '.join(names)} ({why})" for (place, why), names in groups.items()]
 
     @property
+    def checked_text(self) -> str:
+        """The properties of all rows, in few words. A row that lacks a main property names its own."""
+        left_out = {name for row in self.rows for name in row.left_out}
+        asked = dict.fromkeys(name for row in self.rows for name in row.checked)
+        return _listed([name for name in asked if name not in left_out])
+
+    @property
     def isolated_failovers(self) -> list[str]:
         """A line for each row whose fault isolates a node."""
         figures = ((row, row.isolated_failover) for row in self.rows)

@@ -16,11 +16,15 @@ def assumptions_of(verdict: Verdict, model: Model, with_limits: bool = True) -> 
         return []
     found = list(verdict.assumptions)
     if verdict.is_almost_sure:
-        found.append(Assumption(AssumptionKind.ALMOST_SURE))
+        found.append(Assumption(AssumptionKind.ALMOST_SURE, brief=""))
     if any(cutoff.kind is CutoffKind.OFFSETS for cutoff in (verdict.narrower or verdict).bounded_by):
-        found.append(Assumption(AssumptionKind.OFFSETS, text="some of the clock offsets within the skew"))
+        found.append(
+            Assumption(
+                AssumptionKind.OFFSETS, text="some of the clock offsets within the skew", brief="some clock offsets"
+            )
+        )
     if any(cutoff.kind is CutoffKind.SUSPENDS for cutoff in (verdict.narrower or verdict).bounded_by):
-        found.append(Assumption(AssumptionKind.SUSPENDS, text="some lengths of suspends"))
+        found.append(Assumption(AssumptionKind.SUSPENDS, text="some lengths of suspends", brief="some suspends"))
     if with_limits:
         stated = LimitKind.TIMING, LimitKind.RACES  # by the assumptions, and by the configuration
         found += [as_assumption(limit, model) for limit in verdict.limits if limit.kind not in stated]
@@ -31,12 +35,12 @@ def as_assumption(limit: Limit, model: Model) -> Assumption:
     """Stored as "model errors", "spread Term 2", or "within 5e8c0a1f: term < last, last = 7"."""
     if limit.kind is LimitKind.WITHIN:
         bound = BoundFinder(model).define(limit.text)
-        return Assumption(limit.kind, bound.digest, text=str(bound), names=tuple(bound.unshown_names))
+        return Assumption(limit.kind, bound.digest, text=str(bound), names=tuple(bound.unshown_names), brief=limit.text)
     if limit.kind is LimitKind.SPREAD:
         counters = [counter for counter in counter_types(model) if describe_spread(counter) == limit.text]
         subject = f"{counters[0].name} {counters[0].spread}" if counters else limit.text
-        return Assumption(limit.kind, subject, text=limit.text)
-    return Assumption(limit.kind, text=limit.text)
+        return Assumption(limit.kind, subject, text=limit.text, brief=limit.text)
+    return Assumption(limit.kind, text=limit.text, brief=limit.text)
 
 
 def count_zones(*results: Run) -> int:

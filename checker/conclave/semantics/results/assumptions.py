@@ -5,11 +5,12 @@ For a new kind, add a member to ``AssumptionKind``, and give its assumptions to 
 
 import re
 from collections.abc import Collection, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from enum import Enum
 from fractions import Fraction
 
 from conclave.base.exact import exact, exact_text
+from conclave.base.text import Summarized
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.traces.trace_text import join_with_and
 
@@ -78,6 +79,7 @@ class Assumption:
     text: a line after "assumed:". Assumptions with the same text share a line.
     condition: words for reports that have one line for a verdict, after "holds in runs with".
     names: what a bound depends on beside the names in its text.
+    brief: a few plain words, which the terminal prints in place of the text or the condition.
     """
 
     kind: AssumptionKind | LimitKind
@@ -86,6 +88,10 @@ class Assumption:
     text: str = ""
     condition: str = ""
     names: tuple[str, ...] = ()
+    brief: str = field(kw_only=True, repr=False, compare=False)
+
+    def __post_init__(self) -> None:
+        assert self.brief or not (self.text or self.condition), f"{self.name} has no brief form"
 
     @property
     def name(self) -> str:
@@ -94,7 +100,7 @@ class Assumption:
     @property
     def phrase(self) -> str:
         """What a list of assumptions says of it. It is empty for a bound that the user has chosen."""
-        return self.text or self.condition
+        return Summarized(self.text or self.condition, self.brief)
 
     @property
     def stored(self) -> str:
@@ -118,8 +124,10 @@ UNSTORED_KINDS = (
 """Suites and ``diff`` do not count them when they ask whether a proof has become weaker."""
 
 ON_TIME = "timeouts expire on time"
-COMMON_START = Assumption(AssumptionKind.COMMON_START, text="all nodes start in the same instant")
-DEFAULT_START = Assumption(AssumptionKind.COMMON_START, text=f"{COMMON_START.text} (see start_within=)")
+COMMON_START = Assumption(
+    AssumptionKind.COMMON_START, text="all nodes start in the same instant", brief="nodes start together"
+)
+DEFAULT_START = replace(COMMON_START, text=f"{COMMON_START.text} (see start_within=)")
 
 
 def gained(assumptions: Iterable[Assumption], stored: Collection[str]) -> list[Assumption]:

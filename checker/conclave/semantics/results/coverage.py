@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from itertools import groupby
 
 from conclave.base.errors import Position
+from conclave.base.text import Summarized
 from conclave.semantics.traces.trace_text import format_position
 
 _MAX_SHOWN = 8
@@ -28,7 +29,7 @@ def coverage_note(unreached: Sequence[UnreachedLines]) -> str:
             start = str(lines.first) if index else format_position(Position(file, lines.first, 1))
             spans.append(start if lines.first == lines.last else f"{start}-{lines.last}")
 
-    note = f"lines that no reachable step ran, and so not checked: {', '.join(spans)}"
+    lines_text = ", ".join(spans)
     if len(unreached) > _MAX_SHOWN:
-        note += f" and {len(unreached) - _MAX_SHOWN} more (see --json)"
-    return note
+        lines_text += f" and {len(unreached) - _MAX_SHOWN} more (see --json)"
+    return Summarized(f"lines that no reachable step ran, and so not checked: {lines_text}", f"never ran: {lines_text}")

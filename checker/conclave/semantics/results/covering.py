@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 
 from conclave.base.deadline import Cause
+from conclave.base.text import Summarized
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
@@ -42,7 +43,8 @@ def describe_limits(verdict: Verdict, known: Sequence[Verdict]) -> Iterator[str]
     for limit in verdict.limits:
         is_named = limit.kind is LimitKind.TIMING or (verdict.is_proof and limit.kind is not LimitKind.MODEL_ERRORS)
         if not is_named and not (verdict.is_proof and is_lifted(limit, verdict, known)):
-            yield f"up to the horizon: {limit.text}" if limit.is_horizon else f"only {limit.text}"
+            bound = Summarized(f"up to the horizon: {limit.text}", f"only while {limit.text}")
+            yield bound if limit.is_horizon else f"only {limit.text}"
 
 
 def shared_cutoffs(verdicts: Iterable[Verdict]) -> tuple[Cutoff, ...]:

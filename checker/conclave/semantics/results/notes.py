@@ -2,18 +2,26 @@
 
 from pathlib import Path
 
-from conclave.base.text import Text
+from conclave.base.text import Summarized, Text
 
 
 class DetailNote(Text):
     """How a result was found, which limits no verdict. The terminal shows it only with ``--verbose``."""
 
 
+class AuthorNote(Summarized):
+    """Helps only someone who can edit the model. Of a shipped one, the terminal shows it only with ``--verbose``."""
+
+
+class AlmostSureNote(Summarized):
+    """Says that a property holds with probability 1. That is news only beside a violation."""
+
+
 class AssumptionNote(str):
     """Repeats one of ``Run.assumptions``."""
 
 
-class NeverEnabledNote(str):
+class NeverEnabledNote(AuthorNote):
     """Names the rules that a search has found disabled in all states, or the timeouts that never expire."""
 
 

@@ -5,7 +5,7 @@ the parameters of the model. A parameter is described as a budget of faults only
 model may have replaced the rule, or use the name for something else.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from enum import Enum
 from fractions import Fraction
@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from conclave.base.exact import exact
 from conclave.base.numerals import plural
-from conclave.base.text import Context, Phrase, Text
+from conclave.base.text import Context, Phrase, Text, render
 from conclave.language.classes.overriding import suppressed_steps
 from conclave.language.compatibility.additions import is_leftover_parameter, is_shadowed
 from conclave.language.faults.fault_bounds import budget_parameter
@@ -35,7 +35,9 @@ from conclave.language.timeouts.suspend_parameters import (
 )
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import has_instants
+from conclave.language.units import with_unit
 from conclave.semantics.results.limits import Limit, LimitKind, describe_bounds
+from conclave.semantics.traces.trace_text import join_with_and, join_with_or
 
 
 class Method(Enum):
@@ -131,6 +133,8 @@ _OF_PROGRAMS = ("preemptions", "skew", "sigterms")
 
 NO_FAULTS = "no faults"
 SKIPS_IGNORED = "skipping ignored messages"
+BY_HULLS = "by convex hulls"
+AT_MOST = "at most "
 
 
 def describe_faults(model: Model) -> str:
@@ -140,7 +144,7 @@ def describe_faults(model: Model) -> str:
 
 def _fault_phrases(model: Model) -> list[str]:
     nouns = _FAULTS_WITH_DURATIONS if timing_of(model).has_durations else _FAULTS
-    phrases = [_describe_budget(model.parameters[name], *nouns[name]) for name in effective_faults(model)]
+    phrases = [_describe_fault(model, name, nouns[name]) for name in effective_faults(model)]
     for party in model.declared_parties.values():
         for name in ("crashes", "restarts"):
             phrase = _describe_budget(party_argument(party, name, model), *nouns[name])
@@ -156,7 +160,7 @@ def _fault_phrases(model: Model) -> list[str]:
         from conclave.language.faults.skew import clock_steps_of, skew_of
 
         if skew := skew_of(model):
-            phrases.append(f"wall clocks up to {skew} apart")
+            phrases.append(_worded(f"wall clocks up to {skew} apart", f"clocks up to {with_unit(model, skew)} apart"))
         if steps := clock_steps_of(model):
             phrases.append(_describe_budget(steps, "clock step", "clock steps"))
     if model.parameters.get("drift_rate"):
@@ -172,15 +176,34 @@ def _fault_phrases(model: Model) -> list[str]:
 
     custom = [rule.name for rule in _own_faults(model) if has_budget(model, rule)]
     if custom:
-        phrases.append(f"the model's own faults ({', '.join(custom)})")
+        counted = {rule.name for rule in _counted_faults(model)}
+        plain = ", ".join(f"the fault {name}" for name in custom if name not in counted)
+        phrases.append(_worded(f"the model's own faults ({', '.join(custom)})", plain))
 
     phrases = phrases or [NO_FAULTS]
     if window := start_window(model):
-        phrases.append(f"each node starts at any time within {window}")
+        plain = f"starts up to {with_unit(model, window)} apart"
+        phrases.append(_worded(f"each node starts at any time within {window}", plain))
     lost = [override.name for override in suppressed_steps(type(model)) if not override.is_intentional]
     if lost:
-        phrases.append(f"without the environment's {' and '.join(lost)}")
+        steps = " and ".join(lost)
+        phrases.append(_worded(f"without the environment's {steps}", f"the built-in {steps} replaced"))
     return phrases
+
+
+def _worded(released: str, plain: str) -> str:
+    return Phrase(released, {Context.TERMINAL: plain})
+
+
+def _describe_fault(model: Model, name: str, nouns: tuple[str, str]) -> str:
+    plain = nouns
+    if name == SLOW_LINKS:
+        plain = "stalled link", "stalled links"
+    elif name == PARTY_CUTS:
+        servers = join_with_or([party.title for party in model.declared_parties.values()])
+        plain = f"cut from {servers}", f"cuts from {servers}"
+    budget = model.parameters[name]
+    return _worded(_describe_budget(budget, *nouns), _describe_budget(budget, *plain))
 
 
 def _own_faults(model: Model) -> list[Rule]:
@@ -188,16 +211,25 @@ def _own_faults(model: Model) -> list[Rule]:
     return [rule for rule in faults if not (rule.expiry or belongs_to_environment(rule))]
 
 
+def _counted_faults(model: Model) -> list[Rule]:
+    """Return the model's own faults that a parameter limits, unless it is that of a usual fault."""
+    described = effective_faults(model)
+    return [
+        rule
+        for rule in _own_faults(model)
+        if rule.bound is not None and rule.is_bounded and rule.bound not in described
+    ]
+
+
 def _own_budget_phrases(model: Model) -> Iterator[str]:
     """Yield the limit that a parameter puts on each of the model's own faults, unless another phrase has it."""
-    described = effective_faults(model)
-    for rule in _own_faults(model):
-        if rule.bound is None or not rule.is_bounded or rule.bound in described:
-            continue
+    for rule in _counted_faults(model):
+        assert rule.bound is not None
         name = model.declared_parameters.present_name(rule.bound)
         budget = model.parameters[name]
         if budget:
-            yield f"{rule.name} at most {plural(budget, 'time')} (limited by {name})"
+            count = f"{rule.name} at most {plural(budget, 'time')}"
+            yield _worded(f"{count} (limited by {name})", count)
         elif not rule.function.__module__.startswith("conclave."):  # shipped models turn most faults off
             yield f"no {rule.name} ({name}=0)"
 
@@ -247,7 +279,7 @@ def _describe_budget(budget: int | Fraction, singular: str, many: str) -> str:
     if not budget:
         return ""
     amount = exact(budget) if isinstance(budget, Fraction) else budget
-    return f"at most {amount} {singular if budget == 1 else many}"
+    return f"{AT_MOST}{amount} {singular if budget == 1 else many}"
 
 
 def _describe_early_timeouts(model: Model) -> str:
@@ -319,8 +351,19 @@ def describe_runs(extent: Extent) -> str:
     if extent.method is Method.RANDOM_RUNS:
         return f"random runs of up to {plural(extent.steps or 0, 'step')}"
     if any(limit.kind is LimitKind.RACES for limit in extent.limits):
-        return "the interleavings with few races"
-    return "all interleavings"
+        return _worded("the interleavings with few races", "the orders of events with few races")
+    return _worded("all interleavings", "every order of events")
+
+
+def summarize_runs(runs: str, circumstances: Iterable[str]) -> str:
+    """Return text such as "every order of events, with at most 1 crash and 1 restart"."""
+    phrases: list[str] = []
+    follows_budget = False
+    for phrase in filter(None, (render(one, Context.TERMINAL) for one in circumstances)):
+        phrases.append(phrase.removeprefix(AT_MOST) if follows_budget else phrase)
+        follows_budget = phrase.startswith(AT_MOST)
+    listed = f"with {join_with_and(phrases)}" if phrases else ""
+    return ", ".join(filter(None, [render(runs, Context.TERMINAL), listed]))
 
 
 def describe_scope(model: Model, extent: Extent | None = None) -> str:

@@ -20,7 +20,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault, Position, UsageError
 from conclave.base.numerals import plural
-from conclave.base.text import Context, Phrase, Text, parts_of, render
+from conclave.base.text import Context, Phrase, Summarized, Text, brief_of, parts_of, render
 from conclave.language.data.sizes import Overflow, size_overrides
 from conclave.language.data.variant import variant_of
 from conclave.language.diagnostics.warnings import ModelWarning
@@ -34,10 +34,14 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind, describe_delays, timing_limits
 from conclave.semantics.results.coverage import UnreachedLines, coverage_note
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind, describe_cutoffs
-from conclave.semantics.results.election_properties import normalize_property_name
+from conclave.semantics.results.election_properties import (
+    MAIN_PROPERTIES,
+    election_property_names,
+    normalize_property_name,
+)
 from conclave.semantics.results.engine_names import REPLAY
 from conclave.semantics.results.limits import Limit, LimitKind, chosen_among
-from conclave.semantics.results.notes import DetailNote, assumption_note
+from conclave.semantics.results.notes import AuthorNote, DetailNote, assumption_note
 from conclave.semantics.results.safeguards import TESTS_CHOSEN_BOUNDS, Safeguard, first_release_with
 from conclave.semantics.results.scope_text import Extent, Method, Setting, describe_scope, setting_of
 from conclave.semantics.traces.trace import Trace, with_waits
@@ -654,7 +658,10 @@ class Run:
     def assuming(self, assumptions: list[str] | Mapping[str, str]) -> Run:
         """Add what the environment of actors or programs assumes: each line, with its subject."""
         subjects = assumptions if isinstance(assumptions, Mapping) else {}
-        values = [Assumption(AssumptionKind.ENVIRONMENT, subjects.get(line, ""), text=line) for line in assumptions]
+        values = [
+            Assumption(AssumptionKind.ENVIRONMENT, subjects.get(line, ""), text=line, brief=brief_of(line))
+            for line in assumptions
+        ]
         return self._stating(assumptions).with_assumptions(lambda _: values)
 
     def with_proof(self, proof: Verdict) -> Run:
@@ -738,8 +745,17 @@ class Run:
             note = Phrase(f"not checked ({reason}): {listed}", {Context.TERMINAL: f"not checked: {listed} ({reason})"})
             has_own_lines = all(name in self.unchecked for name in group)
             is_moot = group == ["no dead leader"] and self.model.parameters.get("crashes") == 0
-            remarks.append(DetailNote(note) if has_own_lines or is_moot else note)
+            remarks.append(DetailNote(note) if has_own_lines or is_moot else self._on_unchecked(note, group))
         return remarks
+
+    def _on_unchecked(self, note: str, names: list[str]) -> str:
+        """The brief form leaves out the minor properties of elections, which a result lists only if they fail."""
+        minor = {*election_property_names(type(self.model))} - {*MAIN_PROPERTIES}
+        if major := [name for name in names if name not in minor]:
+            return Summarized(note, f"not checked: {', '.join(major)} ({self.left_out[major[0]]})")
+        if "agreement" in names:
+            return AuthorNote(note, f"not checked: agreement ({self.left_out['agreement']})")
+        return DetailNote(note)
 
     def verdict(self, name: str) -> Verdict:
         """Return the verdict for a property; raise ``KeyError`` if there is none."""

@@ -28,6 +28,7 @@ from conclave.base.deadline import (
 )
 from conclave.base.errors import UsageError
 from conclave.base.numerals import format_count
+from conclave.base.text import Summarized
 from conclave.base.work import is_metered
 from conclave.checking.timing.common_start import assumed_start
 from conclave.language.diagnostics.warnings import warn
@@ -38,6 +39,7 @@ from conclave.semantics.requests.checker import Checker, EngineCall
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR, SIMULATE
+from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 from conclave.semantics.traces.trace import Trace
@@ -60,7 +62,9 @@ _MODEL_ONLY_FEATURES = {
     "cluster": "can be searched on many machines",
     "checkpoint": "can be searched with checkpoints",
 }
-_NEVER_QUIESCENT = "the actors are never quiescent, as with heartbeats, so it is recovery that checks their agreement"
+_NEVER_QUIESCENT = DetailNote(
+    "the actors are never quiescent, as with heartbeats, so it is recovery that checks their agreement"
+)
 _MIN_PARALLEL_STATES = 5_000
 """Smaller searches always run in one thread."""
 _MAX_PAGE_STATES = 3_000_000
@@ -163,7 +167,9 @@ def _describe_assumptions(model: ActorSystem) -> dict[str, str]:
     if harmless := sorted({name for member in classes for name in member.harmless}):
         parts[f"changes of {', '.join(harmless)} affect no actor"] = f"harmless {len(harmless)}"
     if model._tables.shape.timed and not model.delays and not model.networks["net"].is_monotonic:
-        parts["messages take less than a tick (see delays=)"] = "no delays"
+        parts[Summarized("messages take less than a tick (see delays=)", "messages are faster than any timer")] = (
+            "no delays"
+        )
     for hook in ("awaits_message", "awaits_actor"):
         if any(overrides(member, hook) for member in classes):
             parts[f"timers wait as {hook} says"] = hook

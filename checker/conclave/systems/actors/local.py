@@ -20,6 +20,7 @@ from typing import Any, ClassVar, NamedTuple
 
 from conclave.base.deadline import check_interrupt
 from conclave.base.errors import ModelFault, ModelMistake, Position
+from conclave.base.text import Summarized
 from conclave.base.work import ACTOR_MOVE, SNAPSHOT_VALUE, spend
 from conclave.language.diagnostics.source_positions import class_position, is_checker_file, position_of
 from conclave.language.tables import ROW_LOCK
@@ -243,7 +244,9 @@ class Behavior:
         has_abstraction = any(overrides(cls, "state") for cls in self.config.classes)
         view = "what state() returns" if has_abstraction else "its attributes"
         line = f"an actor depends only on {view}, its disk and its timers (tested with live objects, not proved)"
-        return {line: "abstract state" if has_abstraction else "hidden state"}
+        return {
+            Summarized(line, "actors have no hidden state"): "abstract state" if has_abstraction else "hidden state"
+        }
 
     def portability_notes(self) -> Sequence[str]:
         """Return what would keep ``conclave serve`` from sending or storing the values of these actors."""

@@ -164,7 +164,7 @@ class ProgramBehavior(Behavior):
     def describe_assumptions(self) -> dict[str, str]:
         scope = *describe_network(self.config), *describe_outages(self.config)
         lines = [departures.HIDDEN_STATE, *self.world.describe_assumptions(), *scope]
-        return {line: departures.subject_of(line) for line in lines}
+        return {departures.summarized(line): departures.subject_of(line) for line in lines}
 
     def portability_notes(self) -> Sequence[str]:
         return ()

@@ -5,7 +5,7 @@ The constants are the lines that a verdict prints if a run has used the departur
 
 * exact: the program sees no difference;
 * explored: the search tries each outcome;
-* named: a "holds" prints the line after ``note: assumed:``;
+* named: a "holds" prints its brief form after ``assumed``, and the line with ``--verbose``;
 * unknown: nothing holds;
 * refused: the check ends with an error that names the line.
 
@@ -17,6 +17,7 @@ from enum import Enum
 from typing import NamedTuple
 
 from conclave.base.annotations import ANNOTATION_READERS
+from conclave.base.text import Summarized
 
 
 class Treatment(Enum):
@@ -40,6 +41,7 @@ class Departure(NamedTuple):
 
 
 DEPARTURES: list[Departure] = []
+_BRIEFS: dict[str, str] = {}
 
 
 def _add(original: str, treatment: Treatment, text: str, patches: str = "") -> str:
@@ -47,7 +49,9 @@ def _add(original: str, treatment: Treatment, text: str, patches: str = "") -> s
     return text
 
 
-def _named(original: str, line: str, patches: str = "") -> str:
+def _named(original: str, brief: str, line: str, patches: str = "") -> str:
+    """``brief`` has a few plain words for the line, and may use its values."""
+    _BRIEFS[line] = brief
     return _add(original, Treatment.NAMED, line, patches)
 
 
@@ -72,6 +76,14 @@ def values_in(line: str, text: str) -> dict[str, str] | None:
     return match and dict(zip(re.findall(r"\{(\w+)\}", text), match.groups(), strict=True))
 
 
+def summarized(line: str) -> str:
+    """Return a line with its brief form. The line of a user's server is its own brief form."""
+    for text, brief in _BRIEFS.items():
+        if (values := values_in(line, text)) is not None:
+            return Summarized(line, brief.format(**values))
+    return line
+
+
 def subject_of(line: str) -> str:
     """Return the name of a line's constant and its numbers, such as "ticks 60". Suites store it, so keep the names."""
     for name, text in globals().items():
@@ -85,31 +97,53 @@ def subject_of(line: str) -> str:
 
 TICKS = _named(
     "time",
+    "time passes in steps of {seconds} s",
     "a step takes no time, and time passes in ticks of {seconds} s (see tick_ms=)",
     "time: sleep monotonic monotonic_ns perf_counter perf_counter_ns clock_gettime clock_gettime_ns",
 )
-LAST_TICK = _named("time", "a program needs the exact time{place}, so runs end at last_tick={tick}")
-COMPARED_DURATIONS = _named("time", "a duration that is only compared is a multiple of the tick (see tick_ms=)")
+LAST_TICK = _named(
+    "time", "runs end at last_tick={tick}", "a program needs the exact time{place}, so runs end at last_tick={tick}"
+)
+COMPARED_DURATIONS = _named(
+    "time",
+    "compared durations are rounded",
+    "a duration that is only compared is a multiple of the tick (see tick_ms=)",
+)
 CLOCKS_AGREE = _named(
     "time",
+    "clocks agree",
     "wall clocks agree within microseconds, and that of node 0 is the earliest (see skew=)",
     "time: time time_ns",
 )
-FIXED_DATE = _named("time", "runs begin on 2023-11-14 at 22:13:20 UTC (for a later time, sleep in main)")
-READINGS_TAKE_TIME = _named("time", "{count} readings of a clock without a wait take a tick (add a sleep)")
+FIXED_DATE = _named(
+    "time", "runs begin on one fixed date", "runs begin on 2023-11-14 at 22:13:20 UTC (for a later time, sleep in main)"
+)
+READINGS_TAKE_TIME = _named(
+    "time", "busy waiting takes time", "{count} readings of a clock without a wait take a tick (add a sleep)"
+)
 FAILURES_TAKE_TIME = _named(
     "time",
+    "failing socket calls take time",
     "{count} failed calls of a socket without a wait take a tick, and further ones about 1 ms or more (add a sleep)",
 )
-INSTANT_REQUESTS = _named("time", "{count} or more requests in a row take less than a tick (see delays=)")
+INSTANT_REQUESTS = _named(
+    "time",
+    "{count} requests in a row take no time",
+    "{count} or more requests in a row take less than a tick (see delays=)",
+)
 LONG_POLLING = _add(
     "time",
     Treatment.UNKNOWN,
     "{process} makes {count} requests in a row, which may outlast a tick but take no time; add a sleep to the loop",
 )
-OUTAGE = _named("time", "the time without a leader does not count while {outage} (see leader_needs in the class)")
+OUTAGE = _named(
+    "time",
+    "no leader is needed while {outage}",
+    "the time without a leader does not count while {outage} (see leader_needs in the class)",
+)
 UTC = _named(
     "time",
+    "the time zone is UTC",
     "the local time zone is UTC (for another, set TZ in os.environ and call time.tzset() in main)",
     "time: tzset gmtime localtime get_clock_info struct_time timezone altzone daylight tzname asctime ctime strftime "
     "mktime",
@@ -119,18 +153,28 @@ UTC = _named(
 
 NO_PREEMPTION = _named(
     "threads",
+    "threads switch only where they wait",
     "threads switch only where they wait (see preemptions=)",
     "_thread: start_new start_new_thread start_joinable_thread; sys: setswitchinterval",
 )
 PREEMPTION_POINTS = _named(
-    "threads", "a thread is preempted only at a lock, a queue, a socket or a file (guard shared data with a lock)"
+    "threads",
+    "threads switch only at locks and I/O",
+    "a thread is preempted only at a lock, a queue, a socket or a file (guard shared data with a lock)",
 )
 EARLY_PREEMPTION = _named(
-    "threads", "a thread is preempted only in the first {count} calls of a step (split the work by a sleep)"
+    "threads",
+    "threads switch only in the first {count} calls",
+    "a thread is preempted only in the first {count} calls of a step (split the work by a sleep)",
 )
-FIRST_CHOICES = _named("threads", "only the first {count} choices of a step are varied (split the work by a sleep)")
+FIRST_CHOICES = _named(
+    "threads",
+    "only the first {count} choices vary",
+    "only the first {count} choices of a step are varied (split the work by a sleep)",
+)
 THREAD_NAMES = _named(
     "threads",
+    "thread names do not matter",
     "nothing depends on the numbers in the default names of threads and tasks (give them a name=)",
     "threading: _counter Thread.name; concurrent.futures.thread: ThreadPoolExecutor._counter; "
     "asyncio.base_events: tasks._task_name_counter tasks.Task.get_name",
@@ -153,10 +197,13 @@ _refused(
     "threading: excepthook; asyncio.base_events: BaseEventLoop.default_exception_handler",
 )
 TIED_TIMERS = _named(
-    "asyncio", "asyncio's timers of one tick fire in one round, or when the loop is idle (give them different times)"
+    "asyncio",
+    "timers that tie fire in few orders",
+    "asyncio's timers of one tick fire in one round, or when the loop is idle (give them different times)",
 )
 INSTANT_RESOLVER = _named(
     "asyncio",
+    "asyncio resolves names at once",
     "asyncio resolves a host name at once, unless all threads of its executor exist already (give an address)",
     "asyncio.base_events: BaseEventLoop.getaddrinfo",
 )
@@ -169,55 +216,81 @@ _explored(
 # The interpreter and the standard library
 
 HIDDEN_STATE = _named(
-    "CPython", "a process depends only on the objects that it can reach (tested with live objects, not proved)"
+    "CPython",
+    "processes have no hidden state",
+    "a process depends only on the objects that it can reach (tested with live objects, not proved)",
 )
 HASH_SEEDS = _named(
-    "CPython", "hash() of strings is tried with {count} seeds in each process (see hash_seeds=)", "builtins: hash"
+    "CPython",
+    "{count} seeds of hash() suffice",
+    "hash() of strings is tried with {count} seeds in each process (see hash_seeds=)",
+    "builtins: hash",
 )
 LIBRARY_HASHES = _named(
-    "CPython", "in installed packages, hash() of a string is the same in all processes (set PYTHONHASHSEED)"
+    "CPython",
+    "libraries hash alike everywhere",
+    "in installed packages, hash() of a string is the same in all processes (set PYTHONHASHSEED)",
 )
 SETS_OF_OBJECTS = _named(
     "CPython",
+    "the order in sets of objects does not matter",
     "nothing depends on the order of a set of objects (loop over sorted(...))",
     "threading: Thread.__hash__; concurrent.futures._base: Future.__hash__; "
     "asyncio.base_events: futures.Future.__hash__",
 )
-SETS_IN_PROPERTIES = _named("CPython", "a property sees a set of strings in one order (loop over sorted(...))")
+SETS_IN_PROPERTIES = _named(
+    "CPython",
+    "properties see sets in one order",
+    "a property sees a set of strings in one order (loop over sorted(...))",
+)
 LARGE_SETS = _named(
-    "CPython", "a set of more than {count} strings is in ascending or descending order (loop over sorted(...))"
+    "CPython",
+    "large sets are sorted",
+    "a set of more than {count} strings is in ascending or descending order (loop over sorted(...))",
 )
 GARBAGE = _named(
     "CPython",
+    "garbage is collected at few moments",
     "garbage in a cycle is finalized at the end of a step, at the latest when there is more of it, or never "
     "(close objects explicitly)",
     "gc: collect disable enable isenabled; weakref: finalize.__init__",
 )
 UNTRACKED_GARBAGE = _named(
-    "CPython", "no {kind} is finalized in a cycle or at the exit: its slots lack __weakref__ (add that slot)"
+    "CPython",
+    "no {kind} is finalized late",
+    "no {kind} is finalized in a cycle or at the exit: its slots lack __weakref__ (add that slot)",
 )
 LOGGING = _named(
     "CPython",
+    "logging has no side effects",
     "logging prints each record from INFO on, and runs handlers and filters only if one of them is your own "
     "(add one to run all)",
     "logging: Logger._log Logger.isEnabledFor; at import: logging",
 )
 WARNINGS = _named(
     "CPython",
+    "warnings are ignored",
     "warnings are neither raised nor recorded (test them apart)",
     "warnings: warn simplefilter filterwarnings resetwarnings _deprecated catch_warnings; _warnings: warn",
 )
 CACHE_COUNTS = _named(
-    "CPython", "nothing depends on the hits and misses of an lru_cache", "_functools: _lru_cache_wrapper"
+    "CPython",
+    "cache statistics do not matter",
+    "nothing depends on the hits and misses of an lru_cache",
+    "_functools: _lru_cache_wrapper",
 )
-REDIRECTED_OUTPUT = _named("CPython", "print ignores an assignment to sys.stdout (give it file=)")
+REDIRECTED_OUTPUT = _named(
+    "CPython", "print is not redirected", "print ignores an assignment to sys.stdout (give it file=)"
+)
 INVALID_PICKLES = _named(
     "CPython",
+    "the error for a bad pickle does not matter",
     "nothing depends on the class of the error for an invalid pickle (catch Exception)",
     "pickle: _Unpickler.load _Unpickler.dispatch",
 )
 NO_TRACING = _named(
     "CPython",
+    "no tracer or recursion limit matters",
     "nothing depends on a tracer, a profiler or the limit of recursion",
     "sys: settrace setprofile setrecursionlimit",
 )
@@ -246,35 +319,45 @@ _exact(
 
 ENDS_OF_RANGES = _named(
     "random",
+    "random numbers are extremes",
     "a random number from a range is its least or its greatest "
     "(self.choose tries each; for integers, see random_options=)",
     "_random: Random; random: uniform SystemRandom.random",
 )
 SAMPLED_DRAWS = _named(
     "random",
+    "random choices are sampled",
     "of more than {count} random options, one is tried that differs among processes, and one that ties "
     "(see random_options=)",
     "random: Random._randbelow SystemRandom._randbelow SystemRandom.getrandbits Random.choices choices",
 )
 WIDE_IDS = _named(
     "random",
+    "random ids differ, in one order",
     "random ids of more than 32 bits differ, and only one order of them is tried (self.choose tries each)",
     "posix: urandom; uuid: uuid1",
 )
-FRESH_IDS = _named("random", "a random id is out of use when its line has drawn {count} more (see fresh_values=)")
+FRESH_IDS = _named(
+    "random",
+    "random ids are short-lived",
+    "a random id is out of use when its line has drawn {count} more (see fresh_values=)",
+)
 
 # Imports
 
 _READERS = " ".join(ANNOTATION_READERS)
 SHARED_IMPORTS = _named(
     "imports",
+    "libraries are imported once",
     "an installed library is imported once, and its import may miss what a process has assigned elsewhere "
     "(pass settings in calls)",
     "at import: billiard.process bson.objectid dateutil.parser._parser opentelemetry.context pysyncobj.monotonic rich "
     "rich.style; pydantic._internal._validate_call: ValidateCallWrapper._create_validators",
 )
 COMPILED_PACKAGE = _named(
-    "imports", "the compiled package {name} only computes (replace its calls in main if it does more)"
+    "imports",
+    "{name} only computes",
+    "the compiled package {name} only computes (replace its calls in main if it does more)",
 )
 _exact(
     "imports",
@@ -293,41 +376,61 @@ _refused(
 
 # Processes
 
-FIRST_TICK = _named("processes", "all processes start in the first tick{order} (see late_starts=)")
-SERVERS_FIRST = _named("processes", "servers are up first (see crashes= and restarts= of their Party)")
+FIRST_TICK = _named(
+    "processes", "processes start together", "all processes start in the first tick{order} (see late_starts=)"
+)
+SERVERS_FIRST = _named(
+    "processes", "servers are up first", "servers are up first (see crashes= and restarts= of their Party)"
+)
 DISTINCT_PIDS = _named(
     "processes",
+    "pids are unique",
     "two processes never have the same pid, and a restart changes it (in containers, use another id)",
     "posix: getpid",
 )
 NO_REUSE = _named(
     "processes",
+    "pids are not reused",
     "no unrelated process gets the pid of one that has ended (hold a flock on the PID file)",
     "posix: kill; psutil: pid_exists",
 )
 ONE_MACHINE = _named(
-    "processes", "the nodes run on one machine, with one host name and one loopback, but private files (see machines=)"
+    "processes",
+    "nodes share one machine",
+    "the nodes run on one machine, with one host name and one loopback, but private files (see machines=)",
 )
 SEVERAL_MACHINES = _named(
     "processes",
+    "each node has its own machine",
     "each node has its own machine or container, with its own host name, loopback and ports (see machines=)",
     "platform: uname",
 )
-HIDDEN_PIDS = _named("processes", "no node sees the pid of another (give the class a shared directory)")
-NO_SIGTERM = _named("processes", "no signal arrives, so the handler of SIGTERM never runs (see sigterms=)")
+HIDDEN_PIDS = _named(
+    "processes", "nodes see no other pids", "no node sees the pid of another (give the class a shared directory)"
+)
+NO_SIGTERM = _named(
+    "processes", "no SIGTERM arrives", "no signal arrives, so the handler of SIGTERM never runs (see sigterms=)"
+)
 NO_OTHER_SIGNALS = _named(
-    "processes", "no signal such as SIGINT or SIGHUP arrives (install its handler for SIGTERM too, and see sigterms=)"
+    "processes",
+    "no SIGINT or SIGHUP arrives",
+    "no signal such as SIGINT or SIGHUP arrives (install its handler for SIGTERM too, and see sigterms=)",
 )
 SIGNAL_POINTS = _named(
     "processes",
+    "SIGTERM arrives only during waits",
     "the handler of SIGTERM runs only where the main thread waits or has used the shared directory, "
     "not between any two statements (let it only set a flag)",
 )
 NO_TYPING = _named(
-    "processes", "nobody types at the terminal (give lines in sys.stdin)", "builtins: input; sys: stdin __stdin__"
+    "processes",
+    "nobody types",
+    "nobody types at the terminal (give lines in sys.stdin)",
+    "builtins: input; sys: stdin __stdin__",
 )
 HOST_FACTS = _named(
     "processes",
+    "hosts have one processor",
     "each host has one processor, and nothing depends on its other limits or on the parent of a process",
     "posix: cpu_count sched_getaffinity sysconf confstr getppid",
 )
@@ -350,24 +453,40 @@ _refused(
 
 SHARED_DISK = _named(
     "files",
+    "the shared directory is a local disk",
     "the shared directory is one local disk: calls on it are atomic, and a crash loses nothing that was written "
     "(use no NFS)",
 )
-DIRECTORY_IN_REACH = _named("files", "no process is cut off from the shared directory (use no NFS)")
+DIRECTORY_IN_REACH = _named(
+    "files", "the shared directory stays reachable", "no process is cut off from the shared directory (use no NFS)"
+)
 FILE_TIMES = _named(
     "files",
+    "file times are coarse",
     "files that change in one tick have the same time, and reading leaves it (see tick_ms=)",
     "posix: stat lstat fstat stat_result utime",
 )
-SORTED_LISTINGS = _named("files", "libraries and properties list private directories in sorted order (sort listings)")
+SORTED_LISTINGS = _named(
+    "files",
+    "libraries list directories sorted",
+    "libraries and properties list private directories in sorted order (sort listings)",
+)
 TWO_LISTINGS = _named(
     "files",
+    "directory listings are sorted or reversed",
     "a process lists its private directories in ascending or in descending order (sort listings)",
     "posix: listdir scandir DirEntry",
 )
-REMOVED_LINKS = _named("files", "nothing depends on which OSError rmtree raises for a link", "shutil: rmtree")
+REMOVED_LINKS = _named(
+    "files",
+    "rmtree's error for a link does not matter",
+    "nothing depends on which OSError rmtree raises for a link",
+    "shutil: rmtree",
+)
 REAL_FILE = _named(
-    "files", "programs begin with the real {name}, and change only their copy (delete it to begin without)"
+    "files",
+    "programs begin with the real {name}",
+    "programs begin with the real {name}, and change only their copy (delete it to begin without)",
 )
 _exact("files", "a log has no content until something reads it", "_pyio: BufferedWriter.write")
 _explored("files", "what a crash leaves of writes that are not synced", "posix: fsync fdatasync sync write pwrite")
@@ -384,42 +503,65 @@ _exact(
 
 UNLIMITED_BUFFERS = _named(
     "network",
+    "TCP writes arrive whole",
     "TCP has unlimited buffers, and what one process writes to another arrives whole and in order "
     "(read until a message is complete)",
     "_socket: socket SocketType socketpair",
 )
 ANY_PORT = _named(
     "network",
+    "a process opens all its ports at once",
     "a process that listens on one of its TCP ports accepts connections on all of them (listen on all in one step)",
 )
-TOLD_OF_CRASHES = _named("network", "the peers of a process that crashes are told at once (see partitions=)")
+TOLD_OF_CRASHES = _named(
+    "network",
+    "peers learn of a crash at once",
+    "the peers of a process that crashes are told at once (see partitions=)",
+)
 ONE_ENDING = _named(
     "network",
+    "a peer's connections fail alike",
     "all connections with a process that crashes or is cut off end with the same error (handle all errors alike)",
 )
-UNLIMITED_DATAGRAMS = _named("network", "a full buffer drops no datagram (see losses=)")
-TCP_TIMEOUT = _named("network", "a connection that is cut off may time out {moment} (see tcp_timeout=)")
-HELD_WRITES = _named("network", "a connection that hangs is reset if more than {count} writes wait (see held_writes=)")
+UNLIMITED_DATAGRAMS = _named("network", "UDP buffers never fill", "a full buffer drops no datagram (see losses=)")
+TCP_TIMEOUT = _named(
+    "network",
+    "cut connections may time out {moment}",
+    "a connection that is cut off may time out {moment} (see tcp_timeout=)",
+)
+HELD_WRITES = _named(
+    "network",
+    "TCP holds back at most {count} writes",
+    "a connection that hangs is reset if more than {count} writes wait (see held_writes=)",
+)
 NO_HALF_OPEN = _named(
     "network",
+    "no connection stays half open{exception}",
     "if one end gives up a connection, the other learns of it once the link works{exception} "
     "(give each read a timeout)",
 )
 HOST_NAMES = _named(
     "network",
+    "host names always resolve",
     "a host name always resolves, at once, to an IPv4 address of its own (catch OSError when you connect)",
     "_socket: getaddrinfo gethostbyaddr gethostbyname gethostbyname_ex getnameinfo",
 )
 ONE_FAMILY = _named(
     "network",
+    "IPv4 and IPv6 are one network",
     "IPv4 and IPv6 are one network, although a real socket may take only its own family (use one on both ends)",
 )
 FOUND_BY_PORT = _named(
-    "network", "the name of a node that never binds a port leads to the node that does (see machines=several)"
+    "network",
+    "nodes are found by their port",
+    "the name of a node that never binds a port leads to the node that does (see machines=several)",
 )
-UNCONTESTED_PORTS = _named("network", "several nodes of one machine can bind a port at once (give each its own)")
+UNCONTESTED_PORTS = _named(
+    "network", "nodes can share a port", "several nodes of one machine can bind a port at once (give each its own)"
+)
 TLS = _named(
     "network",
+    "TLS always succeeds",
     "TLS is transparent: each handshake succeeds at once, and no certificate is checked (test certificates apart)",
     "ssl: SSLContext _create_stdlib_context create_default_context _create_default_https_context "
     "_create_unverified_context MemoryBIO SSLObject SSLSocket get_server_certificate wrap_socket create_connection",
@@ -436,6 +578,7 @@ _exact(
 
 HTTP_DATE = _named(
     "http.server",
+    "the Date header does not matter",
     "nothing depends on the Date header of an HTTP response",
     "http.server: BaseHTTPRequestHandler.date_time_string BaseHTTPRequestHandler.log_date_time_string",
 )
@@ -447,16 +590,19 @@ _exact(
 )
 WERKZEUG_DRAIN = _named(
     "Werkzeug",
+    "Werkzeug closes connections at once",
     "Werkzeug closes a connection right after its response, and not 10 ms later (see delays=)",
     "werkzeug.serving: selectors",
 )
 WERKZEUG_RELOADER = _named(
     "Werkzeug",
+    "Werkzeug's reloader is off",
     "the script runs once, without Werkzeug's reloader (pass use_reloader=False)",
     "werkzeug.serving: run_simple",
 )
 PYDANTIC_PLUGINS = _named(
     "pydantic",
+    "pydantic has no plugins",
     "no plugin of pydantic is installed (set PYDANTIC_DISABLE_PLUGINS=1)",
     "pydantic.plugin._loader: get_plugins",
 )
@@ -473,16 +619,19 @@ _exact(
 _exact("OpenTelemetry", "keys of a context are named after their lines", "opentelemetry.context: create_key")
 REDIS_BACKOFF = _named(
     "redis-py",
+    "redis-py backs off longest",
     "redis-py backs off as long as its jitter allows, and the sum of the waits is rounded to ticks (see tick_ms=)",
     "redis.backoff: random; redis.retry: sleep; redis.asyncio.retry: sleep",
 )
 KAZOO_BACKOFF = _named(
     "kazoo",
+    "kazoo backs off shortest or longest",
     "the jitter of kazoo's retries is always least or always greatest, and they wait for whole ticks (see tick_ms=)",
     "kazoo.retry: KazooRetry.__call__ random",
 )
 KAZOO_PINGS = _named(
     "kazoo",
+    "kazoo pings as late as it may",
     "kazoo pings at the longest interval in whole ticks that its jitter allows (see tick_ms=)",
     "kazoo.protocol.connection: ConnectionHandler._connect ConnectionHandler._invoke random",
 )
@@ -492,9 +641,13 @@ _refused(
     "last_zxid, and the times of nodes",
     "kazoo.client: KazooClient.last_zxid; kazoo.protocol.states: ZnodeStat.ctime ZnodeStat.mtime",
 )
-PSYCOPG_TLS = _named("psycopg", "psycopg's TLS handshake succeeds (test certificates apart)")
+PSYCOPG_TLS = _named(
+    "psycopg", "psycopg's TLS always succeeds", "psycopg's TLS handshake succeeds (test certificates apart)"
+)
 PSYCOPG_TIMEOUT = _named(
-    "psycopg", "psycopg's default connect_timeout of {seconds} s does not expire (set connect_timeout)"
+    "psycopg",
+    "psycopg's connect_timeout never expires",
+    "psycopg's default connect_timeout of {seconds} s does not expire (set connect_timeout)",
 )
 _exact(
     "psycopg",
@@ -511,32 +664,47 @@ _explored(
 
 # Servers
 
-FEW_ORDERS = _named("servers", "more than {count} {items} are listed in one order, rotated or reversed (sort them)")
+FEW_ORDERS = _named(
+    "servers",
+    "long lists of {items} come in few orders",
+    "more than {count} {items} are listed in one order, rotated or reversed (sort them)",
+)
 _refused(
     "servers", "each command, statement and request that a server does not model", "lua: math.random math.randomseed"
 )
 REDIS_ALONE = _named(
     "Redis",
+    "Redis is one server and evicts nothing",
     "Redis is one server that evicts no key and accepts every password (for a failover, give its Party a restart)",
     "fakeredis: auth hello",
 )
 REDIS_VOLATILE = _named(
-    "Redis", "a restart of Redis loses all keys, and brings no older ones back (turn off RDB and AOF)"
+    "Redis",
+    "a restart empties Redis",
+    "a restart of Redis loses all keys, and brings no older ones back (turn off RDB and AOF)",
 )
 REDIS_LOADING = _named(
-    "Redis", "after a restart, Redis answers LOADING at most once, and not within MULTI (retry without a limit)"
+    "Redis",
+    "Redis loads quickly",
+    "after a restart, Redis answers LOADING at most once, and not within MULTI (retry without a limit)",
 )
-REDIS_TIME = _named("Redis", "TIME of Redis stands still within a tick (see tick_ms=)", "fakeredis: time")
+REDIS_TIME = _named(
+    "Redis", "Redis's TIME is coarse", "TIME of Redis stands still within a tick (see tick_ms=)", "fakeredis: time"
+)
 REDIS_HASHES = _named(
-    "Redis", "Redis lists the fields of all hashes from the oldest, or of all from the newest (sort them)"
+    "Redis",
+    "Redis lists fields by age",
+    "Redis lists the fields of all hashes from the oldest, or of all from the newest (sort them)",
 )
 REDIS_INFO = _named(
     "Redis",
+    "Redis's INFO is minimal",
     "INFO of Redis has the version, the role and a few settings, and no statistics (read no other fields)",
     "fakeredis: info",
 )
 REDIS_JSON = _named(
     "Redis",
+    "the layout of cjson does not matter",
     "nothing depends on the order of keys from cjson.encode, or on how it writes a table with no values or with gaps",
     "lua: cjson.encode",
 )
@@ -548,51 +716,83 @@ _exact(
 )
 POSTGRES_ALONE = _named(
     "PostgreSQL",
+    "PostgreSQL is one server and answers at once",
     "PostgreSQL is one server with the locale C and in UTC that accepts every login; statements and commits take no "
     "time unless they wait (see delays=)",
 )
 POSTGRES_SERIALS = _named(
-    "PostgreSQL", "after a crash of PostgreSQL, serial columns skip no numbers, or {count} (rely only on their order)"
+    "PostgreSQL",
+    "serial columns skip 0 or {count}",
+    "after a crash of PostgreSQL, serial columns skip no numbers, or {count} (rely only on their order)",
 )
 POSTGRES_STARTING = _named(
-    "PostgreSQL", 'after a restart, PostgreSQL answers "starting up" at most once to each node (retry without a limit)'
+    "PostgreSQL",
+    "PostgreSQL starts quickly",
+    'after a restart, PostgreSQL answers "starting up" at most once to each node (retry without a limit)',
 )
 POSTGRES_PIDS = _named(
     "PostgreSQL",
+    "PostgreSQL's pids are ordered and repeat",
     "PostgreSQL's pids rise or fall with the nodes, and those of a node repeat after {count} connections "
     "(do not elect by pid)",
 )
 POSTGRES_NUMERIC = _named(
-    "PostgreSQL", "nothing depends on the trailing zeros of a numeric, or on digits of a computed one beyond the 15th"
+    "PostgreSQL",
+    "15 digits of a numeric suffice",
+    "nothing depends on the trailing zeros of a numeric, or on digits of a computed one beyond the 15th",
 )
 POSTGRES_KEEPALIVES = _named(
-    "PostgreSQL", "no unacknowledged reply delays the keepalives of an orphaned session (set idle_session_timeout)"
+    "PostgreSQL",
+    "PostgreSQL's keepalives are on time",
+    "no unacknowledged reply delays the keepalives of an orphaned session (set idle_session_timeout)",
 )
 _explored("PostgreSQL", "whether a session that holds a lock outlasts a connection that its client has given up")
-ZOOKEEPER_ALONE = _named("ZooKeeper", "no client of ZooKeeper reads from a follower that lags (sync before a read)")
-ZOOKEEPER_STARTING = _named(
-    "ZooKeeper", "ZooKeeper turns at most one connection away while it starts again (retry without a limit)"
+ZOOKEEPER_ALONE = _named(
+    "ZooKeeper",
+    "ZooKeeper reads are never stale",
+    "no client of ZooKeeper reads from a follower that lags (sync before a read)",
 )
-ZOOKEEPER_STATUS = _named("ZooKeeper", "of ZooKeeper's reply to srvr, a program needs only the version and the mode")
+ZOOKEEPER_STARTING = _named(
+    "ZooKeeper",
+    "ZooKeeper starts quickly",
+    "ZooKeeper turns at most one connection away while it starts again (retry without a limit)",
+)
+ZOOKEEPER_STATUS = _named(
+    "ZooKeeper",
+    "ZooKeeper's srvr is minimal",
+    "of ZooKeeper's reply to srvr, a program needs only the version and the mode",
+)
 ZOOKEEPER_EXPIRY = _named(
     "ZooKeeper",
+    "sessions expire earliest or latest",
     "a session of ZooKeeper expires at its timeout or a whole tickTime later, not in between "
     "(see tick_time in a subclass)",
 )
-ZOOKEEPER_CREDENTIALS = _named("ZooKeeper", "ZooKeeper accepts all credentials (test them apart)")
+ZOOKEEPER_CREDENTIALS = _named(
+    "ZooKeeper", "ZooKeeper accepts all credentials", "ZooKeeper accepts all credentials (test them apart)"
+)
 KUBERNETES_STARTING = _named(
-    "Kubernetes", "Kubernetes turns at most one request away while it starts again (retry without a limit)"
+    "Kubernetes",
+    "Kubernetes starts quickly",
+    "Kubernetes turns at most one request away while it starts again (retry without a limit)",
 )
 KUBERNETES_DISCOVERY = _named(
-    "Kubernetes", "the discovery of Kubernetes shows only Leases and ConfigMaps (ask for no other resources)"
+    "Kubernetes",
+    "Kubernetes has only Leases and ConfigMaps",
+    "the discovery of Kubernetes shows only Leases and ConfigMaps (ask for no other resources)",
 )
 KUBERNETES_ACCESS = _named(
     "Kubernetes",
+    "Kubernetes allows every request",
     "Kubernetes has every namespace, allows every request, and counts versions without gaps (test your roles apart)",
 )
 KUBERNETES_LISTS = _named(
-    "Kubernetes", "a list of Kubernetes has only what the programs have created (select by a label)"
+    "Kubernetes",
+    "Kubernetes lists only these programs' objects",
+    "a list of Kubernetes has only what the programs have created (select by a label)",
 )
 KUBERNETES_CREATION = _named(
-    "Kubernetes", "no library depends on a creationTimestamp: your files name none, so all objects have the same"
+    "Kubernetes",
+    "creationTimestamp does not matter",
+    "no library depends on a creationTimestamp: your files name none, so all objects have the same",
 )

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from conclave.base.deadline import Cause
-from conclave.base.text import Text, parts_of
+from conclave.base.text import Summarized, Text, parts_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.verdict import Outcome, Run, Stop, withheld
 from conclave.specs.election import ABOUT_FOLLOWERS
@@ -15,9 +15,10 @@ from conclave.systems.programs.machine.scheduler import is_users
 from conclave.systems.programs.model import ProgramSystem
 from conclave.systems.programs.world import World
 
-LOCK_NOTE = (
+LOCK_NOTE = Summarized(
     "leader never names another node, as with a lock: recovery means that some node leads again, "
-    "and agreement that one leads. If all nodes have to know the leader, write announces = True"
+    "and agreement that one leads. If all nodes have to know the leader, write announces = True",
+    "followers need not know the leader (see announces = True)",
 )
 _ROUND_TICKS = (1000, 500, 100, 50, 10)
 _MANY_TICKS = 50

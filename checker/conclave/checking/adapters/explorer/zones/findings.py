@@ -41,7 +41,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.limits import limit_of_races, without_bars
 from conclave.semantics.results.refutation import confirm_violation
-from conclave.semantics.results.scope_text import SKIPS_IGNORED, Extent, Method
+from conclave.semantics.results.scope_text import BY_HULLS, SKIPS_IGNORED, Extent, Method
 from conclave.semantics.results.verdict import (
     STOPPED_AT_ERROR,
     Outcome,
@@ -285,7 +285,7 @@ class ZoneFindings:
         system = self._space.system
         details = [SKIPS_IGNORED] if system.ignored else []
         if self.search.approximation is Approximation.HULLS:
-            details.append("by convex hulls")
+            details.append(BY_HULLS)
         extent = Extent(Method.PARTIAL, self.search.fields.stored, details=tuple(details), unit="zone")
         if self.runs is not None:
             reached = int(self.runs.at_horizon.sum())
