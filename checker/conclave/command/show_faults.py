@@ -30,7 +30,7 @@ _MIN_RESULT_WIDTH = 32
 """With less room beside the names, the result of a row goes below them."""
 _INDENT = 6
 _OUTAGE = "without leader"
-_PLAIN_NAMES = {"cut from a party": "cut from a server", "slow link": "stalled link"}
+_PLAIN_NAMES = {"cut from a party": "cut from a server"}
 """Suites, ``--json`` and ``FaultTable.row`` know a fault by the first name."""
 
 

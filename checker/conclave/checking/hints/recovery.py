@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from conclave.base.text import Summarized
 from conclave.language.election import Election, takes_turns
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.verdict import Outcome, Run
 
 _RECOVERY = "recovery"
@@ -26,4 +26,4 @@ def recovery_notes(result: Run) -> Iterator[str]:
         if type(model).leader_of is Election.leader_of:
             reason = "the model has no leader_of(i)"
         note = f"recovery means that a live node leads infinitely often, and not that it is the same one: {reason}"
-        yield Summarized(note, "recovery allows the leader to keep changing")
+        yield DetailNote(note)  # the line of the verdict has this in brief

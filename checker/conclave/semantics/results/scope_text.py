@@ -197,9 +197,7 @@ def _worded(released: str, plain: str) -> str:
 
 def _describe_fault(model: Model, name: str, nouns: tuple[str, str]) -> str:
     plain = nouns
-    if name == SLOW_LINKS:
-        plain = "stalled link", "stalled links"
-    elif name == PARTY_CUTS:
+    if name == PARTY_CUTS:
         servers = join_with_or([party.title for party in model.declared_parties.values()])
         plain = f"cut from {servers}", f"cuts from {servers}"
     budget = model.parameters[name]
