@@ -22,11 +22,17 @@ _FACT_INDENT = "    "
 
 
 @dataclass(frozen=True)
-class Replies:
-    """The answers about the run of the verdict on ``property``, which is None if there is no run."""
+class Reply:
+    """An answer about the run of the verdict on ``property``, which is None if there is no run."""
 
+    answer: Answer
     property: str | None = None
-    answers: tuple[Answer, ...] = ()
+    is_about_property: bool = False
+
+
+@dataclass(frozen=True)
+class Replies:
+    replies: tuple[Reply, ...] = ()
 
 
 def parse_questions(texts: Sequence[str], model: Model) -> list[Question]:
@@ -48,16 +54,48 @@ def parse_questions(texts: Sequence[str], model: Model) -> list[Question]:
     return questions
 
 
-def answer_questions(questions: Sequence[Question], verdict: Verdict | None) -> Replies:
+def answer_questions(questions: Sequence[Question], verdict: Verdict | None, others: Sequence[Verdict] = ()) -> Replies:
+    """Ask the run of ``verdict``. The name of another property asks its own run, if that is among ``others``."""
     if not questions:
         return Replies()
-    from conclave.engines.counterexamples.questions.answering import Answers
+    from conclave.engines.counterexamples.questions.question import PropertyName
     from conclave.semantics.results.answers import Answer
 
     if verdict is None or verdict.trace is None:
-        return Replies(None, tuple(Answer(one.text, "there is no counterexample to ask") for one in questions))
-    run = Answers(verdict.trace)
-    return Replies(verdict.property, tuple(_limited_answer(run, one, verdict.property) for one in questions))
+        return Replies(tuple(Reply(Answer(one.text, "there is no counterexample to ask")) for one in questions))
+    run = _run_of(verdict)
+    replies = []
+    for question in questions:
+        if isinstance(question.subject, PropertyName):
+            replies.append(_about_property(question, question.subject.name, verdict, others))
+        else:
+            replies.append(Reply(_limited_answer(run, question, verdict.property), verdict.property))
+    return Replies(tuple(replies))
+
+
+def _run_of(verdict: Verdict) -> Answers:
+    from conclave.checking.shrinking.deciding_lines import target_of
+    from conclave.engines.counterexamples.questions.answering import Answers
+    from conclave.semantics.results.verdict import Outcome
+
+    assert verdict.trace is not None
+    is_violated = verdict.outcome is Outcome.VIOLATED
+    return Answers(verdict.trace, target_of(verdict.trace.model, verdict.property) if is_violated else None)
+
+
+def _about_property(question: Question, name: str, shown: Verdict, others: Sequence[Verdict]) -> Reply:
+    from conclave.semantics.results.answers import Answer
+    from conclave.semantics.results.verdict import Outcome
+
+    failed = (one for one in (shown, *others) if one.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR))
+    verdict = next((one for one in failed if one.property == name and one.trace is not None), None)
+    if verdict is None:
+        remedy = f"conclave run with --property {shlex.quote(name)} looks for one"
+        return Reply(Answer(question.text, f"there is no counterexample to {name} to ask; {remedy}"))
+    answer = _limited_answer(_run_of(verdict), question, name)
+    if verdict is not shown:  # Further questions would go to the run that is shown.
+        answer = replace(answer, further=())
+    return Reply(answer, name, is_about_property=True)
 
 
 def _limited_answer(run: Answers, question: Question, name: str) -> Answer:
@@ -89,25 +127,35 @@ def _growing_answers(run: Answers, question: Question, name: str) -> Iterator[An
         yield Answer(question.text, effort.failure_note("this answer", name, error))
 
 
-def print_replies(replies: Replies, verbose: bool) -> None:
-    for answer in replies.answers:
-        print("\n" + "\n".join(_rows(answer, replies.property, verbose)))
-
-
-def _rows(answer: Answer, name: str | None, verbose: bool) -> list[str]:
+def print_replies(replies: Replies, verbose: bool, replay_arguments: Sequence[str] = ()) -> None:
+    """``replay_arguments`` make ``conclave replay`` take the same run."""
     from conclave.command.terminal import terminal_width
-    from conclave.semantics.results.finding_rows import finding_rows, without_details, wrapped
 
-    width = terminal_width()
-    run = "" if name is None else f", in the run for {name}"
+    for reply in replies.replies:
+        print("\n" + "\n".join(reply_rows(reply, terminal_width(), verbose, replay_arguments)))
+
+
+def reply_rows(reply: Reply, width: int, verbose: bool = False, replay_arguments: Sequence[str] = ()) -> list[str]:
+    from conclave.semantics.results.finding_rows import finding_rows, without_details, wrapped
+    from conclave.semantics.traces.trace_text import printable
+
+    answer = reply.answer
+    run = "" if reply.property is None or reply.is_about_property else f", in the run for {reply.property}"
     rows = wrapped(f"--why {shlex.quote(answer.question)}{run}: {answer.text}", "", 4, width)
     for section in answer.sections:
-        rows += wrapped(f"{section.heading}:", "  ", 4, width)
         facts = section.facts if verbose else without_details(section.facts)
-        rows += (_FACT_INDENT + row for row in finding_rows(facts, width - len(_FACT_INDENT)))
+        if reply.is_about_property:
+            rows += finding_rows(facts, width, verbose)
+        else:
+            rows += wrapped(f"{section.heading}:", "  ", 4, width)
+            rows += (_FACT_INDENT + row for row in finding_rows(facts, width - len(_FACT_INDENT)))
     if answer.further:
-        options = " ".join(f"--why={shlex.quote(question)}" for question in answer.further)
-        rows += (row.replace("--why=", "--why ") for row in wrapped(f"To go on: {options}", "  ", 4, width))
+        first, *others = answer.further
+        command = shlex.join(["conclave", "replay", *replay_arguments, "--why", first])
+        rows.append(printable(f"  To go on: {command}"))  # A command is never wrapped, so that it can be pasted.
+        if others:
+            options = ", ".join(f"--why={shlex.quote(question)}" for question in others)
+            rows += (row.replace("--why=", "--why ") for row in wrapped(f"or {options}", _FACT_INDENT, 7, width))
     return rows
 
 
@@ -115,6 +163,6 @@ def replies_as_dict(replies: Replies) -> dict[str, Any]:
     """Return the key ``answers`` of ``--json``, if anything was asked."""
     from conclave.command.as_json import answer_as_dict
 
-    if not replies.answers:
+    if not replies.replies:
         return {}
-    return {"answers": [answer_as_dict(answer, replies.property) for answer in replies.answers]}
+    return {"answers": [answer_as_dict(reply.answer, reply.property) for reply in replies.replies]}

@@ -124,7 +124,7 @@ def _replay(args: argparse.Namespace) -> int:
         search = shlex.join(["conclave", "run", name, *parameters, "--property", saved.property, *saving])
         print(f"{title}\n\n{saved.property}: {answer}\n{wrap_text(reason, '  ')}\n\nto check all runs: {search}")
     if not args.json:
-        print_replies(replies, args.all)
+        print_replies(replies, args.all, [*filter(None, [args.file]), *args.changes])
 
     if verdict is not None:
         write_run(args, result)

@@ -266,7 +266,7 @@ def _check(args: argparse.Namespace, limits: ExpressionLimits) -> int:
         with supervisor.supervising():
             printed = display.standing(result)
             first = _asked(result, printed)
-            answer = partial(answer_questions, questions, first) if questions else None
+            answer = partial(answer_questions, questions, first, result.verdicts) if questions else None
             result = _print_with_advice(args, request, result, printed, answer, _kept(result, first))
     finally:  # write the files even if the reader of the output has left
         result = with_example(args, request, result, choice)

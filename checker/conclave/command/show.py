@@ -206,7 +206,9 @@ def counterexample_text(violation: Verdict, diagram: bool = False, opening: str 
     assert violation.trace is not None
     sentences = " ".join(filter(None, [opening, beyond_headline(violation.reason), sentences_of(violation)]))
     run = format_trace(violation, violation.trace, False, diagram)
-    rows = [*_false_part_lines(violation, False, margin=0), *SliceLayout(terminal_width()).rows(violation)]
+    has_own_lines = any(finding.label is not None for finding in violation.deciding_lines)
+    false_parts = [] if has_own_lines else _false_part_lines(violation, False, margin=0)
+    rows = [*false_parts, *SliceLayout(terminal_width()).rows(violation)]
     return PARAGRAPH.join(filter(None, [wrap_text(sentences, hang=0), run, join_lines(rows)]))
 
 

@@ -21,7 +21,7 @@ from conclave import (
     timeout,
     when,
 )
-from tests.engines.counterexamples.test_brief_slice import brief
+from tests.engines.counterexamples.asking import within_two_questions
 
 pytestmark = pytest.mark.middle
 
@@ -129,7 +129,7 @@ class ReturnInElif(LateWatch):
 
 
 def obstacle_to_event(model):
-    rows = brief(model, "recovery", n=2, crashes=1).splitlines()
+    rows = within_two_questions(model, "recovery", n=2, crashes=1).splitlines()
     heading = next(k for k, row in enumerate(rows) if "delete() runs" in row)
     return " ".join(rows[heading + 1 : heading + 3])
 
@@ -178,7 +178,7 @@ class IdleLease(Election):
 
 
 def test_a_missing_restart_is_explained_as_of_the_expiry():
-    text = brief(IdleLease, "leader_has_lease", n=2, crashes=1)
+    text = within_two_questions(IdleLease, "leader_has_lease", n=2, crashes=1)
     assert "when(self.elected == i)  → false" in text
     assert "has run for 0 of 3" not in text
 
@@ -210,7 +210,7 @@ class TwoCommands(Election):
 
 
 def test_the_write_of_a_node_that_has_crashed_is_shown_although_it_changes_nothing():
-    assert "self.has_ttl = False" in brief(TwoCommands, "recovery", n=2, crashes=1)
+    assert "self.has_ttl = False" in within_two_questions(TwoCommands, "recovery", n=2, crashes=1)
 
 
 class SlowRefresh(Election):
@@ -239,7 +239,7 @@ class SlowRefresh(Election):
 
 
 def test_the_write_below_a_running_timer_says_why_it_is_there():
-    assert "self.leads[i] = True   starts the timer" in brief(SlowRefresh, "uniqueness", n=2)
+    assert "self.leads[i] = True   starts the timer" in within_two_questions(SlowRefresh, "uniqueness", n=2)
 
 
 class Impatient(Election):
@@ -255,7 +255,7 @@ class Impatient(Election):
 
 
 def test_a_step_is_not_offered_as_the_way_to_prevent_itself():
-    assert "could restart" not in brief(Impatient, "uniqueness", n=2)
+    assert "could restart" not in within_two_questions(Impatient, "uniqueness", n=2)
 
 
 class Zone(Enum):
@@ -286,7 +286,7 @@ class Zones(Election):
 
 
 def test_the_members_of_an_enum_are_told_apart():
-    text = brief(Zones, "recovery", n=2, crashes=1)
+    text = within_two_questions(Zones, "recovery", n=2, crashes=1)
     assert "is_subscribed[WEST] = False" in text
     assert "subscribe() could" not in text
 
@@ -321,12 +321,12 @@ class Heartbeats(Election):
 
 
 def test_the_sender_of_a_missing_heartbeat_is_shown_as_of_the_takeover():
-    text = brief(Heartbeats, "uniqueness", n=2, boots_after=10)
+    text = within_two_questions(Heartbeats, "uniqueness", n=2, boots_after=10)
     assert "beat(i=0) could send to node 1 before step 2, but is disabled then" in text
 
 
-def test_a_broadcast_that_leaves_a_node_out_is_in_the_brief_output():
-    assert "is_member[2] = False" in brief(Heartbeats, "uniqueness", n=3)
+def test_a_broadcast_that_leaves_a_node_out_is_reached():
+    assert "is_member[2] = False" in within_two_questions(Heartbeats, "uniqueness", n=3)
 
 
 class Claims(Election):
@@ -349,7 +349,7 @@ class Claims(Election):
 
 
 def test_only_a_message_that_was_sent_in_time_could_have_prevented_a_step():
-    text = brief(Claims, "uniqueness", n=2)
+    text = within_two_questions(Claims, "uniqueness", n=2)
     assert text.count("is still in transit") == 1
     assert "before step 2" not in text
 
@@ -362,8 +362,8 @@ class SlowHeartbeats(Heartbeats):
         super().beat(i)
 
 
-def test_a_heartbeat_that_is_too_slow_is_in_the_brief_output():
-    assert "its timer has run for 5 of 8" in brief(SlowHeartbeats, "uniqueness", n=3)
+def test_a_heartbeat_that_is_too_slow_is_reached():
+    assert "its timer has run for 5 of 8" in within_two_questions(SlowHeartbeats, "uniqueness", n=3)
 
 
 class Handover(Election):
@@ -389,4 +389,4 @@ class Handover(Election):
 
 
 def test_outside_a_loop_a_condition_is_shown_whatever_key_the_line_would_have_had():
-    assert "if successor is not None  → false" in brief(Handover, "recovery", n=2)
+    assert "if successor is not None  → false" in within_two_questions(Handover, "recovery", n=2)

@@ -1,4 +1,4 @@
-"""Adds the deciding lines to a verdict, from the slice that fits its kind of property."""
+"""Adds the answer of ``--why`` about its property to a verdict: the deciding lines, and the next question."""
 
 import io
 from collections.abc import Callable
@@ -6,9 +6,13 @@ from contextlib import redirect_stdout
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.formulas.formula import Formula
+from conclave.language.model import Model
 from conclave.language.properties import Property
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.results.answers import Answer
 from conclave.semantics.results.deciding_lines import Finding
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.trace import Trace
@@ -21,27 +25,34 @@ _Trials = Callable[[], "Counterfactual | None"]
 
 
 def with_deciding_lines(verdict: Verdict, target: Property | Formula | None, trials: _Trials) -> Verdict:
-    """Add the slice of a counterexample or a model error. The trace must have its final order."""
-    if verdict.trace is None or verdict.outcome not in (Outcome.VIOLATED, Outcome.MODEL_ERROR):
+    """Add the rows of a counterexample or a model error. The trace must have its final order."""
+    trace = verdict.trace
+    if trace is None or verdict.outcome not in (Outcome.VIOLATED, Outcome.MODEL_ERROR):
+        return verdict
+    if Traits.of(trace.model).holds_objects:  # The rules of actors and programs are not the author's.
         return verdict
     with redirect_stdout(io.StringIO()):  # The author's code may print.
-        return replace(verdict, deciding_lines=find_deciding_lines(verdict, verdict.trace, target, trials))
+        answer = find_deciding_lines(verdict.property, trace, target)
+        rows = (*_needed_choice(trace, trials), *(fact for section in answer.sections for fact in section.facts))
+    return replace(verdict, deciding_lines=rows, next_question=next(iter(answer.further), ""))
 
 
-def find_deciding_lines(
-    verdict: Verdict, trace: Trace, target: Property | Formula | None, trials: _Trials
-) -> tuple[Finding, ...]:
-    """Slice the run backwards from a state property, a formula with resolved atoms, or the error that ends it."""
-    if Traits.of(trace.model).holds_objects:  # The rules of actors and programs are not the author's.
-        return ()
+def find_deciding_lines(name: str, trace: Trace, target: Property | Formula | None) -> Answer:
+    """Ask a run about a state property, a formula with resolved atoms, or the error that ends it."""
+    from conclave.engines.counterexamples.questions.answering import Answers
 
-    from conclave.engines.counterexamples.slicing.history import History
+    return Answers(trace, target).of_property(name)
+
+
+def target_of(model: Model, name: str) -> Property | Formula | None:
+    """Return the state property of a name, or its formula with resolved atoms."""
+    selection = select_properties(model, [name])
+    formulas = (resolve_atoms(model, formula) for prop, formula in selection.temporal if prop.name == name)
+    return next((prop for prop in selection.states if prop.name == name), None) or next(formulas, None)
+
+
+def _needed_choice(trace: Trace, trials: _Trials) -> list[Finding]:
     from conclave.engines.counterexamples.slicing.initial_choice import chosen_variables, needed_choice
-    from conclave.engines.counterexamples.slicing.liveness import misses_goal, slice_liveness
-    from conclave.engines.counterexamples.slicing.safety import slice_safety
-    from conclave.engines.counterexamples.slicing.selection import select_findings
 
-    entries = slice_liveness(History(trace), target) if target is not None and misses_goal(trace, target) else []
-    entries = entries or slice_safety(trace, target)
     counterfactual = trials() if chosen_variables(trace.model) else None
-    return select_findings([*(needed_choice(counterfactual) if counterfactual else []), *entries])
+    return needed_choice(counterfactual) if counterfactual else []

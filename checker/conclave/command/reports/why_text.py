@@ -16,16 +16,12 @@ class SliceLayout:
     def __init__(self, width: int, verbose: bool = False) -> None:
         self._width = width
         self._verbose = verbose
-        self._shown_for: dict[tuple[str, Finding], str] = {}
+        self._shown_for: dict[tuple[str, tuple[Finding, ...]], str] = {}
 
     def rows(self, verdict: Verdict, run_name: str = "") -> list[str]:
         """Return the rows for a verdict. Verdicts that share a trace have the same ``run_name``."""
         findings = verdict.deciding_lines if self._verbose else without_details(verdict.deciding_lines)
-        owners = {finding: self._shown_for.setdefault((run_name, finding), verdict.property) for finding in findings}
-        fresh = [finding for finding, owner in owners.items() if owner == verdict.property]
-        earlier = dict.fromkeys(owner for owner in owners.values() if owner != verdict.property)
-
-        rows = finding_rows(fresh, self._width)
-        if earlier:
-            rows += wrapped(f"(see {'also ' if fresh else ''}the lines for {', '.join(earlier)})", "", 4, self._width)
-        return rows
+        owner = self._shown_for.setdefault((run_name, findings), verdict.property)
+        if findings and owner != verdict.property:
+            return wrapped(f"(see the lines for {owner})", "", 4, self._width)
+        return finding_rows(findings, self._width, self._verbose)

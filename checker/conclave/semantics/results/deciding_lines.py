@@ -51,12 +51,17 @@ class DecidingLine:
 
 @dataclass(frozen=True)
 class Finding:
-    """A fact of the run, such as "node 1 leads since step 19", with the lines that decide it.
+    """A fact of the run, such as "is_leader(1) = True", with the lines that decide it.
 
     text: has no final punctuation.
     is_detail: whether brief output leaves the finding out.
+    label: for a property's own lines, whose values these are, such as "node 1". Each line is then printed once, with
+        a row for each label, and ``text`` is left out.
+    columns: for a row in the table of rules, the parts of ``text``: the rule, its nodes, and what it does.
     """
 
     text: str
     lines: tuple[DecidingLine, ...] = ()
     is_detail: bool = False
+    label: str | None = None
+    columns: tuple[str, str, str] | None = None

@@ -1,7 +1,8 @@
-"""Lays out findings as rows of text. Reports print these rows, and the choice of brief output counts them."""
+"""Lays out findings as rows of text. A property's own lines and the table of rules each have a form of their own."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import groupby
 from textwrap import wrap
 
 from conclave.semantics.results.deciding_lines import DecidingLine, Finding
@@ -10,6 +11,8 @@ from conclave.semantics.traces.trace_text import printable, short_place
 _MIN_CODE_WIDTH = 50
 """With less room beside the file name, values are not aligned with the code."""
 _MIN_TEXT_WIDTH = 20
+_MAX_COLUMN_WIDTH = 20
+"""A longer name shifts only its own row."""
 _GAP = "   "
 
 
@@ -31,7 +34,64 @@ def facts_of(line: DecidingLine) -> list[str]:
     return [*map(str, line.readings), *filter(None, [line.note])]
 
 
-def finding_rows(findings: Sequence[Finding], width: int) -> list[str]:
+def finding_rows(findings: Sequence[Finding], width: int, verbose: bool = False) -> list[str]:
+    """With ``verbose``, the rows in the table of rules get their lines and values."""
+    rows = []
+    for (is_labeled, is_table), group in groupby(findings, lambda one: (one.label is not None, bool(one.columns))):
+        if is_table:
+            rows += _table_rows(list(group), width, verbose)
+        else:
+            rows += (_value_rows if is_labeled else _fact_rows)(list(group), width)
+    return rows
+
+
+def _value_rows(findings: Sequence[Finding], width: int) -> list[str]:
+    """Print each line once, and below it what it has read for each label. Labels with equal values share a row."""
+    labels: dict[str, dict[tuple[str, ...], list[str]]] = {}
+    for finding in findings:
+        for line in finding.lines:
+            code = f"{short_place(line.position)}  {line.source}  {result_text(line)}".rstrip()
+            labels_by_facts = labels.setdefault(code, {})
+            if facts := tuple(map(printable, facts_of(line))):
+                labels_by_facts.setdefault(facts, []).append(finding.label or "")
+
+    rows = []
+    for code, labels_by_facts in labels.items():
+        rows += (row.replace("→_", "→ ") for row in wrapped(code.replace("→ ", "→_"), "", 6, width))
+        names = {facts: join_labels(same) for facts, same in labels_by_facts.items()}
+        name_width = max(map(len, names.values()), default=0)
+        for (first, *others), name in names.items():
+            margin = f"  {name.ljust(name_width)}  " if name_width else "  "
+            rows += wrapped(first, margin, len(margin) + 2, width)
+            for fact in others:
+                _extend(rows, "; ", fact, len(margin), width)
+    return rows
+
+
+def join_labels(labels: Sequence[str]) -> str:
+    """Return text such as "nodes 0, 1, store"."""
+    distinct = [label for label in dict.fromkeys(labels) if label]
+    nodes = [label.removeprefix("node ") for label in distinct if label.startswith("node ")]
+    others = [label for label in distinct if not label.startswith("node ")]
+    return ", ".join(distinct) if len(nodes) < 2 else "nodes " + ", ".join([*nodes, *others])
+
+
+def _table_rows(findings: Sequence[Finding], width: int, verbose: bool) -> list[str]:
+    table = [finding.columns for finding in findings if finding.columns]
+    rule_width = max((len(rule) for rule, _, _ in table if len(rule) <= _MAX_COLUMN_WIDTH), default=0)
+    nodes_width = max((len(nodes) for _, nodes, _ in table if len(nodes) <= _MAX_COLUMN_WIDTH), default=0)
+    margin_width = len(f"  {'':{rule_width}}  {'':{nodes_width}}  ")
+    hang = margin_width if width - margin_width >= _MIN_CODE_WIDTH else 6
+    rows = []
+    for finding, (rule, nodes, status) in zip(findings, table, strict=True):
+        cells = [rule.ljust(rule_width), nodes.ljust(nodes_width), status]
+        rows += wrapped("  ".join(filter(None, cells)), "  ", hang, width)
+        for line in finding.lines if verbose else ():
+            rows += ("  " + row for row in _line_rows(line, 0, width - 2))
+    return rows
+
+
+def _fact_rows(findings: Sequence[Finding], width: int) -> list[str]:
     place_width = max((len(short_place(line.position)) for one in findings for line in one.lines), default=0)
     rows = []
     for finding in findings:

@@ -3,20 +3,30 @@
 import linecache
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
+from functools import cached_property
 from typing import Any
 
 from conclave.base.numerals import plural
+from conclave.engines.counterexamples.questions.bad_state import BadState
 from conclave.engines.counterexamples.questions.listing import Listing
-from conclave.engines.counterexamples.questions.question import Question, RulePattern, cell_named, parts_of
-from conclave.engines.counterexamples.questions.rules import RuleAnswers
+from conclave.engines.counterexamples.questions.missed_goal import MissedGoal, misses_goal
+from conclave.engines.counterexamples.questions.question import (
+    PropertyName,
+    Question,
+    RulePattern,
+    cell_named,
+)
+from conclave.engines.counterexamples.questions.reads import entries_of
+from conclave.engines.counterexamples.questions.rules import WHAT_IT_DID, RuleAnswers
 from conclave.engines.counterexamples.questions.values import ValueAnswers
-from conclave.engines.counterexamples.slicing.cells import cell_type, show_cell
-from conclave.engines.counterexamples.slicing.events import Cell, Value
+from conclave.engines.counterexamples.slicing.cells import show_cell
+from conclave.engines.counterexamples.slicing.events import Cell, Value, cells_read
 from conclave.engines.counterexamples.slicing.history import History
 from conclave.engines.counterexamples.slicing.obstacles import describe_state
-from conclave.engines.counterexamples.slicing.origins import cells_read
 from conclave.engines.counterexamples.slicing.wording import Wording
-from conclave.language.data.types import BoolType, MapType
+from conclave.language.formulas.formula import Formula
+from conclave.language.properties import Property
+from conclave.language.steps import Step
 from conclave.semantics.interpreter.expression_names import SELF, outer_names
 from conclave.semantics.interpreter.shortening import shortened, with_magnitudes
 from conclave.semantics.interpreter.user_expressions import UserExpression
@@ -29,14 +39,16 @@ from conclave.semantics.traces.trace_text import format_step
 
 _MAX_CELLS = 4
 """Of more cells that an expression reads, only those with the latest writes are explained."""
-_MAX_FURTHER = 5
+_MAX_FURTHER = 6
 _MAX_READINGS = 100
 _MAX_READING_LENGTH = 200
 _FILE = "<question>"
 
 
 class Answers:
-    def __init__(self, trace: Trace) -> None:
+    def __init__(self, trace: Trace, target: Property | Formula | None = None) -> None:
+        """``target`` is the state property, or the formula with resolved atoms, that the run violates."""
+        self._target = target
         self._trace = trace
         self._model = trace.model
         self._wording = Wording(History(trace))
@@ -48,10 +60,28 @@ class Answers:
 
     def answer(self, question: Question) -> Answer:
         steps = len(self._trace)
+        if isinstance(question.subject, PropertyName):
+            return self.of_property(question.text)
         if question.step is not None and question.step > steps:
             return Answer(question.text, f"there is no step {question.step}: the run has {plural(steps, 'step')}")
         answer = self._answer(question, steps if question.step is None else question.step)
-        return replace(answer, further=tuple(self._further(answer))[:_MAX_FURTHER])
+        further = self._further(answer)
+        if self._target is not None and self._violation.questions[:1] == [question.text]:
+            further[1:1] = self._violation.questions[1:2]  # such as the other leader
+            further += self._violation.questions[2:]
+        return replace(answer, further=tuple(dict.fromkeys(further))[:_MAX_FURTHER])
+
+    def of_property(self, question: str) -> Answer:
+        """Return the rows of *Why*, and the questions about the values that the property reads."""
+        section = Section("the deciding lines", tuple(self._violation.rows()))
+        further = tuple(self._violation.questions[:_MAX_FURTHER])
+        return Answer(question, "this run violates it", len(self._trace), (section,), further)
+
+    @cached_property
+    def _violation(self) -> BadState | MissedGoal:
+        if self._target is not None and misses_goal(self._trace, self._target):
+            return MissedGoal(self._listing, self._target)
+        return BadState(self._listing, self._target)
 
     def bare_value(self, question: Question) -> Answer | None:
         """Return the value of an expression without the lines behind it, which take far longer. Else return None."""
@@ -87,7 +117,7 @@ class Answers:
 
     def last_writes(self, cell: Cell, at: int) -> list[Section]:
         """Return the part of an answer that takes little work."""
-        return [self._values.last_write(entry, at) for entry in self._entries(cell)[:_MAX_CELLS]]
+        return [self._values.last_write(entry, at) for entry in entries_of(self._model, cell)[:_MAX_CELLS]]
 
     def start_of_stretch(self, question: Question, at: int) -> int:
         """Return the first state with the same last writes of a value, or the same start of a rule's timer."""
@@ -96,8 +126,8 @@ class Answers:
             return self._rules.timer_since(subject, at)
         if isinstance(subject, UserExpression):
             return at  # what it reads may differ in each state
-        assert subject is not None
-        return max(self._wording.writer(cell, at).number for cell in self._entries(subject))
+        assert isinstance(subject, Cell)
+        return max(self._wording.writer(cell, at).number for cell in entries_of(self._model, subject))
 
     def _value_text(self, topic: str, expression: UserExpression, at: int) -> str:
         if (expression, at) not in self._shown:
@@ -134,19 +164,12 @@ class Answers:
         return defined["value"]
 
     def _of_cells(self, cells: Iterable[Cell], at: int) -> Iterator[Section]:
-        entries = dict.fromkeys(entry for cell in cells for entry in self._entries(cell))
+        entries = dict.fromkeys(entry for cell in cells for entry in entries_of(self._model, cell))
         latest = sorted(entries, key=lambda cell: -self._wording.writer(cell, at).number)
         for cell in latest[:_MAX_CELLS]:
             yield from self._values.sections(cell, at)
         if rest := latest[_MAX_CELLS:]:
             yield Section("the other values", tuple(Finding(str(self._wording.cell(cell, at))) for cell in rest))
-
-    def _entries(self, cell: Cell) -> Sequence[Cell]:
-        """Split a map that is read as a whole. The set that a node holds stays one value."""
-        typ = cell_type(self._model, cell)
-        if not isinstance(typ, MapType) or (cell.path and isinstance(typ.element_type, BoolType)):
-            return [cell]
-        return [entry for part in parts_of(self._model, cell) for entry in self._entries(part)]
 
     def _further(self, answer: Answer) -> list[str]:
         """Return a question for each cell that a line has read. Those that a step had written come first."""
@@ -163,7 +186,19 @@ class Answers:
                 is_explained = any(title.endswith(f" {reading.name}") for title in titles)
                 if not (is_explained and written == self._wording.writer(cell, end).number):
                     questions.setdefault((cell, written), f"{reading.name}@{at}")
-        return [questions[key] for key in sorted(questions, key=lambda key: not key[1])]
+        written = [question for (_, number), question in questions.items() if number]
+        initial = [question for (_, number), question in questions.items() if not number]
+        return [*self._expiries(answer), *written, *initial]
+
+    def _expiries(self, answer: Answer) -> Iterator[str]:
+        """Yield a question for the first timeout that has expired in the first section, if a line could restart it."""
+        facts = [fact for section in answer.sections[:1] for fact in section.facts]
+        for number in dict.fromkeys(line.step for fact in facts for line in fact.lines if line.step):
+            timer = self._wording.history.timer_of(self._trace[number - 1].step)
+            is_asked = number == answer.step and answer.sections[0].title == WHAT_IT_DID
+            if timer is not None and not is_asked and self._values.obstacles.can_restart(timer):
+                yield f"{Step(timer.timeout.rule.method, timer.arguments)}@{number}"
+                return
 
 
 def _short_line(line: DecidingLine) -> DecidingLine:

@@ -13,12 +13,17 @@ from conclave.engines.counterexamples.slicing.events import (
     Send,
     Site,
     Value,
-    ValueKind,
     Write,
     inputs_of,
 )
-from conclave.engines.counterexamples.slicing.wording import Wording, is_trivial, reads_only_arguments, reads_state
-from conclave.semantics.results.deciding_lines import DecidingLine
+from conclave.engines.counterexamples.slicing.wording import (
+    Wording,
+    is_from_helper,
+    is_trivial,
+    reads_only_arguments,
+    reads_state,
+)
+from conclave.semantics.results.deciding_lines import DecidingLine, Reading
 
 
 class Listing:
@@ -64,12 +69,16 @@ class Listing:
         return _without_repeats(line for branch in branches for line in self._condition(branch, at, None))
 
     def of_values(self, values: Sequence[Value], at: int) -> tuple[DecidingLine, ...]:
-        """Return the lines that compute some values in a state."""
-        return _without_repeats([*self._assignments(values, at, None), *self._helpers(values, at, None)])
+        """Return the lines that compute some values in a state, each with what all its executions have read."""
+        lines = [*self.wording.assignments(values, at, None), *self._helpers(values, at, None)]
+        read: dict[object, dict[Reading, None]] = {}
+        for line in lines:
+            read.setdefault(_execution(line), {}).update(dict.fromkeys(line.readings))
+        return tuple(replace(line, readings=tuple(read[_execution(line)])) for line in _without_repeats(lines))
 
     def _condition(self, branch: Branch, at: int, number: int | None, note: str = "") -> Iterator[DecidingLine]:
         yield from _calls(branch.callers, number)
-        yield from self._assignments(branch.deciding_values, at, number)
+        yield from self.wording.assignments(branch.deciding_values, at, number)
         yield replace(self._test(branch, at, number), note=note)
         yield from self._helpers(branch.deciding_values, at, number)
 
@@ -86,31 +95,19 @@ class Listing:
 
     def _effect(self, effect: Effect, number: int, note: str = "") -> Iterator[DecidingLine]:
         yield from _calls(effect.callers, number)
-        yield from self._assignments(effect.sources, number - 1, number)
+        yield from self.wording.assignments(effect.sources, number - 1, number)
         yield replace(self.wording.effect(effect, number), note=note)
         yield from self._helpers(effect.sources, number - 1, number)
-
-    def _assignments(self, values: Iterable[Value], at: int, number: int | None) -> Iterator[DecidingLine]:
-        """Yield the lines of one function that have assigned the local variables behind some values."""
-        own = list(dict.fromkeys(values))
-        for value in own:  # grows during the loop
-            if not _is_from_helper(value):
-                own += (source for source in value.sources if source not in own)
-        for value in reversed(own):
-            site = value.site
-            if value.kind is ValueKind.LOCAL and site and isinstance(site.node, ast.Assign | ast.AugAssign):
-                readings = self.wording.readings(value.sources, at, site)
-                yield DecidingLine(site.position, site.text, None, readings, number)
 
     def _helpers(self, values: Sequence[Value], at: int, number: int | None) -> Iterator[DecidingLine]:
         """Yield the conditions that have chosen some values, and the lines of the helpers that have returned them."""
         for value in inputs_of(values):
             tests = [branch for branch in value.branches if branch.kind is not BranchKind.OPERAND]
             for test in tests:
-                yield from self._assignments(test.deciding_values, at, number)
+                yield from self.wording.assignments(test.deciding_values, at, number)
                 yield self._test(test, at, number)
-            if _is_from_helper(value):
-                yield from self._assignments(value.sources, at, number)
+            if is_from_helper(value):
+                yield from self.wording.assignments(value.sources, at, number)
                 yield self.wording.returned(value, at, number)
 
     def _outcome(self, effect: Effect) -> str:
@@ -122,10 +119,6 @@ class Listing:
         value = "none" if effect.after is None else cell_type(self._model, effect.cell).show(effect.after)
         verb = "stays" if effect.before == effect.after else "becomes"
         return f"{cell_name(self._model, effect.cell)} {verb} {value}"
-
-
-def _is_from_helper(value: Value) -> bool:
-    return value.kind is ValueKind.CALL and value.site is not None and isinstance(value.site.node, ast.Return)
 
 
 def _calls(callers: Iterable[Site], number: int | None) -> Iterator[DecidingLine]:
@@ -146,8 +139,12 @@ def _without_repeats(lines: Iterable[DecidingLine]) -> tuple[DecidingLine, ...]:
     """Keep the first execution of each line with each result, but no part of another line that adds nothing."""
     kept: dict[object, DecidingLine] = {}
     for line in lines:
-        kept.setdefault((line.position.file, line.position.line, line.source, line.result), line)
+        kept.setdefault(_execution(line), line)
     return tuple(line for line in kept.values() if not any(_is_part(line, other) for other in kept.values()))
+
+
+def _execution(line: DecidingLine) -> object:
+    return line.position.file, line.position.line, line.source, line.result
 
 
 def _is_part(line: DecidingLine, other: DecidingLine) -> bool:

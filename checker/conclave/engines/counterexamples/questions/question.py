@@ -13,12 +13,14 @@ from conclave.language.diagnostics.mistakes import did_you_mean
 from conclave.language.model import Model, Rule
 from conclave.language.steps import Message, Step
 from conclave.semantics.interpreter.user_expressions import UserExpression, parse_expression
+from conclave.semantics.requests.property_selection import existing_properties
 from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.trace_text import join_with_or
 
 _STEP = re.compile(r"(.*)@([^]@)'\"]*)", re.DOTALL)
 _CALL = re.compile(r"(?:self\.)?(\w+)\s*(?:\((.*)\))?", re.DOTALL)
 _NAMED = re.compile(r"(\w+)\s*=(.*)", re.DOTALL)
+_WORDS = re.compile(r"[\w ]+")
 _MAX_LISTED_VALUES = 12
 
 
@@ -46,6 +48,11 @@ class RulePattern:
 
 
 @dataclass(frozen=True)
+class PropertyName:
+    name: str
+
+
+@dataclass(frozen=True)
 class Question:
     """``text`` is all that the user has typed, and ``topic`` its part before the step.
 
@@ -55,7 +62,7 @@ class Question:
 
     text: str
     topic: str
-    subject: Cell | UserExpression | RulePattern | None
+    subject: Cell | UserExpression | RulePattern | PropertyName | None
     step: int | None
 
 
@@ -70,16 +77,21 @@ def parse_question(text: str, model: Model) -> Question:
         step = int(number)
     if not topic and not step:
         raise UsageError("name a value, a rule or a step, as in 'term[0]', 'campaign(i=2)' or '@7'")
-    return Question(text, topic, _subject(topic, model) if topic else None, step)
+    subject = _subject(topic, model) if topic else None
+    if isinstance(subject, PropertyName) and step is not None:
+        raise UsageError(f"{subject.name} is a property of the whole run: leave out @{step}")
+    return Question(text, topic, subject, step)
 
 
-def _subject(topic: str, model: Model) -> Cell | UserExpression | RulePattern:
+def _subject(topic: str, model: Model) -> Cell | UserExpression | RulePattern | PropertyName:
     if (cell := cell_named(model, topic)) is not None:
         return cell
     call = _CALL.fullmatch(topic)
     rules = {rule.method: rule for rule in model.rules if rule.name == rule.method}
     if call and call[1] in rules and (arguments := _split(call[2] or "")) is not None:
         return _pattern(model, rules[call[1]], arguments)
+    if topic not in model.parameters and topic not in model.variables and (name := _property_named(model, topic)):
+        return PropertyName(name)
     try:
         return parse_expression(topic, model)
     except UsageError:
@@ -87,6 +99,10 @@ def _subject(topic: str, model: Model) -> Cell | UserExpression | RulePattern:
         if call and is_unknown and (hint := did_you_mean(call[1], [*rules, *model.variables])):
             raise UsageError(f"{type(model).__name__} has no variable, method or rule {call[1]}{hint}") from None
         raise
+
+
+def _property_named(model: Model, topic: str) -> str | None:
+    return next(iter(existing_properties(model, [topic])), None) if _WORDS.fullmatch(topic) else None
 
 
 def cell_named(model: Model, name: str) -> Cell | None:

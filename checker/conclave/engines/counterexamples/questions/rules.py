@@ -10,6 +10,7 @@ from itertools import islice, pairwise, takewhile
 
 from conclave.base.errors import Beyond, Disabled
 from conclave.base.numerals import plural
+from conclave.engines.counterexamples.blame import FaultEvents
 from conclave.engines.counterexamples.questions.listing import Listing
 from conclave.engines.counterexamples.questions.question import RulePattern
 from conclave.engines.counterexamples.questions.values import ValueAnswers
@@ -30,6 +31,9 @@ from conclave.semantics.traces.arrows import MessageOutcome
 from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.trace_text import format_step, join_with_and
 
+WHAT_IT_DID = "what it did"
+"""The title of the answer about a step."""
+
 _MAX_INSTANCES = 12
 _MAX_PATHS = 4
 """The ways through a rule that are listed line by line."""
@@ -47,7 +51,8 @@ class RuleAnswers:
         self._model = listing.wording.model
 
     def of_step(self, number: int) -> tuple[Section, ...]:
-        return (Section("what it did", (self._execution([number]), *self._values.trigger(number))),)
+        facts = self._execution([number]), *self._values.trigger(number)
+        return Section(WHAT_IT_DID, facts), *self._values.missing_restarts(number)
 
     def sections(self, pattern: RulePattern, at: int) -> tuple[Section, ...]:
         """Describe a rule in state ``at``, and its steps up to there. ``at`` may be a last step that fails."""
@@ -131,10 +136,8 @@ class RuleAnswers:
         lines = tuple(line for guard in recording.guards for line in self._listing.of_guard(guard, at))
         timer = self._history.timer_of(step)
         if timer is not None and (start := self._history.timer_start(timer, at)) is not None:
-            needed = str(start.longest) if start.shortest == start.longest else f"{start.shortest} to {start.longest}"
-            text = (
-                f"{name} passes its guards, and its timer has run for {start.waited} of {needed} since {start.origin}"
-            )
+            progress = f"{start.waited} of {start.duration} since {start.origin}"
+            text = f"{name} passes its guards, and its timer has run for {progress}"
             return Finding(text, (*self._values.obstacles.duration(timer, start.number), *lines))
         if not self._history.recorder.is_enabled(state, step):
             return Finding(f"{name} passes its guards, but the model's timing holds it back", lines)
@@ -162,7 +165,7 @@ class RuleAnswers:
         """Say what disables a step if no guard of the author does: its node, its budget, or a guard of Conclave."""
         state = self._trace.states[at]
         actor = step.arguments[rule.actor].value if rule.actor is not None and rule.is_node_step else None
-        if actor is not None and (word := self._halt(rule, actor, state)):
+        if actor is not None and (word := halt_of(self._events, rule, actor, state)):
             return f": {self._events.name(actor)} is {word}"
         if rule.counter is not None and cell_value(self._model, Cell(rule.counter), state) == 0:
             return f": {self._wording.cell(Cell(rule.counter), at)}"
@@ -173,15 +176,6 @@ class RuleAnswers:
         hidden = hidden_names(self._model).union(self._model.networks)
         readings = [self._wording.cell(Cell(name, tuple(path)), at) for name, *path in locations if name not in hidden]
         return f"; it reads {'; '.join(map(str, readings))}" if readings else ""
-
-    def _halt(self, rule: Rule, actor: Plain, state: State) -> str:
-        conditions = {
-            "down": self._events.is_down(state, actor),
-            "suspended": self._events.is_suspended(state, actor),
-            "paused": self._events.is_paused(state, actor),
-            "hung": rule.may_hang and self._events.query(state, "is_hung", actor) is True,
-        }
-        return next((word for word, is_so in conditions.items() if is_so), "")
 
     def _restarts(self, timer: RuleTimer, at: int) -> Iterator[Finding]:
         """Yield each line that has started a timer anew, latest first. Its own expiry does not count."""
@@ -204,6 +198,17 @@ class RuleAnswers:
             if earlier:
                 text += f"; the same line in {_steps(earlier)}"
             yield Finding(text, self._listing.of_effect(start.effect, number))
+
+
+def halt_of(events: FaultEvents, rule: Rule, actor: Plain, state: State) -> str:
+    """Return the word for the fault that keeps a node from taking a step; it is empty if there is none."""
+    conditions = {
+        "down": events.is_down(state, actor),
+        "suspended": events.is_suspended(state, actor),
+        "paused": events.is_paused(state, actor),
+        "hung": rule.may_hang and events.query(state, "is_hung", actor) is True,
+    }
+    return next((word for word, is_so in conditions.items() if is_so), "")
 
 
 def _handler(step: Step) -> Step:

@@ -10,9 +10,9 @@ from conclave.base.work import RECORDED_STEP, spend
 from conclave.engines.counterexamples.questions.listing import Listing
 from conclave.engines.counterexamples.slicing.aims import Aim, change_of
 from conclave.engines.counterexamples.slicing.cells import cell_name, cell_value, show_cell
-from conclave.engines.counterexamples.slicing.chains import Obstacle
 from conclave.engines.counterexamples.slicing.events import Cell, Restart, Write
-from conclave.engines.counterexamples.slicing.obstacles import Obstacles, describe_state
+from conclave.engines.counterexamples.slicing.obstacles import Obstacle, Obstacles, describe_state
+from conclave.engines.counterexamples.slicing.possible_effects import EffectKind
 from conclave.language.classes.overriding import member_position
 from conclave.language.diagnostics.source_positions import is_checker_file, is_environment_file
 from conclave.language.steps import Step
@@ -33,7 +33,7 @@ class ValueAnswers:
         self._history = listing.wording.history
         self._trace = listing.wording.trace
         self._model = listing.wording.model
-        self.obstacles = Obstacles(listing.wording, 0)
+        self.obstacles = Obstacles(listing.wording)
 
     def last_write(self, cell: Cell, at: int) -> Section:
         return Section(f"the last write of {cell_name(self._model, cell)}", tuple(self._writes(cell, at)))
@@ -47,12 +47,27 @@ class ValueAnswers:
         obstacles = self.obstacles.between(max(written, at - _MAX_STATES), at)
         change = change_of(self._model, cell, partial(ne, cell_value(self._model, cell, self._trace.states[at])))
         direct = [one for one in _to_aim(obstacles, change) if not _is_executed_in(one, (written, renewed))]
-        facts = [*_distinct(direct, by_node=True), *self._pauses(direct, at)]
-        if self._wording.counts_down(cell, at):
-            facts.append(Finding(f"the passing of time lowers {name}"))
-        yield Section(
-            f"what could have changed {name}", tuple(facts) or (Finding("no step was found; faults are not listed"),)
-        )
+        lowering = [Finding(f"the passing of time lowers {name}")] if self._wording.counts_down(cell, at) else []
+        yield from self._missing(f"what could have changed {name}", obstacles, direct, at, lowering)
+
+    def missing_restarts(self, number: int) -> Iterator[Section]:
+        """If a timer expires in a step, yield what has stopped the lines that restart it."""
+        timer = self._history.timer_of(self._trace[number - 1].step)
+        start = self._wording.timer_start(number)
+        if timer is None or start is None:
+            return
+        name = Step(timer.timeout.rule.method, timer.arguments)
+        aim = Aim(EffectKind.RESTART, name.rule, tuple(key.value for key in timer.arguments), f"restart {name}")
+        obstacles = self.obstacles.between(max(start.number, number - 1 - _MAX_STATES), number - 1)
+        if direct := [one for one in _to_aim(obstacles, aim) if not _is_executed_in(one, [start.number])]:
+            yield from self._missing("what could have restarted its timer", obstacles, direct, number - 1)
+
+    def _missing(
+        self, title: str, obstacles: Obstacles, direct: list[Obstacle], at: int, others: Iterable[Finding] = ()
+    ) -> Iterator[Section]:
+        """Yield the obstacles to an effect, and then those to the messages for which its handlers wait."""
+        facts = (*_distinct(direct, by_node=True), *self._pauses(direct, at), *others)
+        yield Section(title, facts or (Finding("no step was found; faults are not listed"),))
 
         senders = _distinct(sorted(_to_missing_messages(obstacles, direct), key=_is_hypothetical), by_node=False)
         if rest := [replace(one, is_detail=True) for one in senders[_MAX_SENDERS:]]:
@@ -125,11 +140,11 @@ def _to_missing_messages(obstacles: Obstacles, found: list[Obstacle]) -> Iterato
     """Yield what stops the sends for which handlers wait. If that is another missing message, go on to its sends."""
     seen = set()
     for _ in range(_MAX_MESSAGES):
-        awaited = (send for one in found if one.awaits_message for send in one.further)
-        sends = [send for send in dict.fromkeys(awaited) if isinstance(send, Aim) and send not in seen]
+        awaited = dict.fromkeys(one.awaited for one in found if one.awaited)
+        sends = [send for send in awaited if send not in seen]
         seen.update(sends)
         found = [one for send in sends for one in _to_aim(obstacles, send)]
-        yield from (one for one in found if not one.awaits_message)
+        yield from (one for one in found if not one.awaited)
 
 
 def _is_hypothetical(obstacle: Obstacle) -> bool:
@@ -147,13 +162,13 @@ def _distinct(obstacles: Iterable[Obstacle], by_node: bool) -> list[Finding]:
     for one in obstacles:
         lines = tuple((line.position, line.result) for line in one.lines if not line.is_detail)
         key: object = (lines, one.node if by_node else None) if lines else one.text
-        if one.awaits_message:  # A handler may have several lines for one message.
+        if one.awaited:  # A handler may have several lines for one message.
             key = one.text.partition(" ")[0], one.text.partition(", but ")[2]
         groups.setdefault(key, {}).setdefault((one.node, one.step), one)
 
     facts = []
     for group in groups.values():
         latest = max(group.values(), key=lambda one: one.step)
-        others = " (and others like it)" if len(group) > 1 and not latest.awaits_message else ""
+        others = " (and others like it)" if len(group) > 1 and not latest.awaited else ""
         facts.append(Finding(latest.text + others, tuple(latest.lines)))
     return facts

@@ -1,17 +1,12 @@
-"""Finds the lines that decide a counterexample, by a dynamic slice of its run.
+"""Records what the author's code does in a run, so that ``questions`` can follow values back through it.
 
 Start with ``events.py``, which says what is known of one step. ``recorder.py`` executes the step with the calls that
 ``rewriting.py`` has put into the author's code, and ``observer.py`` receives these calls. ``history.py`` links the
 steps: it knows who wrote a cell (``cells.py``), sent a message, or started a timer.
-``possible_effects.py`` lists the lines that a rule could reach, and ``control_flow.py`` what a condition skips.
+``wording.py`` gives each line its values and last writers.
 
-``safety.py`` slices backwards from a bad state, along the writes and messages that ``origins.py`` follows.
-For a missed goal, ``liveness.py`` finds the writes that the run lacks (``aims.py``). ``addressing.py`` chooses the
-steps that could make one, ``obstacles.py`` says what stops each, and ``chains.py`` follows the obstacles.
-``skipping.py`` finds the branch, and in a loop the iteration, that has left a line out.
-``loops.py`` adds what repeats in the loop of a lasso, and ``initial_choice.py`` the initial values that a run needs.
-
-``wording.py`` gives each line its values and last writers. ``entries.py`` has the rules that order the lines,
-``selection.py`` fills brief output by them, and ``folding.py`` folds the entries of symmetric nodes.
-``overrides.py`` brings forward the lines that a model adds to a shipped one.
+For an effect that the run lacks (``aims.py``), ``possible_effects.py`` lists the lines that could have it,
+``addressing.py`` chooses their steps, and ``obstacles.py`` says what stops each. ``skipping.py`` finds the branch, and
+in a loop the iteration, that has left a line out; ``control_flow.py`` knows what a condition skips.
+``initial_choice.py`` finds the initial values that a run needs.
 """

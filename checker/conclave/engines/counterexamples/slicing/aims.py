@@ -1,8 +1,7 @@
 """Aims: the writes, sends and restarts of timers that a run lacks."""
 
-from collections.abc import Callable, Hashable, Iterable, Iterator
+from collections.abc import Callable
 from dataclasses import dataclass, field, replace
-from functools import partial
 
 from conclave.base.errors import ConclaveError
 from conclave.engines.counterexamples.slicing.cells import (
@@ -10,14 +9,12 @@ from conclave.engines.counterexamples.slicing.cells import (
     cell_keys,
     cell_name,
     cell_type,
-    cell_value,
-    with_cell,
 )
-from conclave.engines.counterexamples.slicing.events import Cell, Effect, Restart, Send, Value, Write, inputs_of
+from conclave.engines.counterexamples.slicing.events import Cell, Effect, Restart, Send, Write
 from conclave.engines.counterexamples.slicing.possible_effects import UNKNOWN, EffectKind, PossibleEffect
 from conclave.language.data.types import Plain
 from conclave.language.data.values import to_plain
-from conclave.language.model import Model, State
+from conclave.language.model import Model
 
 
 @dataclass(frozen=True)
@@ -25,7 +22,6 @@ class Aim:
     """An effect on the variable, network or timeout ``name``, with the keys that ``Addressing`` describes.
 
     action: its words, such as "change leads[1]".
-    reader: for a write, the condition or function that needs it.
     handler: for a send, the line to which the message has to lead.
     is_wanted: for a write, whether a value of the cell is of use.
     """
@@ -35,7 +31,6 @@ class Aim:
     keys: tuple[Plain, ...]
     action: str
     cell: Cell | None = None
-    reader: Hashable = None
     handler: PossibleEffect | None = field(default=None, compare=False)
     is_wanted: Callable[[Plain], bool] = field(default=lambda _: True, compare=False)
 
@@ -68,28 +63,6 @@ class Aim:
         return replace(self, action=action) if self.is_wanted(value) else None
 
 
-def change_of(model: Model, cell: Cell, is_wanted: Callable[[Plain], bool], reader: Hashable = None) -> Aim:
+def change_of(model: Model, cell: Cell, is_wanted: Callable[[Plain], bool]) -> Aim:
     action = f"change {cell_name(model, cell)}"
-    return Aim(
-        EffectKind.WRITE, cell.variable, tuple(cell_keys(model, cell)), action, cell, reader, is_wanted=is_wanted
-    )
-
-
-def changes_of(
-    model: Model,
-    values: Iterable[Value],
-    state: State,
-    helps: Callable[[State], bool] = lambda _: True,
-    reader: Hashable = None,
-) -> Iterator[Aim]:
-    """Yield an aim for each cell that the values come from. ``helps`` judges the state with that cell changed."""
-
-    def is_wanted(cell: Cell, value: Plain) -> bool:
-        if value == cell_value(model, cell, state):
-            return False
-        # One flag may be too few, as among votes.
-        return isinstance(value, bool) or helps(with_cell(model, cell, state, value))
-
-    for cell in dict.fromkeys(value.cell for value in inputs_of(values) if value.cell is not None):
-        if cell.variable not in model.networks:
-            yield change_of(model, cell, partial(is_wanted, cell), reader)
+    return Aim(EffectKind.WRITE, cell.variable, tuple(cell_keys(model, cell)), action, cell, is_wanted=is_wanted)

@@ -124,7 +124,9 @@ def show_value(model: Model, value: Any) -> str:
         return "{" + ", ".join(sorted(show_value(model, part) for part in value)) + "}"
     if isinstance(value, list | tuple):
         elements = ", ".join(show_value(model, part) for part in value)
-        return f"[{elements}]" if isinstance(value, list) else f"({elements})"
+        if isinstance(value, list):
+            return f"[{elements}]"
+        return f"({elements},)" if len(value) == 1 else f"({elements})"
     return ""
 
 

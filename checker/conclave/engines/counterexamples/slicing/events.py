@@ -195,3 +195,8 @@ def inputs_of(values: Iterable[Value]) -> Iterator[Value]:
             if source not in seen:
                 seen.add(source)
                 queue.append(source)
+
+
+def cells_read(values: Iterable[Value]) -> list[Cell]:
+    """Return the cells of the state before a step from which the values come."""
+    return list(dict.fromkeys(value.cell for value in inputs_of(values) if value.cell and value.write is None))

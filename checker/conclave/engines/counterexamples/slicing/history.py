@@ -75,6 +75,10 @@ class TimerStart(NamedTuple):
     time: Time | None = None
 
     @property
+    def duration(self) -> str:
+        return str(self.longest) if self.shortest == self.longest else f"{self.shortest} to {self.longest}"
+
+    @property
     def origin(self) -> str:
         """The words that follow "since"."""
         if self.time is not None:

@@ -6,10 +6,10 @@ from operator import itemgetter
 
 from conclave.engines.counterexamples.counterfactual import Counterfactual, Intervention
 from conclave.engines.counterexamples.slicing.cells import cell_name, changed_cells, show_cell, with_cell
-from conclave.engines.counterexamples.slicing.entries import Entry, Kind
 from conclave.engines.counterexamples.slicing.events import Cell
 from conclave.engines.counterexamples.slicing.wording import own_names
 from conclave.language.model import Model, State
+from conclave.semantics.results.deciding_lines import Finding
 from conclave.semantics.traces.trace_text import join_with_and
 
 _Cells = tuple[Cell, ...]
@@ -26,8 +26,8 @@ def chosen_variables(model: Model) -> list[str]:
     return [name for name, values in model.initial_values.items() if name in own and values.count > 1]
 
 
-def needed_choice(trials: Counterfactual) -> list[Entry]:
-    """Return an entry for the cells of which another initial value prevents the violation, if there are any."""
+def needed_choice(trials: Counterfactual) -> list[Finding]:
+    """Return a finding for the cells of which another initial value prevents the violation, if there are any."""
     model = trials.trace.model
     initial = trials.trace.initial
     if trials.is_prevented_by(Intervention(initial=initial)):  # Then a trial says nothing about another choice.
@@ -45,7 +45,7 @@ def needed_choice(trials: Counterfactual) -> list[Entry]:
     needed = sorted({cell for cells in witnesses for cell in cells})
     changed, other = min(witnesses.items(), key=itemgetter(0))
     text = f"the run needs the initial choice {_describe(model, needed, initial)}"
-    return [Entry(f"{text}, and does not fail with {_describe(model, changed, other)}", Kind.CHOICE)]
+    return [Finding(f"{text}, and does not fail with {_describe(model, changed, other)}")]
 
 
 def _alternatives(model: Model, initial: State, name: str) -> dict[_Cells, list[State]]:

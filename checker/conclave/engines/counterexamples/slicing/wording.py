@@ -1,17 +1,16 @@
 """Words recorded conditions and effects as lines with their values and last writers.
 
 A line has all the values that decide it. Those that say little, such as a fault variable that nothing has changed, are
-marked as details here; ``selection.py`` marks those that other lines show.
+marked as details.
 """
 
 import ast
 import re
 import sys
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 
-from conclave.base.errors import Position
 from conclave.engines.counterexamples.blame import FaultEvents
-from conclave.engines.counterexamples.slicing.cells import cell_name, cell_value, show_cell
+from conclave.engines.counterexamples.slicing.cells import cell_name, show_cell
 from conclave.engines.counterexamples.slicing.events import (
     Branch,
     BranchKind,
@@ -26,7 +25,7 @@ from conclave.engines.counterexamples.slicing.history import History, TimerStart
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.diagnostics.source_positions import is_checker_file, is_environment_file
 from conclave.language.model import Model
-from conclave.language.rules import Pace, RuleKind
+from conclave.language.rules import Pace
 from conclave.language.steps import Message
 from conclave.semantics.results.deciding_lines import DecidingLine, Reading
 from conclave.semantics.traces.trace_text import short_place
@@ -46,15 +45,11 @@ class _BriefEvents(FaultEvents):
 class Wording:
     """Describes the parts of one run. ``at`` is an index into its states, and ``number`` is that of a step."""
 
-    def __init__(self, history: History, omits_settings: bool = False) -> None:
-        """``omits_settings``: whether a condition that reads only parameters is a detail."""
-        self._omits_settings = omits_settings
+    def __init__(self, history: History) -> None:
         self.history = history
         self.trace = history.trace
         self.model = history.model
         self.events = _BriefEvents(history.trace)
-        self.settings: set[Position] = set()
-        """The places of the settings that have been described."""
         self._own_names = own_names(self.model)
 
     def condition(self, branch: Branch, at: int, step: int | None = None) -> DecidingLine:
@@ -64,15 +59,19 @@ class Wording:
         values = branch.deciding_values
         if reads_only_arguments(branch):  # as in ``sender < i``
             readings = tuple(dict.fromkeys(Reading(value.name, value.shown) for value in values))
-        if is_setting := self.is_setting(branch):
-            self.settings.add(site.position)
         result = None if branch.kind is BranchKind.LOOP else branch.result
-        return DecidingLine(
-            site.position, site.text, result, readings, step, is_detail=is_setting or is_trivial(branch)
-        )
+        return DecidingLine(site.position, site.text, result, readings, step, is_detail=is_trivial(branch))
 
-    def is_setting(self, branch: Branch) -> bool:
-        return self._omits_settings and _reads_only_parameters(branch)
+    def assignments(self, values: Iterable[Value], at: int, step: int | None) -> Iterator[DecidingLine]:
+        """Yield the lines of one function that have assigned the local variables behind some values."""
+        own = list(dict.fromkeys(values))
+        for value in own:  # grows during the loop
+            if not is_from_helper(value):
+                own += (source for source in value.sources if source not in own)
+        for value in reversed(own):
+            site = value.site
+            if value.kind is ValueKind.LOCAL and site and isinstance(site.node, ast.Assign | ast.AugAssign):
+                yield DecidingLine(site.position, site.text, None, self.readings(value.sources, at, site), step)
 
     def effect(self, effect: Effect, number: int) -> DecidingLine:
         """Describe a write, a send or a restart with the values that it is computed from."""
@@ -132,18 +131,6 @@ class Wording:
         note = f"in {value.name}"
         return DecidingLine(site.position, site.text, None, self.readings(value.sources, at, site), step, note)
 
-    def is_reset(self, cell: Cell, at: int) -> bool:
-        """Return whether the author's code has taken a cell back to an earlier value, other than to mend a fault."""
-        number, write = self.history.last_change(cell, at)
-        if write is None or self.is_from_fault(cell, number - 1):
-            return False
-        earlier = (cell_value(self.model, cell, state) for state in self.trace.states[:number])
-        return cell_value(self.model, cell, self.trace.states[at]) in earlier
-
-    def is_from_fault(self, cell: Cell, at: int) -> bool:
-        number = self.history.last_change(cell, at).number
-        return number > 0 and self.trace[number - 1].rule.kind is RuleKind.FAULT
-
     def only_arms(self, branch: Branch, number: int) -> bool:
         """Return whether a guard reads only initial values that its step replaces, as in ``when(not started)``."""
         written = {write.cell for write in self.history.recording(number).writes}
@@ -189,31 +176,13 @@ def reads_only_arguments(branch: Branch) -> bool:
     return all(value.kind is ValueKind.ARGUMENT for value in branch.deciding_values)
 
 
-def is_switched_off(branch: Branch) -> bool:
-    """Return whether parameters decide a condition, if need be together with the kind of a message."""
-    tests = branch.operands or [branch]
-    return any(map(is_decided_by_parameters, tests)) and all(
-        is_decided_by_parameters(one) or is_trivial(one) for one in tests
-    )
+def is_from_helper(value: Value) -> bool:
+    return value.kind is ValueKind.CALL and value.site is not None and isinstance(value.site.node, ast.Return)
 
 
 def is_decided_by_parameters(branch: Branch) -> bool:
     kinds = {value.kind for value in inputs_of(branch.deciding_values)}
     return kinds - {ValueKind.LOCAL, ValueKind.CALL} == {ValueKind.PARAMETER}
-
-
-def _reads_only_parameters(branch: Branch) -> bool:
-    """Return whether a condition only asks for the configuration, also in operands that it has not evaluated."""
-    if branch.kind is BranchKind.ASSERTION or not is_decided_by_parameters(branch):
-        return False
-    has_alternative = any(isinstance(part, ast.BoolOp) for part in ast.walk(branch.site.node))
-    parameters = {value.name for value in inputs_of(branch.values) if value.kind is ValueKind.PARAMETER}
-    return not has_alternative or _names_in(branch.site.node) <= parameters
-
-
-def _names_in(code: ast.AST) -> set[str]:
-    names = {part.id for part in ast.walk(code) if isinstance(part, ast.Name)}
-    return (names | {part.attr for part in ast.walk(code) if isinstance(part, ast.Attribute)}) - {"self"}
 
 
 def is_trivial(branch: Branch) -> bool:

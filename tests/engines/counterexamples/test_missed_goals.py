@@ -1,13 +1,11 @@
-"""Each model has one mistake, in the line marked "here". *Why* must show it, and blame nothing."""
+"""Each model has one mistake, in the line marked "here". Two proposed questions must reach it, and blame nothing."""
 
 import re
 
 import pytest
 
 from conclave import check
-from conclave.command.reports.why_text import SliceLayout
-from conclave.semantics.results.finding_rows import without_details
-from conclave.semantics.results.verdict import Verdict
+from tests.engines.counterexamples.asking import outputs
 from tests.language.own_names import define
 
 HEAD = """
@@ -278,17 +276,13 @@ CASES = {
 }
 
 
-def brief_slice(verdict: Verdict) -> str:
-    return "\n".join(SliceLayout(300).rows(verdict))
-
-
 @pytest.mark.parametrize(("body", "name", "phrases"), CASES.values(), ids=list(CASES))
 def test_the_line_of_the_mistake_is_named(body: str, name: str, phrases: list[str]) -> None:
     source = HEAD + body
     marked = {number for number, text in enumerate(source.splitlines(), 1) if text.endswith(" here")}
     verdict = check(define(source)["M"], properties=name).verdict(name)
-    shown = {line.position.line for finding in without_details(verdict.deciding_lines) for line in finding.lines}
-    text = brief_slice(verdict)
+    text = "\n".join(outputs(verdict))
+    shown = {int(number) for number in re.findall(r"\.py:(\d+)", text)}
     assert marked <= shown, text
     assert all(phrase in text for phrase in phrases), text
     assert "because" not in text
@@ -296,6 +290,6 @@ def test_the_line_of_the_mistake_is_named(body: str, name: str, phrases: list[st
 
 def test_only_the_predecessor_in_a_ring_could_send_to_a_node() -> None:
     verdict = check("chang-roberts", n=3, losses=1, properties="no dead end").verdict("no dead end")
-    texts = " ".join(finding.text for finding in verdict.deciding_lines)
+    texts = " ".join(outputs(verdict))
     links = re.findall(r"stand\(i=(\d)\) could send to node (\d)", texts)
     assert links and set(links) <= {("0", "1"), ("1", "2"), ("2", "0")}
