@@ -13,6 +13,8 @@ class Context(Enum):
     """The circumstances in which a phrase may have another wording."""
 
     TERMINAL = auto()
+    BRIEF = auto()
+    """The line of an *unknown* without ``--verbose``."""
     SUITE = auto()
     """A difference from a suite, which comes without its run."""
     SHIPPED_MODEL = auto()

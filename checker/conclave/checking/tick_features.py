@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import UsageError, with_position
-from conclave.base.text import join_sentences
+from conclave.base.text import Text
 from conclave.checking.decision import decide
 from conclave.checking.evidence import Weaker
 from conclave.engines.smt.effort import BOUNDED, INDUCTION, REACHABILITY
@@ -20,6 +20,7 @@ from conclave.language.timeouts.waits import own_timers
 from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
+from conclave.semantics.results.reasons import detail
 from conclave.semantics.results.verdict import Run
 from conclave.semantics.transitions.system import count_initial
 
@@ -131,6 +132,6 @@ def with_tick_features(result: Run, features: Iterable[TickFeature]) -> Run:
     clauses = [f"since {cause}: {way_round}" for cause, way_round in features]
     if not clauses:
         return result
-    sentence = f"Time passes in single ticks of {timing_of(result.model).resolution}, {'; and '.join(clauses)}"
+    sentence = f". Time passes in single ticks of {timing_of(result.model).resolution}, {'; and '.join(clauses)}"
     stopped = (one for one in result.verdicts if one.lacked_resources or one.cause is Cause.INTERRUPT)
-    return decide(result, (Weaker(one.property, one.weaker, join_sentences(one.reason, sentence)) for one in stopped))
+    return decide(result, (Weaker(one.property, one.weaker, Text(one.reason, detail(sentence))) for one in stopped))

@@ -54,6 +54,10 @@ def show_run(
     verbose = verbose or everything
     listed = shown_verdicts(result, asked, verbose)
     violated, shown = counterexamples(result, everything, printed)
+    if not (verbose or diagram or any(verdict.trace and verdict.trace.choice for verdict in shown)):
+        # The run of an unknown refutes nothing, so it is left to the next command.
+        violated = [verdict for verdict in violated if verdict.outcome is not Outcome.UNKNOWN]
+        shown = [verdict for verdict in shown if verdict.outcome is not Outcome.UNKNOWN]
     witnesses = [verdict for verdict in result.verdicts if verdict.has_witness]
     if everything:
         reached = witnesses

@@ -1,30 +1,197 @@
-"""Formats an *unknown*: one reason, its strongest answer, its strongest evidence, and one command."""
+"""Formats an *unknown*: one reason, its strongest answer, its strongest evidence, and one command.
+
+``--verbose`` has the whole reason with all its remedies, every answer in an easier scope, and all that was tried.
+"""
 
 import argparse
+import math
 import shlex
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from typing import Self
 
+from conclave.base.deadline import Cause
 from conclave.base.exact import exact_text
-from conclave.base.text import Text
-from conclave.command.common import options_to_repeat
+from conclave.base.text import Text, parts_of
+from conclave.checking.engine import engines
 from conclave.command.terminal import colorize, for_terminal
+from conclave.semantics.requests.memory_limit import default_memory, free_address_space, memory_remedy, parse_memory
+from conclave.semantics.requests.widening import FACTORS, MAX_WIDER
+from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER
+from conclave.semantics.results.reasons import Preamble, Remedies, Rerun, brief, reruns_in
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
-from conclave.semantics.results.weaker import describe_delays, describe_weaker
+from conclave.semantics.results.weaker import (
+    describe_answer,
+    describe_delays,
+    describe_weaker,
+    strongest_answer,
+    strongest_trial,
+)
+
+_TIME_FACTOR = 10
+_LEAST_SECONDS = 60
+_SECONDS_IF_UNSTATED = 600
+_MEMORY_FACTOR = 4
+_HELP = "conclave help unknown.md"
 
 
 def unknown_text(result: Run, verdict: Verdict, above: Sequence[Verdict], verbose: bool = False) -> str:
     """Return what follows the name of an unknown property. ``above``: the verdicts that are printed before it."""
-    is_repeated = any(one.outcome is Outcome.UNKNOWN and one.reason == verdict.reason for one in above)
-    reason = ", for the same reason" if is_repeated else Text(": ", for_terminal(verdict.reason))
-    findings = [describe_weaker(verdict.weaker, describe_delays(result.model)), *map(str, verdict.tried)]
-    return Text(colorize("unknown", Outcome.UNKNOWN), reason, *(f"; {one}" for one in findings if one))
+    reason, answer, evidence = _statements(result, verdict, verbose)
+    earlier = {one.property: _statements(result, one, verbose) for one in above if one.outcome is Outcome.UNKNOWN}
+    alike = [name for name, (other, _, _) in earlier.items() if other == reason]
+    status = colorize("unknown", Outcome.UNKNOWN)
+    if not alike or not reason:
+        findings = "; ".join(filter(None, [answer, evidence]))
+        return Text(status, ": " if reason else "", reason, f"\n{findings}" if findings else "")
+
+    last = [*earlier][-1]
+    if earlier[last][:2] == (reason, answer):
+        return "; ".join(filter(None, [f"{status}, likewise", evidence]))
+    same = "for the same reason" if last in alike else f"for the same reason as {alike[0]}"
+    return "; ".join(filter(None, [f"{status}, {same}", answer, evidence]))
+
+
+def further_unknowns_text(result: Run, further: Sequence[Verdict], above: Sequence[Verdict]) -> str:
+    """Return what follows the number of the minor properties that are unknown. Only a violation is news of them."""
+    for verdict in further:
+        refutations = tuple(answer for answer in verdict.weaker if not answer.holds)
+        if refutations and not any(not answer.holds for one in above for answer in one.weaker):
+            answer = describe_answer(refutations[0], describe_delays(result.model))
+            return f"{unknown_text(result, _with_reason_only(verdict), above)}; {verdict.property} is {answer}"
+    return unknown_text(result, _with_reason_only(further[0]), above)
+
+
+def _with_reason_only(verdict: Verdict) -> Verdict:
+    reason = Text(*(part for part in parts_of(verdict.reason) if not isinstance(part, Preamble)))
+    return replace(verdict, reason=reason, weaker=(), tried=())
+
+
+def _statements(result: Run, verdict: Verdict, verbose: bool) -> tuple[str, str, str]:
+    """Return the reason, what is known of easier scopes, and what has failed to refute the property."""
+    delays = describe_delays(result.model)
+    if verbose:
+        return for_terminal(verdict.reason), describe_weaker(verdict.weaker, delays), "; ".join(map(str, verdict.tried))
+
+    answer = strongest_answer(verdict.weaker)
+    of_live_runs = [part.finding for part in parts_of(verdict.reason) if isinstance(part, Preamble)]
+    trial = strongest_trial(verdict.tried)
+    evidence = brief(of_live_runs[0]) if of_live_runs else str(trial or "")
+    if answer is None:
+        return brief(verdict.reason), "", evidence
+    return brief(verdict.reason), describe_answer(answer, delays), evidence if answer.holds else ""
+
+
+@dataclass(frozen=True)
+class _Command:
+    """A command line of ``conclave run``. options: each with its flag first."""
+
+    model: str
+    settings: tuple[str, ...]
+    options: tuple[tuple[str, ...], ...]
+
+    @classmethod
+    def typed(cls, args: argparse.Namespace) -> Self:
+        """Return the user's command, without the options that only choose the form of the output."""
+        given = {f"--{name}": getattr(args, name) for name in ("engine", "bounded", "races", "seconds", "memory")}
+        given |= {"--threads": args.threads, "--require-proof": args.require_proof}
+        given["--wider"] = args.wider if args.wider > 1 else None
+        given |= {one.flag: getattr(args, one.name, None) for one in engines()[args.engine or AUTO].options}
+        options: list[tuple[str, ...]] = [("--property", name) for name in args.property]
+        for flag, value in given.items():
+            if value is True:
+                options.append((flag,))
+            elif value is not None and value is not False:
+                options.append((flag, str(value).removesuffix(".0") if isinstance(value, float) else str(value)))
+        return cls(args.model, tuple(args.parameters), tuple(options))
+
+    def with_settings(self, *settings: str) -> Self:
+        by_name = {setting.partition("=")[0]: setting for setting in (*self.settings, *settings)}
+        return replace(self, settings=tuple(by_name.values()))
+
+    def has(self, flag: str) -> bool:
+        return any(option[0] == flag for option in self.options)
+
+    def without(self, *flags: str) -> Self:
+        return replace(self, options=tuple(option for option in self.options if option[0] not in flags))
+
+    def with_option(self, flag: str, *value: str) -> Self:
+        return replace(self, options=(*self.without(flag).options, (flag, *value)))
+
+    def with_engine(self, name: str) -> Self:
+        """Switch to an engine, and drop the options that it does not take."""
+        command = self.without("--engine", *_foreign_flags(name))
+        return command if name == AUTO else command.with_option("--engine", name)
+
+    def __str__(self) -> str:
+        words = [word for option in self.options for word in option]
+        return shlex.join(["conclave", "run", self.model, *self.settings, *words])
+
+
+def _foreign_flags(engine: str) -> set[str]:
+    """Return the flags that only other engines take."""
+    flags = {option.flag for other in engines().values() for option in other.options}
+    return flags - {option.flag for option in engines()[engine].options}
 
 
 def unknown_command(args: argparse.Namespace, result: Run) -> str:
     """Return the next step for the unknown properties of a result, as one item of the block "next", or ""."""
-    refuted = next((answer for one in result.verdicts for answer in one.weaker if not answer.holds), None)
-    if refuted is None:
-        return ""
-    kept = [word for word in args.parameters if word.partition("=")[0] not in refuted.parameters]
-    changed = [f"{name}={exact_text(value)}" for name, value in refuted.parameters.items()]
-    return shlex.join(["conclave", "run", args.model, *kept, *changed, *options_to_repeat(args)])
+    unknown = [verdict for verdict in result.verdicts if verdict.outcome is Outcome.UNKNOWN]
+    return next(_next_steps(args, unknown), _HELP) if unknown else ""
+
+
+def _next_steps(args: argparse.Namespace, unknown: Sequence[Verdict]) -> Iterator[str]:
+    """Yield the most promising step first: what shows a violation, then what may decide, then what explains."""
+    command = _Command.typed(args)
+    is_verbose = args.verbose or args.all
+    for answer in (answer for verdict in unknown for answer in verdict.weaker if not answer.holds):
+        settings = (f"{name}={exact_text(value)}" for name, value in answer.parameters.items())
+        yield f"to see the violation: {command.with_settings(*settings)}"
+    if any(verdict.trace is not None for verdict in unknown) and not (is_verbose or args.diagram):
+        yield f"to see such a run: {command.with_option('--diagram')}"
+
+    for verdict in unknown:
+        yield from _remedies(args, command, verdict)
+    if not is_verbose and any(isinstance(part, Remedies) for one in unknown for part in parts_of(one.reason)):
+        yield f"for what to change: {command.with_option('--verbose')}"
+
+
+def _remedies(args: argparse.Namespace, command: _Command, verdict: Verdict) -> Iterator[str]:
+    if verdict.cause is Cause.MEMORY and free_address_space() is not None:
+        yield f"{memory_remedy()}, then: {command}"
+    if verdict.cause is Cause.MEMORY and args.memory and parse_memory(args.memory) < default_memory():
+        more = _MEMORY_FACTOR * parse_memory(args.memory)
+        is_free = more < default_memory()
+        yield str(
+            command.with_option("--memory", f"{math.ceil(more / 2**20)}M") if is_free else command.without("--memory")
+        )
+
+    for rerun in reruns_in(verdict.reason):
+        if (changed := _applied(rerun, args, command)) != command:
+            yield str(changed)
+
+    if verdict.cause is Cause.TIME:
+        seconds = _SECONDS_IF_UNSTATED if args.seconds is None else max(_TIME_FACTOR * args.seconds, _LEAST_SECONDS)
+        yield str(command.with_option("--seconds", str(math.ceil(seconds))))
+    elif verdict.cause is Cause.INTERRUPT:
+        yield str(command)
+    elif verdict.cause is Cause.DISK:
+        yield f"free some space, then: {command}"
+    elif args.engine not in (None, AUTO, EXPLORER, EVERY_N):  # every-n asks another question than the default engine
+        yield str(command.with_engine(AUTO))
+
+
+def _applied(rerun: Rerun, args: argparse.Namespace, command: _Command) -> _Command:
+    """Return the command with a remedy, as far as the user has not tried that, and the engine takes it."""
+    command = command.with_settings(*rerun.settings)
+    for option in rerun.options:
+        match option:
+            case ("--engine", engine):
+                command = command.with_engine(engine)
+            case ("--wider",) if args.wider < MAX_WIDER:
+                command = command.with_option("--wider", str(min(FACTORS[0] * args.wider, MAX_WIDER)))
+            case ("--races",) if args.races is not None:
+                command = command.with_option("--races", str(args.races + 1))
+            case (flag, *value) if not command.has(flag) and flag not in _foreign_flags(args.engine or AUTO):
+                command = command.with_option(flag, *value)
+    return command

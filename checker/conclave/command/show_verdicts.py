@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from conclave.base.numerals import plural
 from conclave.base.text import Context, Text, render
-from conclave.command.show_unknown import unknown_text
+from conclave.command.show_unknown import further_unknowns_text, unknown_text
 from conclave.command.terminal import colorize, for_terminal, wrap_text
 from conclave.command.verdict_meanings import meaning_of_proof, meaning_of_violation
 from conclave.language.diagnostics.warnings import EMPTY_MODEL, ModelWarning
@@ -93,7 +93,7 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
     if open_minor:
         further = [verdict for verdict in verdicts if verdict.property in open_minor]
         start = f"  {mark(Outcome.UNKNOWN)} {plural(len(further), 'further check'):<{width}}  "
-        lines.append(wrap_text(unknown_text(result, further[0], listed), start, width + 6))
+        lines.append(wrap_text(further_unknowns_text(result, further, listed), start, width + 6))
     lines += [warning_text(w) for w in result.warnings if w.kind != EMPTY_MODEL]
     return "\n".join(lines)
 

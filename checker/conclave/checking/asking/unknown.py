@@ -4,31 +4,21 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime
-from conclave.base.text import join_clauses
 from conclave.checking.asking.supervisor import stated_memory
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.memory_limit import memory_remedy
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.verdict import Run, Stop, Verdict, VerdictBuilder
+from conclave.semantics.results.reasons import with_remedies
+from conclave.semantics.results.verdict import USE_EXPLORER, Run, Stop, Verdict, VerdictBuilder
 from conclave.semantics.traces.starved_timeouts import describe_starvation
 
 NO_STALLS = "add slow_links=0, which stops checking late messages"
 SMALLER = "choose smaller parameters"
 WILL_NOT_FIT = "it needs all states, and these will probably not fit into memory"
-STOPPED_AT_VIOLATION = Stop(Cause.TIME, "the search stopped after a violation; fix that first, or give --seconds")
-
-
-class Remedies(str):
-    """The alternative ways to go on, as a part of a reason."""
-
-    options: tuple[str, ...]
-
-    def __new__(cls, *options: str) -> "Remedies":
-        remedies = super().__new__(cls, ", or ".join(options))
-        remedies.options = options
-        return remedies
+STOPPED_AT_VIOLATION = Stop(
+    Cause.TIME, with_remedies("the search stopped after a violation", "fix that first", "give --seconds")
+)
 
 
 def remedy_for(cause: Cause) -> str:
@@ -52,7 +42,8 @@ def ran_out_of_memory(result: Run) -> bool:
 def stop_with_remedy(cause: Cause, problem: object, *alternatives: str) -> Stop:
     if cause is Cause.UNSUPPORTED:  # more time would not help, and the message has its own remedy
         return Stop(cause, str(problem))
-    return Stop(cause, join_clauses(str(problem), Remedies(remedy_for(cause), *alternatives)))
+    text = problem if isinstance(problem, str) else str(problem)
+    return Stop(cause, with_remedies(text, remedy_for(cause), *alternatives))
 
 
 def out_of_time(deadline: Deadline) -> Stop:
@@ -117,7 +108,7 @@ def with_skipped_properties(request: Request, name: str, result: Run) -> Run:
     if not skipped:
         return result
 
-    reason = f"--engine {name} cannot check this property; use --engine {EXPLORER}"
+    reason = with_remedies(f"--engine {name} cannot check this property", USE_EXPLORER)
     unknown = all_unknown(request, name, Stop(Cause.UNSUPPORTED, reason))
     return replace(result, verdicts=(*result.verdicts, *(v for v in unknown.verdicts if v.property in skipped)))
 

@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
-from conclave.base.text import Text, join_sentences
+from conclave.base.text import join_sentences
 from conclave.checking.beyond.loops import Loop
 from conclave.checking.beyond.wider_bounds import LATE_ROUND, is_in_doubt, judge, required_disabled, steps_that_refute
 from conclave.checking.lifted.choices import rules_that_choose_collections
@@ -20,6 +20,7 @@ from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.limits import ANY_SIZE, LimitKind, chosen_among, describe_bounds
+from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import SEE_RUN, Outcome, Stop, Verdict
 from conclave.semantics.traces.replay import ReplayError, replay, replay_in
@@ -81,11 +82,11 @@ class Findings:
             trace = replace(found.trace, remark=f"Each time round, {growth}.")
             return self._refuted(replace(found, trace=trace), bound, idle, walk, loop.start)
 
-        reason = Text(
+        reason = with_remedies(
             f"beyond the bound {bound}, a fair loop that would violate it repeats {loop.rounds} times, but there is no "
-            "proof that it repeats forever; ",
+            "proof that it repeats forever",
             SEE_RUN,
-            ", or use --bounded to check the bounded model alone",
+            "use --bounded to check the bounded model alone",
         )
         first = (found.trace.loop_start or 0) + 1
         remark = f"Steps {first} to {len(found.trace)} can be repeated. The first time round, {growth}."
@@ -114,11 +115,8 @@ class Findings:
             safeguard = Safeguard.END_OF_RANGE
         else:
             return revised
-        reason = Text(
-            f"a run beyond the bound {bound} violates it, but {doubt} only because the model's numbers end; ",
-            SEE_RUN,
-            ", or widen the bound",
-        )
+        problem = f"a run beyond the bound {bound} violates it, but {doubt} only because the model's numbers end"
+        reason = with_remedies(problem, SEE_RUN, "widen the bound")
         return revised.as_unknown(Stop(Cause.HORIZON, reason, safeguard))
 
     def _confirmed(self, walk: Walk, loop_start: int | None, is_trapped: bool = False) -> Verdict | None:

@@ -26,6 +26,7 @@ from conclave.language.timers import bound_timers
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.outage import TIME_LIMIT
+from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.verdict import Run, Stop
 from conclave.semantics.traces.trace import Trace
 
@@ -41,9 +42,12 @@ _FEW_TICKS = 200
 
 _BORDER = Stop(
     Cause.INCONCLUSIVE,
-    "the setting lies at the border for this drift: such a run exists if each timer may drift by all of it, "
-    "but none was found in which the clocks share it; give the durations that race a wider margin, "
-    "or give resolution= to search every tick",
+    with_remedies(
+        "the setting lies at the border for this drift: such a run exists if each timer may drift by all of it, "
+        "but none was found in which the clocks share it",
+        "give the durations that race a wider margin",
+        "give resolution= to search every tick",
+    ),
 )
 
 

@@ -25,6 +25,7 @@ from conclave.language.timeouts.waits import has_drifting_timers, has_fine_ticks
 from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EVERY_N, SIMULATE
+from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.verdict import Run, Stop, Verdict
 from conclave.semantics.traces.trace import Trace
 
@@ -89,8 +90,11 @@ def _border(widened: Model) -> Stop:
     remedy = finer if widened.parameters.get(RESOLUTION) else "the durations that race a wider margin"
     return Stop(
         Cause.INCONCLUSIVE,
-        f"the setting lies at the border for {DRIFT_RATE}={show_rate(drift_rate_of(widened))}: such a run exists if "
-        f"each timer drifts by itself, but none was found with one rate for each clock; give {remedy}",
+        with_remedies(
+            f"the setting lies at the border for {DRIFT_RATE}={show_rate(drift_rate_of(widened))}: such a run exists "
+            "if each timer drifts by itself, but none was found with one rate for each clock",
+            f"give {remedy}",
+        ),
     )
 
 

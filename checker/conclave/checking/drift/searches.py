@@ -28,6 +28,7 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.verdict import Run, Stop, Verdict
 from conclave.semantics.traces.trace_text import join_with_and
 
@@ -48,13 +49,18 @@ _NEEDS_A_RUN = Stop(
 )
 _NEEDS_CHANCE = Stop(
     Cause.UNSUPPORTED,
-    "no violation if ties stop, but single ticks do not show that chance stops them whatever the drift; "
-    "use the default engine without resolution=, or widen the range of the random timeouts",
+    with_remedies(
+        "no violation if ties stop, but single ticks do not show that chance stops them whatever the drift",
+        "use the default engine without resolution=",
+        "widen the range of the random timeouts",
+    ),
 )
 _TOO_MANY_STATES = Stop(
     Cause.INCONCLUSIVE,
-    "durations that are widened by the drift give no proof, and the search for a real run has too many states; "
-    "try fewer nodes",
+    with_remedies(
+        "durations that are widened by the drift give no proof, and the search for a real run has too many states",
+        "try fewer nodes",
+    ),
 )
 _SHORT_SEARCH, _ = budgets.FIXED_RATES_STATES
 

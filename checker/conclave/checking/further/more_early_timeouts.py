@@ -35,6 +35,7 @@ from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.notes import DetailNote
+from conclave.semantics.results.reasons import Rerun, with_remedies
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 
@@ -166,8 +167,9 @@ class _Search:
         """That no run reaches a state is a violation, which has no bounded form."""
         names = _witnesses(self._request).intersection(self._open)
         covered = min((self._covered[name] for name in names), default=FIRST_BUDGET)
+        more = Rerun("give early_timeouts=", settings=(f"early_timeouts={covered + 1}",))
         runs = f"no run with at most {plural(covered, 'early timeout')}"
-        reason = f"{runs} reaches such a state, but one with more may; give early_timeouts="
+        reason = with_remedies(f"{runs} reaches such a state, but one with more may", more)
         return Doubt(names, Stop(Cause.INCONCLUSIVE, reason))
 
     def as_demanded(self) -> Iterator[Evidence]:

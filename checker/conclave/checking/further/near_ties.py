@@ -33,6 +33,7 @@ from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.outage import TIME_LIMIT, Failover
+from conclave.semantics.results.reasons import detail
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
@@ -69,7 +70,11 @@ def near_ties(check: Check) -> Iterator[Evidence]:
 
     if has_limit and not _keeps_limit(coarse, finer, exact(model.parameters[LEADER_WITHIN])):
         cause = next((verdict.cause for verdict in verdicts if verdict.lacked_resources), None)
-        reason = "no violation in whole ticks, but an election may last longer if timers miss a tie by less than a tick"
+        tick = timing_of(model).resolution
+        reason = detail(
+            "no violation in whole ticks, but an election may last longer if timers miss a tie by less than a tick",
+            f"an election may last longer if two timers expire less than {tick} apart, which is not checked",
+        )
         yield Doubt([TIME_LIMIT], Stop(cause or Cause.INCONCLUSIVE, reason, Safeguard.TIED_OUTAGES))
 
     answers = [*_answers(check, found, names)]

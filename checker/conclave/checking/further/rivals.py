@@ -31,6 +31,7 @@ from conclave.language.timeouts.rivals import present_timing, rival_timing
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EVERY_N, SIMULATE
 from conclave.semantics.results.notes import DetailNote
+from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.verdict import Run, Stop
 from conclave.semantics.traces.trace_text import join_with_and
 
@@ -93,7 +94,7 @@ def _search(check: Check, model: Model, names: list[str]) -> Run:
 
 
 def _untried(check: Check, names: list[str], competing: str, cause: Cause) -> Iterator[Evidence]:
-    reason = f"{competing} were not tried; {remedy_for(cause)}, or write {_timing(check.request.model)}"
+    reason = with_remedies(f"{competing} were not tried", remedy_for(cause), f"write {_timing(check.request.model)}")
     yield Doubt(names, Stop(cause, reason))
     yield CutShort(cause is Cause.INTERRUPT)
 

@@ -22,6 +22,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.engine_names import AUTO, BDD, EXPLORER, POR, SIMULATE
 from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
@@ -68,7 +69,7 @@ def starved_timeouts(check: Check) -> Iterator[Evidence]:
             yield from (Assumed(name, [NONE_STARVES]) for name in early)
         else:
             problem = "the search for a loop that keeps a timeout from expiring did not finish"
-            yield Doubt(early, Stop(cause, f"{problem}; {remedy_for(cause)}"))
+            yield Doubt(early, Stop(cause, with_remedies(problem, remedy_for(cause))))
 
 
 def _obstacle(check: Check, found: Verdict | None) -> Cause | None:

@@ -12,7 +12,7 @@ from functools import partial
 from conclave.base.deadline import Cause
 from conclave.base.text import map_parts
 from conclave.checking.asking.simplest import supersedes
-from conclave.checking.asking.unknown import NO_STALLS, SMALLER, Remedies
+from conclave.checking.asking.unknown import NO_STALLS, SMALLER
 from conclave.checking.decision import has_run
 from conclave.checking.evidence import Answer, Carries, CoveredBy, Evidence, Tried, Weaker, Widened
 from conclave.checking.scopes.sequence import EasierScope, is_within
@@ -25,6 +25,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.cutoffs import CutoffKind, describe_cutoffs
 from conclave.semantics.results.election_properties import MAIN_PROPERTIES
+from conclave.semantics.results.reasons import Remedies, detail
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.results.weaker import Trial, TrialKind, WeakerAnswer
 from conclave.semantics.traces.starved_timeouts import describe_starvation
@@ -188,8 +189,15 @@ def _weaker_answer(scope: EasierScope, verdict: Verdict) -> WeakerAnswer:
         verdict = replace(verdict, assumptions=tuple(others))
     if scope.stall is not None:
         verdict = replace(verdict, bounded_by=tuple(c for c in verdict.bounded_by if c.kind is not CutoffKind.STALL))
-    qualifier = "; ".join(filter(None, (verdict.short_qualifier, _describe_failover(verdict))))
+    whole = "; ".join(filter(None, (verdict.short_qualifier, _describe_failover(verdict))))
+    qualifier = detail(whole, _limits_of(verdict))
     return WeakerAnswer(scope.changes, verdict.outcome is Outcome.HOLDS, qualifier)
+
+
+def _limits_of(verdict: Verdict) -> str:
+    """Return what a verdict's own line would say of its limits, and which runs it leaves out, apart from endless ties."""
+    assumptions = tuple(one for one in verdict.assumptions if one.kind is not AssumptionKind.TIES_STOP)
+    return replace(verdict, assumptions=assumptions).short_qualifier
 
 
 def _was_cut_short(verdict: Verdict, result: Run) -> bool:

@@ -6,14 +6,16 @@ If a search did not finish and no such steps are known, a sample of its states s
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import accumulate
+from pathlib import Path
 from random import Random
 from typing import TYPE_CHECKING
 
+from conclave import language
 from conclave.base.numerals import plural
 from conclave.base.text import Text
-from conclave.checking.asking.unknown import NO_STALLS, SMALLER, Remedies
+from conclave.checking.asking.unknown import NO_STALLS, SMALLER
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.lifted_bounds import chosen_bounds
 from conclave.language.model import Model, RuleAction, State
@@ -24,10 +26,11 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.number_slots import number_slots
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.advisor import Advisor
+from conclave.semantics.results.reasons import Remedies, detail, with_remedies
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.traces.pumping import Pump
-from conclave.semantics.traces.shown_variables import shown_variables
-from conclave.semantics.traces.trace_text import join_with_or
+from conclave.semantics.traces.shown_variables import ShownVariable, shown_variables
+from conclave.semantics.traces.trace_text import join_with_and, join_with_or
 
 if TYPE_CHECKING:
     from conclave.engines.search.exploration import Exploration
@@ -37,6 +40,12 @@ ELEMENT_PREFIX = "an element of "
 _MAX_SAMPLE = 80
 _MAX_SAMPLED_CELLS = 4_000
 """Limits on the sample of one level: in states, and in cells, which determine the time."""
+_MANY_VALUES = 8
+"""A variable with fewer values in a sample is not what makes a search large."""
+_LONG_LINK = 4
+"""With this many messages on one link, its length matters more than the number of links."""
+_LANGUAGE = Path(language.__file__).parent
+_MAX_LISTED_VARIABLES = 3
 _MAX_LISTED_STEPS = 8
 _LAST_STEPS = 6
 """Of a run that is too long to list, this many steps are named."""
@@ -64,7 +73,9 @@ def describe_growth(pump: Pump, model: Model) -> str:
     prefix = f"after {_format_steps(pump.prefix)}, the loop " if pump.prefix else ""
     if len(pump.loop) > _MAX_LISTED_STEPS:
         prefix = f"{prefix or 'a loop '}of "
-    return f"{place} grows without bound: {prefix}{_format_steps(pump.loop)} can be repeated forever. {remedy}"
+    rules = join_with_and(list(dict.fromkeys(step.rule for step in pump.loop)))
+    loop = detail(f": {prefix}{_format_steps(pump.loop)} can be repeated forever", f", in a loop of {rules}")
+    return Text(f"{place} grows without bound", loop, detail(". "), Remedies(remedy))
 
 
 def _link_remedy(model: Model, network: str, pump: Pump) -> str:
@@ -110,17 +121,22 @@ def _format_steps(steps: Iterable[object]) -> str:
     return f"{plural(len(names), 'step')} (the last {_LAST_STEPS} are {', '.join(names[-_LAST_STEPS:])})"
 
 
-def advice_on(exploration: Exploration, *more: str) -> str:
-    """Return what makes the state space large, and the remedy. ``more`` says how to get more time or memory."""
+def with_advice(problem: str, exploration: Exploration, *more: str) -> str:
+    """Add what makes the state space large, and the remedies. ``more`` says how to get more time or memory."""
     model = exploration.model
-    system = exploration.system
     if not Traits.of(model).has_editable_rules:
-        return Remedies(*more, SMALLER)
+        return with_remedies(problem, *more, SMALLER)
     if _has_slow_links(model) and SLOW_LINKS not in model.__given__:
         more = (*more, NO_STALLS)
+    return with_remedies(Text(problem, describe_largest(model, _sample_states(exploration))), *more, SMALLER)
+
+
+def _sample_states(exploration: Exploration) -> list[State]:
+    """Return some states of three levels of a search; none if it has hardly begun."""
+    system = exploration.system
     search = exploration.sample_search
     if search is None or search.depth < 3:
-        return Remedies(*more, SMALLER)
+        return []
 
     starts = [0, *accumulate(search.level_sizes)]
     size = max(10, min(_MAX_SAMPLE, _MAX_SAMPLED_CELLS // len(system.cells)))
@@ -130,12 +146,50 @@ def advice_on(exploration: Exploration, *more: str) -> str:
         numbers = Random(0).sample(level, min(size, len(level)))
         return [system.decode(exploration.native.unpack(search.state(number))) for number in numbers]
 
-    states = [state for third in (1, 2, 3) for state in sample(search.depth * third // 3)]
-    return Text(most_varied(model, states), "; ", Remedies(*more, SMALLER))
+    return [state for third in (1, 2, 3) for state in sample(search.depth * third // 3)]
 
 
-def most_varied(model: Model, states: Sequence[State], ignored: Collection[str] = ()) -> str:
-    shown = [one for one in shown_variables(model) if one.name not in ignored]
-    counts = {one.label: len({state[one.number] for state in states}) for one in shown}
-    largest = [f"{name} ({counts[name]})" for name in sorted(counts, key=lambda name: -counts[name])[:3]]
-    return f"the most different values in {plural(len(states), 'sampled state')} are in {', '.join(largest)}"
+def describe_largest(model: Model, states: Sequence[State]) -> str:
+    """Return a clause, with its semicolon, on the links and variables that have the most values in a sample."""
+    counts = {one: len({state[one.number] for state in states}) for one in _variables_of_author(model)}
+    varied = sorted((one for one in counts if counts[one] > 1), key=lambda one: -counts[one])
+    if not varied:
+        return ""
+    listed = ", ".join(f"{one.label} ({counts[one]})" for one in varied[:_MAX_LISTED_VARIABLES])
+    clause = f"; the most different values in {plural(len(states), 'sampled state')} are in {listed}"
+
+    # Late messages vary more than anything else, so a variable that comes close to them is named as well.
+    least = max(_MANY_VALUES, counts[varied[0]] / 2)
+    large = [one for one in varied if counts[one] >= least]
+    networks = [_describe_traffic(one, states) for one in large if one.name in model.networks]
+    variables = [
+        f"{_name_of(one)} takes at least {counts[one]} values" for one in large if one.name not in model.networks
+    ]
+    facts = ", and ".join([*networks[:1], *variables[:1]])
+    return Text(detail(clause), f"; {facts}" if facts else "")
+
+
+def _variables_of_author(model: Model) -> Iterator[ShownVariable]:
+    """Yield the variables and timers of the algorithm, without those in which Conclave keeps track of faults."""
+    budgets = {f"{name}_left" for name in model.parameters}
+    for variable in shown_variables(model):
+        declaration = model.declared_variables.get(variable.name)
+        position = declaration and declaration.position
+        is_declared = position is not None and not Path(position.file).is_relative_to(_LANGUAGE)
+        is_timer = variable.label != variable.name
+        if is_timer or (is_declared and variable.name not in {*budgets, "alive"}):
+            yield variable
+
+
+def _name_of(variable: ShownVariable) -> str:
+    return variable.name if variable.label == variable.name else f"the time {variable.label}"
+
+
+def _describe_traffic(network: ShownVariable, states: Sequence[State]) -> str:
+    """Say whether messages pile up on one link, or are in transit on many."""
+    lengths = [[len(link) for links in state[network.number] for link in links] for state in states]
+    on_one_link = max(map(max, lengths))
+    in_all = max(map(sum, lengths))
+    if on_one_link >= _LONG_LINK:
+        return f"a link of {network.name} collects {on_one_link} messages or more"
+    return f"{network.name} has {plural(in_all, 'message')} or more in transit at once"

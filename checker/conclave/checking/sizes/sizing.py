@@ -62,6 +62,7 @@ from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import BDD, EXPLORER, POR, SIMULATE
+from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.semantics.traces.pumping import MAX_VALUE, SHORT_CLIMB, Climb, PumpingResult, find_pump, fullest_slot
 from conclave.semantics.traces.trace import Trace
@@ -349,14 +350,14 @@ class _SizeSearch:
             limit = MAX_CAPACITY if size.keyword else MAX_VALUE
             if needed > limit:
                 remedy = f"give it {f'{size.keyword}=' if size.keyword else 'a Range'} above {limit}"
-                return self._probe(result, f"{too_big}; {remedy}, or bound it with within(...)", size.name)
+                return self._probe(result, with_remedies(too_big, remedy, "bound it with within(...)"), size.name)
 
             try:
                 result = self._search_larger(result.model, {**growth.needed, size.name: needed}, size)
             except ModelMistake as mistake:
                 if self._bounded is not None:
                     return self._within_bound(self._bounded)
-                reason = f"{too_big}: {mistake.problem}; use a Range, or bound it with within(...)"
+                reason = with_remedies(f"{too_big}: {mistake.problem}", "use a Range", "bound it with within(...)")
                 if mistake.remedy == WITHOUT_DIVISION:
                     reason = f"{mistake.position}: {mistake.problem}; {mistake.remedy}"
                 return self._unknown(result, Stop(Cause.UNBOUNDED, reason), size.name)

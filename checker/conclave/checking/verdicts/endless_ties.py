@@ -22,6 +22,7 @@ from conclave.engines.liveness.run_graph import RunGraph
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.settling import tying_timeouts
 from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.results.reasons import detail, with_remedies
 from conclave.semantics.results.verdict import Stop, Verdict
 from conclave.semantics.traces.trace import Trace, with_waits
 from conclave.semantics.traces.trace_text import join_with_and
@@ -42,10 +43,11 @@ def unless_ties_are_endless(runs: RunGraph, verdict: Verdict) -> Verdict:
     names = join_with_and(tying_timeouts(trace.model.rules))
     trace = with_waits(trace)
     when = f"after {plural(len(trace), 'step')}" if len(trace) else "from the start"
-    reason = (
-        f"no fair run may be left {when}, since the ties of {names} cannot stop by chance alone; "
-        "widen the range, give a smaller resolution=, or leave out random=True"
+    problem = detail(
+        f"no fair run may be left {when}, since the ties of {names} cannot stop by chance alone",
+        f"{when}, the random timeouts of {names} may tie forever, whichever durations are drawn",
     )
+    reason = with_remedies(problem, "widen the range, give a smaller resolution=", "leave out random=True")
     return replace(verdict.as_unknown(Stop(Cause.INCONCLUSIVE, reason)), trace=trace)
 
 

@@ -23,7 +23,7 @@ import numpy as np
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.base.numerals import plural
-from conclave.base.text import Text, join_clauses
+from conclave.base.text import Text
 from conclave.checking.verdicts.failed_rounds import cut_after_failed_rounds
 from conclave.engines.counterexamples.confirm import atom_function
 from conclave.engines.liveness.ctl import exists_until
@@ -63,9 +63,10 @@ from conclave.semantics.interpreter.horizon import HORIZON
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.election_properties import describe_standard_goal
 from conclave.semantics.results.last_tick import ends_at_last_tick
+from conclave.semantics.results.reasons import detail, with_remedies
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
-from conclave.semantics.results.verdict import SEE_RUN, Stop, Verdict
+from conclave.semantics.results.verdict import SEE_RUN, Stop, Verdict, horizon_of
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import Trace, with_waits
 
@@ -86,6 +87,7 @@ WALK_LENGTHS = (25,) * 12 + (100,) * 2
 """A candidate stands only if walks of all these lengths miss the goal."""
 
 _SEE_OR_WIDEN = Text(SEE_RUN, ", or widen the bounds if they are too narrow")
+_NOTHING_KNOWN = detail(", so nothing is known of what happens eventually", ", and what follows is not checked")
 
 
 def downgrade_without_progress(runs: RunGraph, formula: Formula, valuation: Valuation, verdict: Verdict) -> Verdict:
@@ -105,8 +107,9 @@ def downgrade_without_progress(runs: RunGraph, formula: Formula, valuation: Valu
         when = f"after {plural(len(trace), 'step')}" if len(trace) else "from the start"
         goals = describe_standard_goal(type(trace.model), verdict.property) or _describe_goals(obligation.goals)
         cut_rules = " and ".join(candidates.cut_rules_from(state))
-        problem = f"{when}, no run reaches {goals} before the horizon, although there is room for {cut_rules}"
-        reason = join_clauses(problem, _SEE_OR_WIDEN)
+        room = detail(f", although there is room for {cut_rules}")
+        problem = Text(f"{when}, no run reaches {goals} before ", horizon_of(verdict.horizon), room)
+        reason = with_remedies(problem, _SEE_OR_WIDEN)
 
         is_constant = probe.wide.is_lifted and all(number.owner is not None for number in probe.wide.numbers)
         is_weak = not candidates.by_attempts().every_rule[state]
@@ -133,10 +136,8 @@ def downgrade_without_evidence(runs: RunGraph, formula: Formula, valuation: Valu
         return verdict
 
     initial, steps, _ = runs.lasso(lasso)
-    which = (
-        "every fair run without faults" if describe_faults(runs.exploration.model) != NO_FAULTS else "every fair run"
-    )
-    reason = Text(f"{which} ends at the horizon, so nothing is known of what happens eventually; ", SEE_RUN)
+    faultless = " without faults" if describe_faults(runs.exploration.model) != NO_FAULTS else ""
+    reason = with_remedies(_all_end_at_horizon(verdict, faultless), SEE_RUN)
     return _unknown(verdict, reason, replay(runs.exploration.model, initial, steps), Safeguard.NO_FAIR_RUN)
 
 
@@ -156,10 +157,10 @@ def downgrade_if_flapping(runs: RunGraph, formula: Formula, valuation: Valuation
         lasso = runs.cut_counterexample(~Eventually(Always(~fault) & flaps), valuation)
         if lasso is not None:
             initial, steps, _ = runs.lasso(lasso)
-            reason = "what has to last is lost again and again without a further fault, up to the last tick"
-            return _unknown(
-                verdict, Text(reason, "; ", SEE_RUN), replay(runs.exploration.model, initial, steps), Safeguard.FLAPPING
-            )
+            losses = " is lost again and again without a further fault, up to "
+            problem = Text(_lasting_goal(verdict), losses, detail("the last tick", "the end of the search"))
+            trace = replay(runs.exploration.model, initial, steps)
+            return _unknown(verdict, with_remedies(problem, SEE_RUN), trace, Safeguard.FLAPPING)
     return verdict
 
 
@@ -186,7 +187,11 @@ def downgrade_if_unsteady(runs: RunGraph, formula: Formula, valuation: Valuation
     is_unsteady = is_steady & reaches(~is_met & reaches(is_cut_off))
     if not is_unsteady.any():
         return verdict
-    reason = "after this run, what has to last can be lost at any time without a fault, until a bound stops time"
+    reason = Text(
+        detail("after this run, "),
+        _lasting_goal(verdict),
+        " can be lost at any time without a fault, until a bound stops time",
+    )
     return _unknown(verdict, reason, runs.exploration.trace(int(np.argmax(is_unsteady))), Safeguard.UNSTEADY)
 
 
@@ -204,7 +209,9 @@ def downgrade_if_rounds_fail(runs: RunGraph, formula: Formula, valuation: Valuat
     if lasso is None:
         return verdict
     trace = replay(runs.model, *runs.decode_path(lasso.initial, lasso.prefix))
-    reason = Text("rounds fail without a fault or a tie until a bound cuts them off, and may fail forever; ", SEE_RUN)
+    reason = with_remedies(
+        "rounds fail without a fault or a tie until a bound cuts them off, and may fail forever", SEE_RUN
+    )
     return _unknown(verdict, reason, trace, Safeguard.FAILED_ROUNDS)
 
 
@@ -231,22 +238,27 @@ def downgrade_if_doomed(
 
     trace = replay(runs.exploration.model, *runs.decode_path(lasso.initial, lasso.prefix))
     length = next(k for k, state in enumerate(lasso.states) if in_doubt[state])
-    reason = join_clauses(
-        f"after {plural(length, 'step')}, every fair run without a further fault ends at the horizon, so nothing is "
-        "known of what happens eventually",
-        _SEE_OR_WIDEN,
-    )
+    problem = Text(f"after {plural(length, 'step')}, ", _all_end_at_horizon(verdict, " without a further fault"))
+    reason = with_remedies(problem, _SEE_OR_WIDEN)
     return _unknown(verdict, reason, trace, Safeguard.DOOMED)
 
 
 def downgrade_for_cut_trap(runs: RunGraph, lasso: Lasso, verdict: Verdict) -> Verdict:
     """Return "unknown" for a claim with probability 1, given a loop from ``TrapSearch.cut_lasso``."""
     initial, steps, start = runs.lasso(lasso)
-    reason = (
-        f"steps {start + 1} to {len(steps)} of this run can be repeated, and after other random outcomes a scheduler "
-        "can go on to the horizon, so the probability may be below 1; leave out the numbers that only a bound reads"
-    )
+    loop = f"steps {start + 1} to {len(steps)} of this run can be repeated, and after other random outcomes a scheduler"
+    ends = detail(f"{loop} can go on to ", "whatever the random outcomes, some order of steps loops or reaches ")
+    problem = Text(ends, horizon_of(verdict.horizon), ", so the probability may be below 1")
+    reason = with_remedies(problem, "leave out the numbers that only a bound reads")
     return _unknown(verdict, reason, replay(runs.exploration.model, initial, steps), Safeguard.CUT_TRAP)
+
+
+def _all_end_at_horizon(verdict: Verdict, which: str) -> str:
+    return Text(f"every fair run{which} ends at ", horizon_of(verdict.horizon), _NOTHING_KNOWN)
+
+
+def _lasting_goal(verdict: Verdict) -> str:
+    return detail("what has to last", "the leader" if verdict.property == "recovery" else "the goal")
 
 
 def _lasting_goals(formula: Formula) -> list[Formula]:

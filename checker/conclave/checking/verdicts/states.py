@@ -11,8 +11,8 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause, OutOfTime
 from conclave.base.numerals import plural
-from conclave.base.text import Text, join_clauses
-from conclave.checking.asking.unknown import SMALLER, WILL_NOT_FIT, Remedies, remedy_for, stop_with_remedy
+from conclave.base.text import Text
+from conclave.checking.asking.unknown import SMALLER, WILL_NOT_FIT, remedy_for, stop_with_remedy
 from conclave.checking.hints.lints import lint_model, reading_notes
 from conclave.engines.search.exploration import Exploration
 from conclave.language.model import Model
@@ -26,6 +26,7 @@ from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.limits import without_bars
 from conclave.semantics.results.notes import NeverEnabledNote
+from conclave.semantics.results.reasons import ON_DISK, SEARCH_ON, SEARCH_ON_DISK, detail, with_remedies
 from conclave.semantics.results.scope_text import (
     SKIPS_IGNORED,
     Extent,
@@ -35,7 +36,6 @@ from conclave.semantics.results.scope_text import (
 )
 from conclave.semantics.results.verdict import (
     NO_VIOLATION,
-    SEARCH_ON,
     STOPPED_AT_ERROR,
     Outcome,
     RuleStatistics,
@@ -191,14 +191,16 @@ def stop_reason(exploration: Exploration) -> Stop | None:
     if search.status is SearchStatus.MODEL_ERROR:
         return STOPPED_AT_ERROR
     if search.status is SearchStatus.DECIDED:
-        return Stop(Cause.NOT_NEEDED, Text(NO_VIOLATION, f" within {plural(search.depth, 'step')}; {SEARCH_ON}"))
+        return Stop(
+            Cause.NOT_NEEDED, with_remedies(Text(NO_VIOLATION, f" within {plural(search.depth, 'step')}"), SEARCH_ON)
+        )
 
-    extent = (
-        f"after {plural(search.states, 'state')}, complete up to depth {max(search.depth - 1, 0)}, "
+    extent = detail(
+        f" after {plural(search.states, 'state')}, complete up to depth {max(search.depth - 1, 0)}, "
         f"with {plural(search.frontier, 'state')} in the frontier"
     )
 
-    from conclave.checking.sizes.growth_text import advice_on
+    from conclave.checking.sizes.growth_text import with_advice
 
     persistent = exploration.persistent
     cause = exploration.request.deadline.cause_of(Cause.INTERRUPT)
@@ -207,29 +209,27 @@ def stop_reason(exploration: Exploration) -> Stop | None:
         again = f"the same command goes on from the checkpoint in {persistent.directory}"
 
     if persistent is not None and persistent.disk_error:
-        advice = advice_on(exploration, f"free some space, then {again}")
-        return Stop(Cause.DISK, join_clauses(f"disk error {extent}: {persistent.disk_error}", advice))
+        problem = Text("disk error", extent, f": {persistent.disk_error}")
+        return Stop(Cause.DISK, with_advice(problem, exploration, f"free some space, then {again}"))
 
     if search.is_out_of_numbers:
-        return Stop(Cause.MEMORY, join_clauses(f"more states than can be numbered {extent}", advice_on(exploration)))
+        return Stop(Cause.MEMORY, with_advice(Text("more states than can be numbered", extent), exploration))
     if search.status is SearchStatus.OUT_OF_MEMORY:
-        further = "add machines" if search.is_remote else "go on with --disk DIR"
-        advice = advice_on(exploration, f"{remedy_for(Cause.MEMORY)}, {further}")
-        return Stop(Cause.MEMORY, join_clauses(f"out of memory {extent}", advice))
+        remedy = Text(remedy_for(Cause.MEMORY), ", ", "add machines" if search.is_remote else ON_DISK)
+        return Stop(Cause.MEMORY, with_advice(Text("out of memory", extent), exploration, remedy))
 
     if exploration.request.deadline.is_cancelled:
         # The default engine has cancelled the search. It keeps only the reason that the states will not fit.
         report = exploration.request.tactics.budget.explorer
         if report is None or report.will_fit:
-            return Stop(Cause.NOT_NEEDED, f"the search ended {extent}")
-        advice = advice_on(exploration, f"{SEARCH_ON}, with --disk DIR if need be")
-        return Stop(Cause.MEMORY, join_clauses(WILL_NOT_FIT, advice))
+            return Stop(Cause.NOT_NEEDED, Text("the search ended", extent))
+        return Stop(Cause.MEMORY, with_advice(WILL_NOT_FIT, exploration, SEARCH_ON_DISK))
 
     if cause is Cause.TIME:
-        return Stop(cause, join_clauses(f"out of time {extent}", advice_on(exploration, again)))
+        return Stop(cause, with_advice(Text("out of time", extent), exploration, again))
     if exploration.request.tactics.max_states is not None and not exploration.interrupted:
-        return Stop(Cause.NOT_NEEDED, f"the search reached its limit {extent}")
-    return Stop(cause, join_clauses(f"interrupted {extent}", Remedies(again, SMALLER)))
+        return Stop(Cause.NOT_NEEDED, Text("the search reached its limit", extent))
+    return Stop(cause, with_remedies(Text("interrupted", extent), again, SMALLER))
 
 
 def _rule_statistics(exploration: Exploration) -> tuple[RuleStatistics, ...]:

@@ -54,6 +54,7 @@ from conclave.language.timeouts.settling import tying_timeouts
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.election_properties import describe_standard_goal
+from conclave.semantics.results.reasons import detail
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder, met_initially
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
@@ -135,7 +136,8 @@ def _with_lasting_ties(runs: RunGraph, prop: TemporalProperty, verdict: Verdict)
         return verdict
     trace = replay(model, *runs.lasso(lasso))
     if (prop.is_almost_sure and random_rules_in_loop(trace)) or not timing_of(model).has_durations:
-        reason = "the race in this loop returns whichever durations are drawn, so its ties may never stop"
+        race = Text("the race in ", detail("this", "a"), " loop returns whichever durations are drawn")
+        reason = Text(race, ", so its ties may never stop")
         return replace(verdict.as_unknown(Stop(Cause.INCONCLUSIVE, reason, Safeguard.LASTING_TIES)), trace=trace)
     return confirm_violation(
         replace(verdict, vacuous=None), trace, prop, resolve_atoms(model, unexcused), is_trapped=True
@@ -242,9 +244,9 @@ def _for_any_durations(
 
 def as_unlucky(violation: Verdict) -> Verdict:
     """Return the violation of a claim with probability 1 as unknown, since other durations may end its loop."""
-    reason = (
-        "only loops that repeat random durations were found, and these may have probability 0; "
-        "Conclave proves no claim with probability 1 that depends on such durations"
+    reason = Text(
+        "only loops that repeat random durations were found, and these may have probability 0",
+        detail("; Conclave proves no claim with probability 1 that depends on such durations"),
     )
     return violation.as_unknown(Stop(Cause.INCONCLUSIVE, reason, Safeguard.UNLUCKY_DURATIONS))
 

@@ -7,9 +7,9 @@ from conclave.base.text import Summarized
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
-from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.limits import Limit, LimitKind
-from conclave.semantics.results.verdict import Outcome, Stop, Verdict
+from conclave.semantics.results.reasons import with_remedies
+from conclave.semantics.results.verdict import USE_EXPLORER, Outcome, Stop, Verdict
 
 
 def find_gap(limits: Iterable[Limit], known: Sequence[Verdict] = ()) -> Limit | None:
@@ -83,7 +83,7 @@ def _withdraw_if_uncovered(verdict: Verdict, known: Sequence[Verdict]) -> Verdic
         return verdict
 
     runs = f"runs in which {gap.text}" if gap.is_horizon else gap.text
-    reason = f"the proof covers only {runs}, and the model may have others; use --engine {EXPLORER}"
+    reason = with_remedies(f"the proof covers only {runs}, and the model may have others", USE_EXPLORER)
     cause = Cause.HORIZON if gap.is_horizon else Cause.INCONCLUSIVE
     return verdict.as_unknown(Stop(cause, reason))
 

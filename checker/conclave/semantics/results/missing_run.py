@@ -1,17 +1,20 @@
 """The *unknown* of a property that needs some run, if an artificial limit may have cut off that run."""
 
+from functools import reduce
+
 from conclave.base.deadline import Cause
 from conclave.language.formulas.formula import CtlFormula, Formula, Implies, Not
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind, describe_cutoffs
+from conclave.semantics.results.reasons import Rerun, with_remedies
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Stop, Verdict
 
 _REMEDIES = {
-    CutoffKind.STALL: "give longest_stall=, or search further with --wider",
-    CutoffKind.EARLY_TIMEOUTS: "give early_timeouts=",
-    CutoffKind.RACES: "give more --races",
-    CutoffKind.OFFSETS: "--wider tries more offsets",
-    CutoffKind.SUSPENDS: "give suspend_length=, or try more lengths with --wider",
+    CutoffKind.STALL: Rerun("give longest_stall=, or search further with --wider", ("--wider",)),
+    CutoffKind.EARLY_TIMEOUTS: Rerun("give early_timeouts=", ("--wider",)),
+    CutoffKind.RACES: Rerun("give more --races", ("--races",)),
+    CutoffKind.OFFSETS: Rerun("--wider tries more offsets", ("--wider",)),
+    CutoffKind.SUSPENDS: Rerun("give suspend_length=, or try more lengths with --wider", ("--wider",)),
 }
 
 
@@ -20,7 +23,7 @@ def stop_for_missing_run(violation: Verdict, cutoffs: tuple[Cutoff, ...]) -> Sto
     finding = "no run reaches such a state" if violation.lacks_witness else "it needs a run that does not exist"
     reason = f"{finding} {describe_cutoffs(cutoffs)}, but there may be one beyond that"
     remedies = [_REMEDIES[cutoff.kind] for cutoff in cutoffs if cutoff.kind in _REMEDIES]
-    return Stop(Cause.HORIZON, "; ".join([reason, *remedies]), Safeguard.MISSING_RUN)
+    return Stop(Cause.HORIZON, reduce(with_remedies, remedies, reason), Safeguard.MISSING_RUN)
 
 
 def may_need_run_with_faults(formula: Formula, is_positive: bool = True) -> bool:

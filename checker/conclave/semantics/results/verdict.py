@@ -20,7 +20,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault, Position, UsageError
 from conclave.base.numerals import plural
-from conclave.base.text import Context, Phrase, Summarized, Text, brief_of, parts_of, render
+from conclave.base.text import Context, Phrase, Summarized, Text, brief_of, render
 from conclave.language.data.sizes import Overflow, size_overrides
 from conclave.language.data.variant import variant_of
 from conclave.language.diagnostics.warnings import ModelWarning
@@ -39,9 +39,10 @@ from conclave.semantics.results.election_properties import (
     election_property_names,
     normalize_property_name,
 )
-from conclave.semantics.results.engine_names import REPLAY
+from conclave.semantics.results.engine_names import EXPLORER, REPLAY
 from conclave.semantics.results.limits import Limit, LimitKind, chosen_among
 from conclave.semantics.results.notes import AuthorNote, DetailNote, assumption_note
+from conclave.semantics.results.reasons import SEARCH_ON, Preamble, Rerun, with_remedies
 from conclave.semantics.results.safeguards import TESTS_CHOSEN_BOUNDS, Safeguard, first_release_with
 from conclave.semantics.results.scope_text import Extent, Method, Setting, describe_scope, setting_of
 from conclave.semantics.traces.trace import Trace, with_waits
@@ -93,11 +94,6 @@ class Stop(NamedTuple):
     cause: Cause
     reason: str
     safeguard: Safeguard | None = None
-
-    @property
-    def problem(self) -> str:
-        """The first part of the reason, which ``stop_with_remedy`` keeps apart from the remedies."""
-        return parts_of(self.reason)[0]
 
 
 class Others(Enum):
@@ -409,8 +405,8 @@ def _assuming(proof: Verdict, further: Iterable[Assumption]) -> Verdict:
 
 
 def with_preamble(unknown: Verdict, finding: str) -> Verdict:
-    text = f"{finding}. No proof: "
-    return replace(unknown, reason=Text(text, unknown.reason), preamble=text + unknown.preamble)
+    text = Preamble(finding)
+    return replace(unknown, reason=Text(text, unknown.reason), preamble=Text(text, unknown.preamble))
 
 
 def met_initially(verdict: Verdict, goal: Formula) -> Verdict:
@@ -426,9 +422,18 @@ def withheld(result: Run, stop: Stop, is_in_doubt: Callable[[Verdict], bool]) ->
 
 NO_VIOLATION = Phrase("no violation", {Context.WITNESS: "no witness"})
 SEE_RUN = Phrase("see this run", {Context.SUITE: "use conclave run to see the run"})
-SEARCH_ON = "add --exhaustive to search on"
-ALL_DECIDED = Stop(Cause.NOT_NEEDED, f"the search ended when all that was asked was decided; {SEARCH_ON}")
+ALL_DECIDED = Stop(Cause.NOT_NEEDED, with_remedies("the search ended when all that was asked was decided", SEARCH_ON))
+USE_EXPLORER = Rerun(f"use --engine {EXPLORER}", ("--engine", EXPLORER))
 STOPPED_AT_ERROR = Stop(Cause.MODEL_ERROR, "the search stopped at a model error; fix it first")
+
+
+def horizon_of(bounds: str) -> Phrase:
+    """Name the horizon in a reason. ``bounds``: its conditions."""
+    return Phrase("the horizon", {Context.TERMINAL: f"the bound ({bounds})" if bounds else "a bound of the search"})
+
+
+def _not_reached_before(bounds: str) -> str:
+    return with_remedies(Text("not reached before ", horizon_of(bounds)), "widen the bound of the model")
 
 
 @dataclass(frozen=True)
@@ -480,7 +485,7 @@ class VerdictBuilder:
     def _invert_for_witness(self, outcome: Outcome, reason: str) -> tuple[Outcome, str]:
         """Convert the result for the invariant "never the goal" to the result for the goal's reachability."""
         if outcome is Outcome.HOLDS and self.extent.horizon:
-            return Outcome.UNKNOWN, "not reached before the horizon; widen the bound of the model"
+            return Outcome.UNKNOWN, _not_reached_before(self.extent.horizon)
         if outcome is Outcome.HOLDS:
             return Outcome.VIOLATED, "no run reaches such a state"
         if outcome is Outcome.VIOLATED:

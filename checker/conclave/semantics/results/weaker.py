@@ -7,10 +7,13 @@ from typing import NamedTuple
 from conclave.base.exact import Time
 from conclave.base.numerals import plural
 from conclave.language.model import Model
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.timeouts.parameters import LONGEST_STALL, SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.results.reasons import brief
 
 _STALLS = "stalls"
+_OF_TIMING = (LONGEST_STALL, SLOW_LINKS, EARLY_TIMEOUTS)
 
 
 class WeakerAnswer(NamedTuple):
@@ -26,13 +29,13 @@ class WeakerAnswer(NamedTuple):
 
 
 class TrialKind(Enum):
-    """What a ``Trial`` counts. Each value has the noun, and the words around its count."""
+    """What a ``Trial`` counts, the strongest evidence first. Each value has the noun, and the words around its count."""
 
-    RUNS_WITH_STALL = "run", "in {} with a stall"
-    RUNS_WITH_FAULT = "run", "in {} with a fault"
-    RUNS_WITHOUT_FAULT = "run", "in {} without a fault"
     RACES = "race", "with up to {}"
+    RUNS_WITH_STALL = "random run", "in {} with a stall"
+    RUNS_WITH_FAULT = "random run", "in {} with a fault"
     RACES_WITHOUT_STALL = "race", "with up to {} and no stall"
+    RUNS_WITHOUT_FAULT = "random run", "in {} without a fault"
 
 
 class Trial(NamedTuple):
@@ -47,6 +50,28 @@ class Trial(NamedTuple):
         noun, words = self.kind.value
         within = f" while {self.bounds}" if self.bounds else ""
         return f"no violation {words.format(plural(self.amount, noun))}{within}"
+
+
+def strongest_trial(trials: Sequence[Trial]) -> Trial | None:
+    return min(trials, key=lambda trial: ([*TrialKind].index(trial.kind), -trial.amount), default=None)
+
+
+def strongest_answer(answers: Sequence[WeakerAnswer]) -> WeakerAnswer | None:
+    """Return a violation if there is one, or else the proof that is closest to the user's nodes and faults."""
+
+    def distance(answer: WeakerAnswer) -> tuple[bool, bool, int, int]:
+        changes = {name: value for name, value in answer.parameters.items() if name not in _OF_TIMING}
+        dropped = sum(value == 0 for value in changes.values())
+        return answer.holds, bool(changes), dropped, len(answer.parameters) - (LONGEST_STALL in answer.parameters)
+
+    return min(answers, key=distance, default=None)
+
+
+def describe_answer(answer: WeakerAnswer, delays: str = _STALLS) -> str:
+    """Return text such as "holds with n=4 (up to term 12)", with no more of the qualifier than its limits."""
+    limits = brief(answer.qualifier)
+    clause = f"{'holds' if answer.holds else 'violated'} {describe_scope(answer.parameters, delays)}"
+    return f"{clause} ({limits})" if limits else clause
 
 
 def describe_delays(model: Model) -> str:

@@ -28,7 +28,7 @@ from conclave.base.deadline import (
 )
 from conclave.base.errors import UsageError
 from conclave.base.numerals import format_count
-from conclave.base.text import Summarized
+from conclave.base.text import Summarized, Text
 from conclave.base.work import is_metered
 from conclave.checking.timing.common_start import assumed_start
 from conclave.language.diagnostics.warnings import warn
@@ -307,7 +307,7 @@ def explain_growth(result: Run, deadline: Deadline) -> Run:
     def explained(verdict: Verdict) -> Verdict:
         if verdict.cause is None or verdict.cause not in causes:
             return verdict
-        return replace(verdict, reason=f"{verdict.preamble}out of {verdict.cause.value}: {growth}")
+        return replace(verdict, reason=Text(verdict.preamble, f"out of {verdict.cause.value}: ", growth))
 
     return replace(result, verdicts=tuple(map(explained, result.verdicts)))
 

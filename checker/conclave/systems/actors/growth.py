@@ -10,7 +10,9 @@ from random import Random
 from typing import Any
 
 from conclave.base.deadline import Deadline, check_interrupt
+from conclave.base.text import Text
 from conclave.language.tables import ROW_LOCK
+from conclave.semantics.results.reasons import Remedies, detail
 from conclave.systems.actors.actor import overrides
 from conclave.systems.actors.formatting import format_value, has_type, user_attributes
 from conclave.systems.actors.local import Behavior, LocalState
@@ -108,7 +110,7 @@ def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = Tr
         if entry := _PASSING_ENTRY.match(name):
             bound = f"{entry['key']} not in {entry['mapping']} or {bound}"
     elif is_certain:
-        problem = f"an actor gets into ever new states, {_most_varied(behavior, local.me)}"
+        problem = f"an actor gets into ever new states{_most_varied(behavior, local.me)}"
         bound = "..."
     else:
         return ""
@@ -119,7 +121,7 @@ def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = Tr
         if config.is_widened:
             remedy = "--wider drops is_within; raise its limit yourself, as in"
     owner = f"in {cls.__name__}, " if local.me >= config.n else ""
-    return f"{owner}{problem}. {remedy} {bound}"
+    return Text(owner, problem, detail(". "), Remedies(f"{remedy} {bound}"))
 
 
 def _series_in_history(behavior: Behavior, local: LocalState) -> dict[str, list[int]]:
@@ -138,8 +140,8 @@ def _most_varied(behavior: Behavior, me: int) -> str:
     states = [state for state in behavior.states.values() if state.is_running and state.me == me]
     values = {pair for state in states[-_SAMPLE:] for pair in behavior.parts(state).items()}
     counts = Counter(name for name, _ in sorted(values) if not name.endswith(" waits at"))  # lines are finitely many
-    varied = (f"in which {name} takes the most values" for name, count in counts.most_common(1) if count > 1)
-    return next(varied, "perhaps because a library counts something")
+    varied = (f", in which {name} takes the most values" for name, count in counts.most_common(1) if count > 1)
+    return next(varied, "")
 
 
 def _numbers_of_actor(behavior: Behavior, process: CheckedProcess) -> Iterator[tuple[str, int]]:

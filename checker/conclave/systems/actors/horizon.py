@@ -11,7 +11,7 @@ from conclave.semantics.results.verdict import Run, Verdict
 from conclave.systems.actors.binding import bound_anew
 from conclave.systems.actors.durations import NEVER, longest_duration
 from conclave.systems.actors.endless import simulate
-from conclave.systems.actors.last_tick import MAX_EXTENDED_TICK, last_tick_for, too_early, withhold
+from conclave.systems.actors.last_tick import MAX_EXTENDED_TICK, give_last_tick, last_tick_for, too_early, withhold
 from conclave.systems.actors.model import ActorSystem
 
 _LONG_RUNS = {"runs": 4, "steps": 400}
@@ -49,7 +49,7 @@ def _withhold_if_too_early(result: Run) -> Run:
     needed = last_tick_for(ticks)
     if needed <= model.last_tick:
         return result
-    remedy = f"give last_tick={needed}" if ticks < NEVER else 'check a shorter one, write math.inf for "never"'
+    remedy = give_last_tick(needed) if ticks < NEVER else 'check a shorter one, write math.inf for "never"'
     return withhold(result, too_early(model.last_tick, plural(ticks, "tick"), position, remedy))
 
 

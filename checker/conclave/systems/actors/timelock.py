@@ -19,6 +19,7 @@ from conclave.language.rules import Pace, RuleKind
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.memory_limit import memory_remedy
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 from conclave.systems.actors.local import Behavior, LocalState, MoveOutcome
 from conclave.systems.actors.model import ActorSystem
@@ -32,7 +33,7 @@ _Timer = tuple[int, Hashable]
 """A process, and the name of one of its timers."""
 
 _UNTESTED = "while testing whether time can always pass"
-_OUT_OF_TIME = Stop(Cause.TIME, f"out of time, {_UNTESTED}; give more with --seconds")
+_OUT_OF_TIME = Stop(Cause.TIME, with_remedies(f"out of time, {_UNTESTED}", "give more with --seconds"))
 
 
 def withhold_if_time_stops(request: Request, result: Run) -> Run:
@@ -46,7 +47,7 @@ def withhold_if_time_stops(request: Request, result: Run) -> Run:
             return result
         stop = _find_timelock(request.about(model))
     except MemoryError:
-        stop = Stop(Cause.MEMORY, f"out of memory, {_UNTESTED}; {memory_remedy()}")
+        stop = Stop(Cause.MEMORY, with_remedies(f"out of memory, {_UNTESTED}", memory_remedy()))
     except (GaveUp, KeyboardInterrupt) as problem:
         cancel_alarm()
         if request.deadline.cause_of(problem) is Cause.TIME:
@@ -145,7 +146,7 @@ def _find_timelock(request: Request) -> Stop | None:
             check_deadlines()
             if names := _processes_that_stop_time(request.model, component):
                 problem = f"time cannot pass, since a loop of {' and '.join(names)} goes on without a wait"
-                return Stop(Cause.INCONCLUSIVE, f"{problem}; add a sleep or a timer to that loop")
+                return Stop(Cause.INCONCLUSIVE, with_remedies(problem, "add a sleep or a timer to that loop"))
     return None
 
 

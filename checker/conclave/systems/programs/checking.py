@@ -44,11 +44,13 @@ from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.merging import merge
 from conclave.semantics.results.notes import time_note
 from conclave.semantics.results.outage import NO_LIVE_LEADER, Outage
+from conclave.semantics.results.reasons import detail, with_remedies
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import (
     ALL_DECIDED,
     NO_VIOLATION,
     STOPPED_AT_ERROR,
+    USE_EXPLORER,
     Outcome,
     Run,
     Stop,
@@ -118,10 +120,10 @@ def simulate(request: Request, model: LiveSystem) -> Run:
     tally = simulation.tally
     note = time_note(request.deadline.elapsed, plural(tally.runs, "random run"), plural(tally.steps, "step"))
     states = (NO_MODEL_ERROR, *request.selection.states)
-    stop = Stop(Cause.INCONCLUSIVE, Text(NO_VIOLATION, f" in {tally}"))
+    stop = Stop(Cause.INCONCLUSIVE, Text(NO_VIOLATION, " in ", tally.text))
     builder = verdicts.builder(tally)
     results = tuple(verdicts.found.get(prop.name, builder.unknown(prop, stop)) for prop in states)
-    stop = Stop(Cause.UNSUPPORTED, f"--engine {SIMULATE} cannot check this property; use --engine {EXPLORER}")
+    stop = Stop(Cause.UNSUPPORTED, with_remedies(f"--engine {SIMULATE} cannot check this property", USE_EXPLORER))
     results += tuple(builder.unknown(prop, stop) for prop, _ in request.selection.temporal)
     result = Run(
         request.model,
@@ -224,11 +226,15 @@ class RunThenProve:
             finally:
                 cancel_alarm()  # it repeats, and would interrupt the handlers; the waits for the runs poll the deadline
         except GaveUp as problem:  # while the model was being bound
-            return all_unknown(request, EXPLORER, Stop(problem.cause, f"{problem}; give more with --seconds"))
+            return all_unknown(
+                request, EXPLORER, Stop(problem.cause, with_remedies(str(problem), "give more with --seconds"))
+            )
         except KeyboardInterrupt:
             if request.deadline.is_ctrl_c():
                 return all_unknown(request, EXPLORER, Stop(Cause.INTERRUPT, "interrupted"))
-            return all_unknown(request, EXPLORER, Stop(Cause.TIME, "out of time; give more with --seconds"))
+            return all_unknown(
+                request, EXPLORER, Stop(Cause.TIME, with_remedies("out of time", "give more with --seconds"))
+            )
 
     def _has_search_had(self, turns: float) -> bool:
         """Count in processor time, so that a busy machine finds as much."""
@@ -386,12 +392,17 @@ class RunThenProve:
         tally = self._runs.tally
         has_passed_runs = unknown.property in self._verdicts.properties.keys() - self._runs.found
         if unknown.cause is Cause.MODEL_ERROR:
-            return with_preamble(unknown, f"no violation in {tally}") if has_passed_runs and tally.swept else unknown
+            return (
+                with_preamble(unknown, Text("no violation in ", tally.text))
+                if has_passed_runs and tally.swept
+                else unknown
+            )
         if has_passed_runs and tally.runs and (tally.swept or not found) and not _has_model_error(result):
-            unknown = with_preamble(unknown, f"no violation in {tally} (tried for {max(self._runs.seconds, 1):.0f} s)")
+            effort = detail(f" (tried for {max(self._runs.seconds, 1):.0f} s)")
+            unknown = with_preamble(unknown, Text("no violation in ", tally.text, effort))
         reason = unknown.reason
         if isinstance(self._runs.problem, GaveUp):
-            reason = Text(reason, f"; {self._runs.problem}")
+            reason = Text(reason, detail(f"; {self._runs.problem}"))
         if result.figures is None and tally.runs:  # the runs are all that there was
             runs = self._verdicts.builder(tally)
             return replace(unknown, reason=reason, scope=runs.scope, extent=runs.extent)

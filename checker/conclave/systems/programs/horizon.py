@@ -4,12 +4,14 @@ import math
 from collections.abc import Callable
 from dataclasses import replace
 
+from conclave.base.text import Text
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.results.reasons import Rerun
 from conclave.semantics.results.scope_text import describe_scope
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
-from conclave.systems.actors.last_tick import MAX_EXTENDED_TICK, too_early, withhold
+from conclave.systems.actors.last_tick import MAX_EXTENDED_TICK, give_last_tick, too_early, withhold
 from conclave.systems.programs.model import ProgramSystem
 
 _LAST_TICK = Limit(LimitKind.LAST_TICK, "last_tick")
@@ -60,10 +62,10 @@ def _withhold_if_too_early(result: Run) -> Run:
     if needed < world.horizon:
         return result
 
-    remedy = f"give last_tick={needed}"
+    remedy: str = give_last_tick(needed)
     if needed > MAX_EXTENDED_TICK:
         tick = math.ceil(longest.length / _COARSE_TICKS / world.tick) * world.tick
-        coarser = f"round the waits up with tick_ms={tick}"
+        coarser = Rerun(f"round the waits up with tick_ms={tick}", settings=(f"tick_ms={tick}",))
         most = ProgramSystem.declared_parameters["last_tick"].most
-        remedy = coarser if most is not None and needed > most else f"{remedy}, {coarser}"
+        remedy = coarser if most is not None and needed > most else Text(remedy, ", ", coarser)
     return withhold(result, too_early(world.horizon - 1, f"{longest.length / 1000:g} s", longest.position, remedy))

@@ -8,6 +8,7 @@ from dataclasses import replace
 from conclave.base.deadline import Cause
 from conclave.base.text import Summarized, Text, parts_of
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.semantics.results.reasons import Rerun, detail
 from conclave.semantics.results.verdict import Outcome, Run, Stop, withheld
 from conclave.specs.election import ABOUT_FOLLOWERS
 from conclave.systems.programs import departures
@@ -56,7 +57,7 @@ def withhold_if_in_doubt(result: Run) -> Run:
     return withheld(result, stop, lambda verdict: verdict.outcome is Outcome.HOLDS and not verdict.has_witness)
 
 
-class _TickAdvice(str):
+class _TickAdvice(Rerun):
     """The part of a reason that blames a tiny tick."""
 
 
@@ -65,7 +66,7 @@ def with_tiny_tick(result: Run, advice: str) -> Run:
     if not advice or result.model.parameters["tick_ms"]:
         return result
     verdicts = (
-        replace(verdict, reason=Text(verdict.reason, ". ", _TickAdvice(advice)))
+        replace(verdict, reason=Text(verdict.reason, detail(". "), advice))
         if verdict.outcome is Outcome.UNKNOWN
         and verdict.cause in (Cause.TIME, Cause.MEMORY)
         and not any(isinstance(part, _TickAdvice) for part in parts_of(verdict.reason))
@@ -114,4 +115,9 @@ def describe_tiny_tick(world: World) -> str:
     own = [place for place in stack if is_users(place.file)]
     lines = [f"{os.path.basename(place.file)}:{place.line}" for place in dict.fromkeys([*stack[:1], *own[:1]])]
     cause = f"a duration of {abs(culprit) / 1000:g} s ({', called from '.join(lines) or 'in a store'})"
-    return f"A tick is only {world.tick / 1000:g} s, because of {cause}; round the waits up with tick_ms={coarse}"
+    tick = f"{world.tick / 1000:g} s"
+    return _TickAdvice(
+        f"A tick is only {tick}, because of {cause}; round the waits up with tick_ms={coarse}",
+        settings=(f"tick_ms={coarse}",),
+        instead=f"; {cause} makes time pass in steps of {tick}",
+    )

@@ -9,6 +9,8 @@ from conclave.checking.adapters.auto.race import Entrant, Race
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.engine_names import EVERY_N, EXPLORER
+from conclave.semantics.results.notes import DetailNote
+from conclave.semantics.results.reasons import detail
 from conclave.semantics.results.verdict import Run
 
 
@@ -21,11 +23,12 @@ def with_next_step(result: Run, race: Race) -> Run:
 
     attempts = ", ".join([f"{EXPLORER} for {race.explorer.wall_seconds:.0f} s", *map(_describe_attempt, tried)])
     verdicts = [
-        replace(v, reason=Text(v.reason, f". Tried: {attempts}")) if v.property in names else v for v in result.verdicts
+        replace(v, reason=Text(v.reason, detail(f". Tried: {attempts}"))) if v.property in names else v
+        for v in result.verdicts
     ]
 
     command = _most_promising_command(result, race, names)
-    notes = result.notes if command is None else (*result.notes, f"most promising: {command}")
+    notes = result.notes if command is None else (*result.notes, DetailNote(f"most promising: {command}"))
     return replace(result, verdicts=tuple(verdicts), notes=notes)
 
 

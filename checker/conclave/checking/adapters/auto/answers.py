@@ -7,6 +7,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause
+from conclave.base.text import Text
 from conclave.checking.adapters.auto.race import Race
 from conclave.checking.further.shared_counterexamples import refutations
 from conclave.semantics.requests.request import Request
@@ -15,6 +16,7 @@ from conclave.semantics.results.verdict import (
     Run,
     Stop,
     Verdict,
+    horizon_of,
     withheld,
 )
 
@@ -89,5 +91,5 @@ class Answers:
     def _without_refuted_spreads(self, searched: Run) -> Run:
         """A proof with counters up to some spread does not contradict a counterexample with a wider spread."""
         refuted = searched.looked_beyond.intersection(self.violated)
-        stop = Stop(Cause.HORIZON, "it fails beyond the horizon")
+        stop = Stop(Cause.HORIZON, Text("it fails beyond ", horizon_of("")))
         return withheld(searched, stop, lambda verdict: verdict.property in refuted and verdict.trace is None)

@@ -15,14 +15,14 @@ from conclave.checking.asking.unknown import STOPPED_AT_VIOLATION, WILL_NOT_FIT,
 from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.reasons import SEARCH_ON_DISK, with_remedies
 from conclave.semantics.results.verdict import (
     ALL_DECIDED,
-    SEARCH_ON,
     Outcome,
     Stop,
 )
 
-TOO_MANY_STATES = Stop(Cause.MEMORY, f"{WILL_NOT_FIT}; {SEARCH_ON}, with --disk DIR if need be")
+TOO_MANY_STATES = Stop(Cause.MEMORY, with_remedies(WILL_NOT_FIT, SEARCH_ON_DISK))
 
 ENDLESS_PATIENCE_SECONDS = 10.0
 """Without a time limit, the provers get this long on an unbounded model. More delays the advice on how to bound it."""

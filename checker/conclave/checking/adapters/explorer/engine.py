@@ -29,6 +29,7 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.memory_limit import SEARCH_FACTOR, fit_address_space
 from conclave.semantics.requests.request import CHECKPOINT_SECONDS, Option, Request
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.reasons import ON_DISK
 from conclave.semantics.results.verdict import Run
 
 if TYPE_CHECKING:
@@ -163,7 +164,7 @@ class ExplorerEngine(Engine):
             return compilation_stopped(request, self.name, problem)
         except MemoryError as problem:
             text = f"out of memory before the search could begin: {problem}"
-            stop = stop_with_remedy(Cause.MEMORY, text, "go on with --disk DIR", SMALLER)
+            stop = stop_with_remedy(Cause.MEMORY, text, ON_DISK, SMALLER)
             return all_unknown(request, self.name, stop)
 
         is_done = False

@@ -29,22 +29,26 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER, POR
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.notes import DetailNote
+from conclave.semantics.results.reasons import Rerun, with_remedies
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method
-from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
+from conclave.semantics.results.verdict import USE_EXPLORER, Outcome, Run, Stop, Verdict, VerdictBuilder
 from conclave.semantics.transitions.system import Reduction, TransitionSystem
 
 _FULL_LINK = Stop(
     Cause.UNSUPPORTED,
-    "the reduction can hide a full link, and there is no other model error; "
-    f"leave capacity= out, or check it with --engine {EXPLORER}",
+    with_remedies(
+        "the reduction can hide a full link, and there is no other model error",
+        "leave capacity= out",
+        Rerun(f"check it with --engine {EXPLORER}", ("--engine", EXPLORER)),
+    ),
 )
 _GRAPH_BYTES = 16
 """Memory for the search for a cycle, for each state and each transition."""
 
 
 def left_to_explorer(reason: str) -> Stop:
-    return Stop(Cause.UNSUPPORTED, f"{reason}; use --engine {EXPLORER}")
+    return Stop(Cause.UNSUPPORTED, with_remedies(reason, USE_EXPLORER))
 
 
 _NOT_PRESERVED = left_to_explorer("the reduction does not decide this property")

@@ -34,6 +34,7 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_waits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.notes import certificate_note
+from conclave.semantics.results.reasons import detail
 from conclave.semantics.results.verdict import NO_VIOLATION, Outcome, Run, Stop, Verdict, VerdictBuilder
 
 
@@ -156,7 +157,8 @@ class _StagedCheck:
 def _time_covered(model: Model, depth: int) -> str:
     """Return a clause on how little time the steps cover. A trace of this model shows a whole wait as one step."""
     time = depth * timing_of(model).resolution
-    return f"; each tick counts as a step, so {plural(depth, 'step')} can only reach time {time}"
+    clause = f"; each tick counts as a step, so {plural(depth, 'step')} can only reach time {time}"
+    return detail(clause, f", which reach time {time} at most")
 
 
 def _out_of_time(request: Request, prop: Property | TemporalProperty, depth: int | None) -> Stop:

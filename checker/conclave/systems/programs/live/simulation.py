@@ -21,8 +21,10 @@ from random import Random
 
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import plural
+from conclave.base.text import Text
 from conclave.language.properties import Property
 from conclave.semantics.results.outage import Outage
+from conclave.semantics.results.reasons import detail
 from conclave.systems.actors.binding import rebind
 from conclave.systems.actors.sandbox import Retuned
 from conclave.systems.programs.leaderless import LEADER_WITHIN
@@ -81,6 +83,10 @@ class Tally:
     """What the world of the runs says about these two. The search may not have come so far."""
 
     def __str__(self) -> str:
+        return self.text
+
+    @property
+    def text(self) -> str:
         seconds = self.max_seconds
         if seconds >= 2 * 3600:
             duration = plural(int(seconds / 3600), "hour")
@@ -90,10 +96,10 @@ class Tally:
             duration = f"{seconds:.3g} s"
         runs = f"{plural(self.runs, 'run')} of up to {duration}"
         if self.sweep_progress and not self.is_swept:
-            return f"{runs}; {self.sweep_progress}"
-        if self.swept:
-            runs += f", with {self.swept}"
-        return f"{runs}; this includes {plural(self.brief_runs, 'brief run')}" if self.brief_runs else runs
+            return Text(runs, detail(f"; {self.sweep_progress}"))
+        swept = f", with {self.swept}" if self.swept else ""
+        shorter = f"; this includes {plural(self.brief_runs, 'brief run')}" if self.brief_runs else ""
+        return Text(runs, detail(swept + shorter))
 
 
 class LiveSimulation:

@@ -17,6 +17,7 @@ from conclave.base.cores import usable_cores
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.numerals import plural
 from conclave.base.stopwatch import AUDIT, REDUCTIONS, activity
+from conclave.base.text import Text
 from conclave.base.thresholds import threshold
 from conclave.base.work import STORED_ZONE
 from conclave.checking import budgets
@@ -30,7 +31,7 @@ from conclave.checking.asking.log import logged_search
 from conclave.checking.asking.unknown import SMALLER, all_unknown, stop_with_remedy
 from conclave.checking.further.changing_leaders import lasting_recovery
 from conclave.checking.hints.lints import reading_notes
-from conclave.checking.sizes.growth_text import most_varied
+from conclave.checking.sizes.growth_text import describe_largest
 from conclave.checking.tick_features import TickFeature, with_tick_features
 from conclave.checking.time_method import Fallback, time_method
 from conclave.checking.verdicts.goals import final_goal
@@ -69,6 +70,7 @@ from conclave.semantics.native.compiled import NativeSystem, compile_native
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.reasons import SEARCH_ON, detail, with_remedies
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.results.verdict import (
@@ -278,9 +280,9 @@ class ZoneCheck:
             if request.deadline.is_over:
                 cancel_alarm()
             ending = f"out of {cause.value}" if cause in (Cause.TIME, Cause.MEMORY) else "interrupted"
-            stop = stop_with_remedy(cause, f"{ending} after {self._count}{self._most_varied()}", SMALLER)
+            stop = stop_with_remedy(cause, self._with_size(ending), SMALLER)
         except MemoryError:
-            stop = stop_with_remedy(Cause.MEMORY, f"out of memory after {self._count}{self._most_varied()}", SMALLER)
+            stop = stop_with_remedy(Cause.MEMORY, self._with_size("out of memory"), SMALLER)
         if self._saved is not None and stop is not None and stop.cause in (Cause.TIME, Cause.MEMORY, Cause.INTERRUPT):
             self._saved.save_at_stop(stop.cause, self.exact, self._hulls)
         return self._result(stop)
@@ -362,14 +364,14 @@ class ZoneCheck:
             is_many = has_slow_hulls or self._stored > threshold(MANY_ZONES, low=0)
             is_decided = request.selection.names <= exact.verdicts.keys()
             if is_many and is_decided and not request.options.get("exhaustive"):
-                return Stop(Cause.NOT_NEEDED, f"the search ended after {self._count}; add --exhaustive")
+                return Stop(Cause.NOT_NEEDED, with_remedies(Text("the search ended", self._extent), SEARCH_ON))
             if is_many and not self._search.has_failed and self._add_reduction():
                 self._begin(exact.verdicts)
                 return self._explore()
             if is_many and not self._search.has_failed and not self._search.is_finished:
                 self._predict_overflow()
             if request.tactics.max_states is not None and self._search.fields.stored > request.tactics.max_states:
-                return Stop(Cause.NOT_NEEDED, f"the search reached its limit after {self._count}")
+                return Stop(Cause.NOT_NEEDED, Text("the search reached its limit", self._extent))
         if self._search.has_failed:
             return self._fail(exact.failing_run())
         if self._stored > MANY_ZONES:
@@ -479,19 +481,18 @@ class ZoneCheck:
         return {name: one for name, one in verdicts.items() if one.is_final and name in self.exact.undecided}
 
     @property
-    def _count(self) -> str:
-        return plural(self._stored, "zone")
+    def _extent(self) -> str:
+        return detail(f" after {plural(self._stored, 'zone')}")
 
-    def _most_varied(self) -> str:
-        """Return a clause that names the variables with the most values in a sample of locations, or an empty text."""
+    def _with_size(self, ending: str) -> str:
+        """Add how far the search has come, and what has the most values in a sample of locations."""
         space = self._space
         count = space.fields.count
         if count < _SAMPLED_VALUES or self._request.question.is_follow_up:
-            return ""
+            return Text(ending, self._extent)
         numbers = range(0, count, count // _SAMPLED_VALUES)
         states = [space.system.decode(space.native.layout.unpack(space.state_of(number))) for number in numbers]
-        model = space.system.model
-        return f"; {most_varied(model, states, model.networks)}"  # a stalled link always has the most
+        return Text(ending, self._extent, describe_largest(space.system.model, states))
 
     def _result(self, stop: Stop | None) -> Run:
         """Return the result of the check, with ``stop`` as the reason for each missing verdict."""

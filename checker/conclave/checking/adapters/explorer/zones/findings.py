@@ -13,6 +13,7 @@ import numpy as np
 
 from conclave.base.deadline import Cause, OutOfTime, deadline_scope
 from conclave.base.stopwatch import AUDIT, activity
+from conclave.base.text import Text
 from conclave.base.thresholds import threshold
 from conclave.base.work import Allowance, spending
 from conclave.checking.adapters.explorer.zones.ahead import Ahead
@@ -40,6 +41,7 @@ from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, Tempor
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.limits import limit_of_races, without_bars
+from conclave.semantics.results.reasons import Rerun, detail, with_remedies
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import BY_HULLS, SKIPS_IGNORED, Extent, Method
 from conclave.semantics.results.verdict import (
@@ -255,8 +257,9 @@ class ZoneFindings:
             if self._space.automaton.timing.has_durations:
                 remedy = f"resolution= searches them all, or {ROUND_DURATIONS}"
             if self.search.omits_races:
-                remedy = "give more --races"
-            reason = f"{problem}, and ticks have too many states; {remedy}"
+                remedy = Rerun("give more --races", ("--races",))
+            too_many = detail(", and ticks have too many states", ", and a search of every instant is too large")
+            reason = with_remedies(Text(str(problem), too_many), remedy)
             if time_method(self._request).fallback is Fallback.NONE_FOR_INSTANTS:
                 problem.position = problem.position or definition_of(prop.function)
                 reason = problem.without_ticks()

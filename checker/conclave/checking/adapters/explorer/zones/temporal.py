@@ -14,6 +14,7 @@ import numpy as np
 
 from conclave.base.deadline import Cause
 from conclave.base.stopwatch import activity
+from conclave.base.text import Text
 from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.horizon import Horizon
 from conclave.checking.adapters.explorer.zones.outages import Outages
@@ -57,8 +58,9 @@ from conclave.semantics.compiler.timer_conditions import is_wider
 from conclave.semantics.results import refutation
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.outage import Failover
+from conclave.semantics.results.reasons import WIDER, with_remedies
 from conclave.semantics.results.safeguards import Safeguard
-from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder
+from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder, horizon_of
 from conclave.semantics.traces.random_loops import needs_trap, random_rules_in_loop
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT, none_starves
@@ -134,7 +136,8 @@ class _AtHorizon(Exception):
 
     def doubted(self, verdict: Verdict) -> Verdict:
         """Return the verdict as unknown, with the run to the horizon."""
-        reason = "no violation up to the horizon, but one may follow beyond it; try --wider 4"
+        problem = Text("no violation up to ", horizon_of(verdict.horizon), ", but one may follow beyond it")
+        reason = with_remedies(problem, WIDER)
         return replace(verdict.as_unknown(Stop(Cause.HORIZON, reason, Safeguard.NO_PROGRESS)), trace=self.trace)
 
 
