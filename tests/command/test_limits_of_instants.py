@@ -39,7 +39,7 @@ def test_wider_is_proposed_only_if_it_tries_more_offsets(tmp_path, capsys, wider
 def test_too_many_offsets_are_the_reason_for_unknown(capsys):
     assert main(["run", "row-lease", "n=30", "skew=500"]) == 1
     output = capsys.readouterr().out
-    assert "unknown  there are more than ten million initial states" in output
+    assert "unknown: there are more than ten million initial states" in output
     assert "only zones" not in output and "worked alone" not in output
 
 

@@ -232,8 +232,7 @@ def test_results_are_printed_after_a_late_interrupt(
     out = capsys.readouterr().out
     assert calls == 2
     assert "✓ uniqueness" in out
-    assert "? termination     unknown\n" in out
-    assert "\nunknown  interrupted after all states were found" in out
+    assert "? termination  unknown: interrupted after all states were found\n" in out
 
 
 def test_an_interrupt_in_the_body_of_a_class_is_one(

@@ -54,7 +54,7 @@ def show_run(
     verbose = verbose or everything
     listed = shown_verdicts(result, asked, verbose)
     violated, shown = counterexamples(result, everything, printed)
-    if not (verbose or diagram or any(verdict.trace and verdict.trace.choice for verdict in shown)):
+    if not (verbose or diagram or any(one.trace is not None and one.trace.choice for one in shown)):
         # The run of an unknown refutes nothing, so it is left to the next command.
         violated = [verdict for verdict in violated if verdict.outcome is not Outcome.UNKNOWN]
         shown = [verdict for verdict in shown if verdict.outcome is not Outcome.UNKNOWN]

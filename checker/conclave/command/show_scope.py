@@ -37,7 +37,8 @@ def scope_text(result: Run, shown: Sequence[Verdict], verbose: bool = False) -> 
 
     stated: set[str] = set()
     blocks = []
-    for label, verdicts in (("covered", proofs), ("searched", unknown)):
+    searched = unknown if verbose or not proofs else []  # the line of an unknown has its evidence
+    for label, verdicts in (("covered", proofs), ("searched", searched)):
         runs = _phrases(verdicts, lambda verdict: _runs(verdict, result, verbose), stated)
         limits = _phrases(verdicts, lambda verdict: describe_limits(verdict, result.verdicts), stated)
         names = [verdict.property for verdict in (shown if stated else verdicts)]
@@ -47,9 +48,16 @@ def scope_text(result: Run, shown: Sequence[Verdict], verbose: bool = False) -> 
             lines = _brief_runs(runs, limits, names)
         if lines and not stated and (effort := _effort(result, verdicts, verbose)):
             lines[0] += f" ({effort})"
+        if lines and verdicts is proofs and any(v.outcome is Outcome.UNKNOWN for v in shown):
+            lines[0] = f"{_subject_of(proofs)}: {lines[0]}"
         stated |= {*runs, *limits}
         blocks.append(labeled(label, *lines))
     return join_lines([*blocks, assumed])
+
+
+def _subject_of(proofs: Sequence[Verdict]) -> str:
+    """Keep the block "covered" from being read as about an unknown."""
+    return f"only for {proofs[0].property}" if len(proofs) == 1 else "only for what is decided"
 
 
 def notes_text(result: Run, verbose: bool = False) -> str:

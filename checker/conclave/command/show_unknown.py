@@ -18,7 +18,7 @@ from conclave.command.terminal import colorize, for_terminal
 from conclave.semantics.requests.memory_limit import default_memory, free_address_space, memory_remedy, parse_memory
 from conclave.semantics.requests.widening import FACTORS, MAX_WIDER
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER
-from conclave.semantics.results.reasons import Preamble, Remedies, Rerun, brief, reruns_in
+from conclave.semantics.results.reasons import WIDER, Preamble, Remedies, Rerun, brief_reason, reruns_in
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.results.weaker import (
     describe_answer,
@@ -45,10 +45,9 @@ def unknown_text(result: Run, verdict: Verdict, above: Sequence[Verdict], verbos
         findings = "; ".join(filter(None, [answer, evidence]))
         return Text(status, ": " if reason else "", reason, f"\n{findings}" if findings else "")
 
-    last = [*earlier][-1]
-    if earlier[last][:2] == (reason, answer):
-        return "; ".join(filter(None, [f"{status}, likewise", evidence]))
-    same = "for the same reason" if last in alike else f"for the same reason as {alike[0]}"
+    if twins := [name for name in alike if earlier[name][1] == answer]:
+        return "; ".join(filter(None, [f"{status}, like {twins[0]}", evidence]))
+    same = "for the same reason" if len(alike) == len(earlier) else f"for the same reason as {alike[0]}"
     return "; ".join(filter(None, [f"{status}, {same}", answer, evidence]))
 
 
@@ -76,10 +75,10 @@ def _statements(result: Run, verdict: Verdict, verbose: bool) -> tuple[str, str,
     answer = strongest_answer(verdict.weaker)
     of_live_runs = [part.finding for part in parts_of(verdict.reason) if isinstance(part, Preamble)]
     trial = strongest_trial(verdict.tried)
-    evidence = brief(of_live_runs[0]) if of_live_runs else str(trial or "")
+    evidence = brief_reason(of_live_runs[0]) if of_live_runs else str(trial or "")
     if answer is None:
-        return brief(verdict.reason), "", evidence
-    return brief(verdict.reason), describe_answer(answer, delays), evidence if answer.holds else ""
+        return brief_reason(verdict.reason), "", evidence
+    return brief_reason(verdict.reason), describe_answer(answer, delays), evidence if answer.holds else ""
 
 
 @dataclass(frozen=True)
@@ -147,7 +146,8 @@ def _next_steps(args: argparse.Namespace, unknown: Sequence[Verdict]) -> Iterato
     for answer in (answer for verdict in unknown for answer in verdict.weaker if not answer.holds):
         settings = (f"{name}={exact_text(value)}" for name, value in answer.parameters.items())
         yield f"to see the violation: {command.with_settings(*settings)}"
-    if any(verdict.trace is not None for verdict in unknown) and not (is_verbose or args.diagram):
+    has_steps = any(verdict.trace is not None and len(verdict.trace) for verdict in unknown)
+    if has_steps and not (is_verbose or args.diagram):
         yield f"to see such a run: {command.with_option('--diagram')}"
 
     for verdict in unknown:
@@ -166,7 +166,8 @@ def _remedies(args: argparse.Namespace, command: _Command, verdict: Verdict) -> 
             command.with_option("--memory", f"{math.ceil(more / 2**20)}M") if is_free else command.without("--memory")
         )
 
-    for rerun in reruns_in(verdict.reason):
+    is_cut_off = verdict.cause is Cause.HORIZON and verdict.horizon and args.engine in (None, AUTO, EXPLORER)
+    for rerun in [*reruns_in(verdict.reason), *([WIDER] if is_cut_off else [])]:
         if (changed := _applied(rerun, args, command)) != command:
             yield str(changed)
 

@@ -9,9 +9,8 @@ from unittest.mock import patch
 import pytest
 
 from conclave.base.deadline import Cause, Deadline, check_deadlines, interruptible
-from conclave.base.text import join_clauses
 from conclave.checking.asking.supervisor import Supervisor
-from conclave.checking.asking.unknown import NO_STALLS, SMALLER, Remedies, all_unknown
+from conclave.checking.asking.unknown import NO_STALLS, SMALLER, all_unknown
 from conclave.checking.dispatch import dispatch
 from conclave.checking.questions import longest_stall
 from conclave.checking.run_engine import run_engine
@@ -22,6 +21,7 @@ from conclave.command.show_verdicts import verdicts_text
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import WIDENING_SECONDS
+from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.verdict import Outcome, Stop
 from tests.language.own_names import define
 
@@ -92,7 +92,7 @@ def checked(
                 request.listener.on_progress(Progress(""))
                 check_deadlines()
                 time.sleep(0.01)
-        return all_unknown(request, engine, Stop(Cause.MEMORY, join_clauses("out of memory", Remedies(*remedies))))
+        return all_unknown(request, engine, Stop(Cause.MEMORY, with_remedies("out of memory", *remedies)))
 
     request = Request(model, threads=threads, is_single=True, on_easier_answer=lines.append)
     searches = [
@@ -126,7 +126,7 @@ def test_one_thread_gets_the_same_answers_without_a_fork(monkeypatch) -> None:
 def test_without_memory_for_a_worker_the_answers_come_afterwards(monkeypatch) -> None:
     monkeypatch.delattr(os, "fork")
     result, _ = checked(FOLDS(crashes=1), longest=0, is_endless=False, gauge=lambda: 1 << 50)
-    assert "unknown; holds without stalls" in verdicts_text(result)
+    assert "unknown: out of memory holds without stalls" in " ".join(verdicts_text(result).split())
 
 
 def test_a_stall_that_outlasts_the_longest_timeout_is_enough() -> None:
@@ -143,8 +143,10 @@ def test_a_shorter_stall_only_accompanies_an_unknown(longest: int, scope: str) -
     result, _ = checked(DOES_NOT_FOLD(crashes=1), longest, is_endless=False)
     lines = verdicts_text(result).splitlines()
     assert signs(result) == "???" and not result.holds
-    assert lines[0].split(maxsplit=2) == ["?", "uniqueness", f"unknown; holds {scope}"]
-    assert "  ? 6 further checks" in lines and "choose smaller" not in lines[-1]
+    assert lines[0].split(maxsplit=2) == ["?", "uniqueness", "unknown: out of memory"]
+    assert lines[1].strip() == f"holds {scope.rpartition(', and ')[2]}"
+    assert f"holds {scope}" in verdicts_text(result, verbose=True)
+    assert lines[-1] == "  ? 6 further checks: unknown, for the same reason"
 
 
 @pytest.mark.parametrize("claim", ["@reachable\n    def two(self): return self.both()", CAN_BE_TWO])
@@ -237,7 +239,6 @@ def test_a_violation_with_fewer_nodes_and_the_stall_leads_the_line() -> None:
     source = SOURCE.format(guard="True").replace("self.net.send(i, 1 - i, True)", to_all)
     model = define(source.replace("250 * i", "250 * i * (m.n - 1)"))["Beats"](n=3)
     result, _ = checked(model, longest=0, is_endless=False, fits=lambda model: model.n == 2)
-    first, second, *_ = verdicts_text(result).splitlines()
-    assert first.endswith("unknown; violated with n=2; holds without stalls")
-    assert second.strip() == "conclave run model n=2"
+    assert verdicts_text(result).splitlines()[1].strip() == "violated with n=2"
+    assert "violated with n=2; holds without stalls" in verdicts_text(result, verbose=True)
     assert result.verdict("uniqueness").reason.endswith("give n=2, which has a counterexample")

@@ -145,7 +145,7 @@ def test_an_unknown_says_what_was_tried(monkeypatch):
     (tried,) = verdict_as_dict(verdict)["tried"]
     assert verdict.outcome is Outcome.UNKNOWN and tried["kind"] == "runs_with_stall"
     text = " ".join(verdicts_text(result).split())
-    assert f"holds without stalls; no violation in {tried['count']} runs with a stall" in text
+    assert f"holds without stalls; no violation in {tried['count']} random runs with a stall" in text
     assert not result.verdict("uniqueness").tried
 
 

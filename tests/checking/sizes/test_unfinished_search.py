@@ -9,11 +9,12 @@ import pytest
 
 from conclave import check
 from conclave.checking.loading.find_model import find_model
-from conclave.checking.sizes.growth_text import advice_on
+from conclave.checking.sizes.growth_text import describe_largest, with_advice
 from conclave.engines.search.exploration import explore
 from conclave.engines.search.persistence import Persistence
 from conclave.language.data.sizes import resized
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.reasons import brief_reason
 from tests.random_cases import some
 from tests.random_models import RandomModel
 
@@ -55,13 +56,28 @@ def advice(model, states: int = 30_000) -> str:
     """Return the advice for a search that is stopped early."""
     exploration = explore(Request(model, max_states=states))
     assert not exploration.is_over
-    return advice_on(exploration, "give more")
+    return with_advice("stopped", exploration, "give more")
 
 
 @pytest.mark.parametrize(("declaration", "statement", "sizes"), GROWING)
 def test_a_growing_variable_is_named_first(declaration: str, statement: str, sizes: dict) -> None:
     text = advice(resized(model_class(declaration, statement)(), sizes))
-    assert f"states are in {declaration.split()[0]} (" in text
+    name = declaration.split()[0]
+    assert f"states are in {name} (" in text
+    assert re.fullmatch(
+        rf"stopped; (\d+ messages can pile up on one link of net|{name} takes at least \d+ values)", brief_reason(text)
+    )
+
+
+def test_neither_bookkeeping_nor_a_constant_is_named() -> None:
+    model = find_model("bully")(n=3, crashes=2, restarts=2, losses=2)
+    first = next(model.initial_states())
+    own = {"phase", "leader", "net"}
+    states = [
+        tuple(value if name in own else k for name, value in zip(model.variables, first, strict=True))
+        for k in range(20)
+    ]
+    assert describe_largest(model, states) == ""
 
 
 @pytest.mark.parametrize("seed", some(range(4), 1))
@@ -84,5 +100,7 @@ def test_a_search_on_disk_gets_advice_too(tmp_path) -> None:
     request = Request(find_model("bully")(n=5), memory=16 << 20, threads=1, max_states=1_000_000)
     exploration = explore(request, persistence=Persistence(tmp_path, None))
     assert exploration.search.on_disk
-    assert re.search(r"are in net .*; give more, or choose smaller parameters", advice_on(exploration, "give more"))
+    assert re.search(
+        r"are in net .*; give more, or choose smaller parameters", with_advice("stopped", exploration, "give more")
+    )
     exploration.persistent.close(False)

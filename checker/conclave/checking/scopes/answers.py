@@ -195,7 +195,7 @@ def _weaker_answer(scope: EasierScope, verdict: Verdict) -> WeakerAnswer:
 
 
 def _limits_of(verdict: Verdict) -> str:
-    """Return what a verdict's own line would say of its limits, and which runs it leaves out, apart from endless ties."""
+    """Return the limits of a verdict, and which runs it leaves out, apart from those with endless ties."""
     assumptions = tuple(one for one in verdict.assumptions if one.kind is not AssumptionKind.TIES_STOP)
     return replace(verdict, assumptions=assumptions).short_qualifier
 

@@ -191,5 +191,5 @@ def _describe_traffic(network: ShownVariable, states: Sequence[State]) -> str:
     on_one_link = max(map(max, lengths))
     in_all = max(map(sum, lengths))
     if on_one_link >= _LONG_LINK:
-        return f"a link of {network.name} collects {on_one_link} messages or more"
-    return f"{network.name} has {plural(in_all, 'message')} or more in transit at once"
+        return f"{on_one_link} messages can pile up on one link of {network.name}"
+    return f"{plural(in_all, 'message')} of {network.name} can be in transit at once"

@@ -108,7 +108,7 @@ def downgrade_without_progress(runs: RunGraph, formula: Formula, valuation: Valu
         goals = describe_standard_goal(type(trace.model), verdict.property) or _describe_goals(obligation.goals)
         cut_rules = " and ".join(candidates.cut_rules_from(state))
         room = detail(f", although there is room for {cut_rules}")
-        problem = Text(f"{when}, no run reaches {goals} before ", horizon_of(verdict.horizon), room)
+        problem = Text(f"{when}, no run reaches {goals} before ", horizon_of(verdict.limits), room)
         reason = with_remedies(problem, _SEE_OR_WIDEN)
 
         is_constant = probe.wide.is_lifted and all(number.owner is not None for number in probe.wide.numbers)
@@ -248,13 +248,13 @@ def downgrade_for_cut_trap(runs: RunGraph, lasso: Lasso, verdict: Verdict) -> Ve
     initial, steps, start = runs.lasso(lasso)
     loop = f"steps {start + 1} to {len(steps)} of this run can be repeated, and after other random outcomes a scheduler"
     ends = detail(f"{loop} can go on to ", "whatever the random outcomes, some order of steps loops or reaches ")
-    problem = Text(ends, horizon_of(verdict.horizon), ", so the probability may be below 1")
+    problem = Text(ends, horizon_of(verdict.limits), ", so the probability may be below 1")
     reason = with_remedies(problem, "leave out the numbers that only a bound reads")
     return _unknown(verdict, reason, replay(runs.exploration.model, initial, steps), Safeguard.CUT_TRAP)
 
 
 def _all_end_at_horizon(verdict: Verdict, which: str) -> str:
-    return Text(f"every fair run{which} ends at ", horizon_of(verdict.horizon), _NOTHING_KNOWN)
+    return Text(f"every fair run{which} ends at ", horizon_of(verdict.limits), _NOTHING_KNOWN)
 
 
 def _lasting_goal(verdict: Verdict) -> str:

@@ -10,5 +10,6 @@ Start with ``verdict.py``: a ``Run`` is the answer to a request, and has a ``Ver
 * Several engines: ``merging.py`` joins their answers, and ``contradictions.py`` finds those that cannot both be right.
 * Parts of a result: ``condition.py``, ``coverage.py``, ``deciding_lines.py``, ``example.py``, ``failed_proof.py``,
   ``notes.py``, ``outage.py`` and ``probabilistic_results.py``.
+* An *unknown*: ``reasons.py`` has the parts of its reason, and ``weaker.py`` its answers in easier scopes.
 * ``advisor.py`` is the facet of a subject (see ``interpreter/subject.py``) that words reasons and remedies.
 """

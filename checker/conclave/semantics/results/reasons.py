@@ -15,7 +15,7 @@ def detail(text: str, instead: str = "") -> Phrase:
     return Phrase(text, {Context.BRIEF: instead})
 
 
-def brief(text: str) -> str:
+def brief_reason(text: str) -> str:
     """Return the wording of a default result."""
     return render(render(text, Context.BRIEF), Context.TERMINAL)
 

@@ -40,7 +40,7 @@ from conclave.semantics.results.election_properties import (
     normalize_property_name,
 )
 from conclave.semantics.results.engine_names import EXPLORER, REPLAY
-from conclave.semantics.results.limits import Limit, LimitKind, chosen_among
+from conclave.semantics.results.limits import Limit, LimitKind, chosen_among, describe_bounds
 from conclave.semantics.results.notes import AuthorNote, DetailNote, assumption_note
 from conclave.semantics.results.reasons import SEARCH_ON, Preamble, Rerun, with_remedies
 from conclave.semantics.results.safeguards import TESTS_CHOSEN_BOUNDS, Safeguard, first_release_with
@@ -427,13 +427,10 @@ USE_EXPLORER = Rerun(f"use --engine {EXPLORER}", ("--engine", EXPLORER))
 STOPPED_AT_ERROR = Stop(Cause.MODEL_ERROR, "the search stopped at a model error; fix it first")
 
 
-def horizon_of(bounds: str) -> Phrase:
-    """Name the horizon in a reason. ``bounds``: its conditions."""
+def horizon_of(limits: Iterable[Limit]) -> Phrase:
+    """Name the horizon in a reason. The terminal states its conditions."""
+    bounds = describe_bounds(limits)
     return Phrase("the horizon", {Context.TERMINAL: f"the bound ({bounds})" if bounds else "a bound of the search"})
-
-
-def _not_reached_before(bounds: str) -> str:
-    return with_remedies(Text("not reached before ", horizon_of(bounds)), "widen the bound of the model")
 
 
 @dataclass(frozen=True)
@@ -485,7 +482,8 @@ class VerdictBuilder:
     def _invert_for_witness(self, outcome: Outcome, reason: str) -> tuple[Outcome, str]:
         """Convert the result for the invariant "never the goal" to the result for the goal's reachability."""
         if outcome is Outcome.HOLDS and self.extent.horizon:
-            return Outcome.UNKNOWN, _not_reached_before(self.extent.horizon)
+            problem = Text("not reached before ", horizon_of(self.extent.limits))
+            return Outcome.UNKNOWN, with_remedies(problem, "widen the bound of the model")
         if outcome is Outcome.HOLDS:
             return Outcome.VIOLATED, "no run reaches such a state"
         if outcome is Outcome.VIOLATED:

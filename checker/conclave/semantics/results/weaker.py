@@ -10,7 +10,7 @@ from conclave.language.model import Model
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.timeouts.parameters import LONGEST_STALL, SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
-from conclave.semantics.results.reasons import brief
+from conclave.semantics.results.reasons import brief_reason
 
 _STALLS = "stalls"
 _OF_TIMING = (LONGEST_STALL, SLOW_LINKS, EARLY_TIMEOUTS)
@@ -29,7 +29,7 @@ class WeakerAnswer(NamedTuple):
 
 
 class TrialKind(Enum):
-    """What a ``Trial`` counts, the strongest evidence first. Each value has the noun, and the words around its count."""
+    """What a ``Trial`` counts, the strongest first. Each value has the noun, and the words around its count."""
 
     RACES = "race", "with up to {}"
     RUNS_WITH_STALL = "random run", "in {} with a stall"
@@ -69,7 +69,7 @@ def strongest_answer(answers: Sequence[WeakerAnswer]) -> WeakerAnswer | None:
 
 def describe_answer(answer: WeakerAnswer, delays: str = _STALLS) -> str:
     """Return text such as "holds with n=4 (up to term 12)", with no more of the qualifier than its limits."""
-    limits = brief(answer.qualifier)
+    limits = brief_reason(answer.qualifier)
     clause = f"{'holds' if answer.holds else 'violated'} {describe_scope(answer.parameters, delays)}"
     return f"{clause} ({limits})" if limits else clause
 

@@ -91,5 +91,5 @@ class Answers:
     def _without_refuted_spreads(self, searched: Run) -> Run:
         """A proof with counters up to some spread does not contradict a counterexample with a wider spread."""
         refuted = searched.looked_beyond.intersection(self.violated)
-        stop = Stop(Cause.HORIZON, Text("it fails beyond ", horizon_of("")))
+        stop = Stop(Cause.HORIZON, Text("it fails beyond ", horizon_of(())))
         return withheld(searched, stop, lambda verdict: verdict.property in refuted and verdict.trace is None)

@@ -136,7 +136,7 @@ class _AtHorizon(Exception):
 
     def doubted(self, verdict: Verdict) -> Verdict:
         """Return the verdict as unknown, with the run to the horizon."""
-        problem = Text("no violation up to ", horizon_of(verdict.horizon), ", but one may follow beyond it")
+        problem = Text("no violation up to ", horizon_of(verdict.limits), ", but one may follow beyond it")
         reason = with_remedies(problem, WIDER)
         return replace(verdict.as_unknown(Stop(Cause.HORIZON, reason, Safeguard.NO_PROGRESS)), trace=self.trace)
 
