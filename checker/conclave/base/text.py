@@ -25,8 +25,6 @@ class Context(Enum):
     """A second proof has lifted the horizon."""
     STALL_STATED = auto()
     """The verdict's own line has the length of a stall."""
-    WITH_LINES = auto()
-    """The deciding lines stand beside the text."""
     HEADLINE = auto()
     """The line of a violated property, which says in a few words what goes wrong."""
 
@@ -106,12 +104,6 @@ def join_clauses(*clauses: str) -> str:
     """Join the clauses that are not empty with semicolons."""
     pieces = [piece for clause in clauses if clause for piece in ("; ", clause)]
     return Text(*pieces[1:])
-
-
-def join_explanations(*texts: str) -> str:
-    """Join the sentences of *Why* with spaces. One that the deciding lines replace leaves no gap beside them."""
-    brief = (render(text, Context.WITH_LINES) for text in texts)
-    return Phrase(" ".join(filter(None, texts)), {Context.WITH_LINES: " ".join(filter(None, brief))})
 
 
 def join_sentences(first: str, second: str) -> str:

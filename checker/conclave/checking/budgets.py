@@ -144,7 +144,7 @@ LASSO_SHRINKING_STEPS = 200_000
 TIMED_RUNS_BYTES = 64 << 20
 """For their locations. Half of it holds the longest run of five nodes."""
 
-# Trials of advice. With less, more advice comes untried, and guesses not at all.
+# Trials of advice. With less, more of them end without a verdict, and print nothing.
 
 SUGGESTION_WORK = 1.0
 """For the suggestions of one kind. Some continue a run from each of its steps, and a lasso may have hundreds."""

@@ -1,4 +1,4 @@
-"""Collects the suggestions for a result, has them tried, and words those that remain."""
+"""Collects the suggestions for a result, has them tried, and returns the results."""
 
 from collections.abc import Iterator
 from contextlib import suppress
@@ -7,44 +7,37 @@ from conclave.base.deadline import Cause, Deadline, OutOfTime, deadline_scope
 from conclave.base.errors import ConclaveError
 from conclave.base.work import Allowance, spending
 from conclave.checking import budgets
-from conclave.checking.advice import remarks, settings, terms, timing
+from conclave.checking.advice import settings, terms, timing
 from conclave.checking.advice.suggestion import Suggestion
-from conclave.checking.advice.trials import Trial, run_trials
+from conclave.checking.advice.trials import Trial, TrialBug, run_trials
 from conclave.checking.asking.supervisor import Supervisor
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.statements import in_words
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
-_FOR_OWN_RULES = (
-    timing.break_ties,
-    remarks.name_repeated_durations,
-    timing.give_durations,
-    timing.declare_timeout,
-    timing.restart_timers,
-    timing.add_timeout,
-    terms.declare_term,
-)
-_FOR_ALL_SUBJECTS = (settings.change_setting, remarks.name_repeated_draw, remarks.name_stall)
+_FOR_OWN_RULES = (timing.break_ties, timing.declare_timeout, terms.declare_term)
+_FOR_ALL_SUBJECTS = (settings.change_setting,)
 _MINOR = ("no dead leader", "agreement", "no stuck state", "no dead end")
 """These mostly fail along with termination or recovery, and for the same reason."""
 
 
 def advise(request: Request, result: Run) -> list[str]:
     work = budgets.TIMED_TRIAL_WORK if timing_of(result.model).has_durations else budgets.TRIAL_WORK
+    if not work or result.interrupted:
+        return []
     supervisor = Supervisor.of(request)
     deadline = _with_overtime(request.deadline)
     with deadline_scope(deadline):
         trials = list(_trials(request.with_resources(memory=supervisor.search_memory), result))
-    count = sum(trial.suggestion.change is not None for trial in trials)
     for trial in trials:
-        trial.work = work * budgets.FULL_TRIALS / max(count, budgets.FULL_TRIALS)
+        trial.work = work * budgets.FULL_TRIALS / max(len(trials), budgets.FULL_TRIALS)
 
-    if work and not result.interrupted:
-        with supervisor.supervising():
-            run_trials(trials, deadline, supervisor)
-    return [trial.advice for trial in trials if trial.advice]
+    with supervisor.supervising():
+        outcomes = run_trials(trials, deadline, supervisor)
+    return [str(one) if isinstance(one, TrialBug) else in_words([one]) for one in outcomes]
 
 
 def _with_overtime(deadline: Deadline) -> Deadline:
@@ -74,11 +67,4 @@ def _trials(request: Request, result: Run) -> Iterator[Trial]:
             with suppress(ConclaveError, OutOfTime), spending(allowance) as deadline, deadline_scope(deadline):
                 made += [(suggestion, verdict) for suggestion in suggest(result, verdict, verdict.trace)]
         if made:
-            first = made[0][0]
-            yield Trial(sized, first, [verdict for _, verdict in made], _without_verdict(first))
-
-
-def _without_verdict(suggestion: Suggestion) -> str:
-    if suggestion.is_guess:
-        return ""
-    return suggestion.text if suggestion.change is None else f"{suggestion.text}. Its trial gave no verdict in time"
+            yield Trial(sized, made[0][0], [*{verdict.property: verdict for _, verdict in made}.values()])

@@ -1,4 +1,4 @@
-"""Proposes the nearest value of a parameter with which the race of a counterexample cannot be lost."""
+"""Proposes the nearest value of a parameter, or else of a timeout, that wins the race of a counterexample."""
 
 from collections.abc import Iterator
 from contextlib import suppress
@@ -8,13 +8,16 @@ from math import ceil, log10
 from conclave.base.errors import ConclaveError
 from conclave.base.exact import Time, as_fraction, exact, exact_text, is_rounded
 from conclave.checking.advice.suggestion import Suggestion
-from conclave.checking.advice.timing import counterfactual_of
+from conclave.checking.advice.timing import counterfactual_of, redecorated
 from conclave.checking.shrinking.changes import Change
 from conclave.checking.timing.lost_races import Race, lost_race
-from conclave.checking.timing.sums import LATE_MESSAGE, LATENCY, REST, Wait
+from conclave.checking.timing.sums import LATE_MESSAGE, LATENCY, REST, Wait, has_suspend
+from conclave.language.classes.bytecode import is_user_class
+from conclave.language.classes.marks import mark_value
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import LONGEST_STALL, RESOLUTION, START_WITHIN, TIME_PARAMETERS, start_window
 from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.semantics.traces.trace import Trace
@@ -27,22 +30,49 @@ def change_setting(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugg
     race = lost_race(trace, verdict.property) or lost_race(trace, verdict.property, counterfactual_of(verdict, trace))
     if race is None:
         return
-    found = dict(_settings(trace.model, race))
     has_stall = any(one.name == LATE_MESSAGE for one in race.late)
-    if not found or (has_stall and not trace.model.parameters[LONGEST_STALL]):  # the default grows with any setting
+    if has_stall and not trace.model.parameters[LONGEST_STALL]:  # the default grows with any setting
+        return
+
+    sums = "" if has_suspend(trace) else race.sentence
+    if sums and len(result.with_traces) > 1:
+        sums = f"in the run that violates {verdict.property}, {sums}"
+    found = dict(_settings(trace.model, race))
+    if not found:
+        yield from (Suggestion(change, label, sums) for change, label in _longer_timeouts(trace.model, race))
         return
     # A little more patience costs the least, but much more would slow down every failover.
     factors = {name: value / trace.model.parameters[name] for name, value in found.items()}
     name = max(found, key=lambda name: (1 < factors[name] <= 2, factors[name] < 1))
     label = f"{name}={exact_text(found[name])}"
-    text = f"{label} just avoids this race; real clocks and delays need a further margin"
-    yield Suggestion(text, Change(((name, found[name]),)), label, is_guess=True)
+    yield Suggestion(Change(((name, found[name]),)), label, sums)
+
+
+def _longer_timeouts(model: Model, race: Race) -> Iterator[tuple[Change, str]]:
+    """Yield the edits of an ``after=`` that is written as a number, the timeout that expires last first."""
+    if not Traits.of(model).has_editable_rules or not is_user_class(type(model)):
+        return
+    unit = _unit(model)
+    deficit = -_margin(model, race)
+    for name in dict.fromkeys(wait.name for wait in reversed(race.early) if wait.timer):
+        after = mark_value(type(model), name).after
+        if not isinstance(after, int | float):
+            continue
+        with suppress(ConclaveError, KeyError):
+            gain = _margin(redecorated(model, {name: {"after": exact(after + unit)}}).bind(model), race) + deficit
+            if gain > 0:
+                longer = exact(after + (as_fraction(deficit) // as_fraction(gain) + 1) * unit)
+                yield redecorated(model, {name: {"after": longer}}), f"after={exact_text(longer)} for {name}"
+
+
+def _unit(model: Model) -> Time:
+    tick = timing_of(model).resolution
+    return tick if model.parameters[RESOLUTION] else _decimal_step(tick)
 
 
 def _settings(model: Model, race: Race) -> Iterator[tuple[str, Time]]:
     """Binding the model with a larger value shows how a parameter enters the two sums."""
-    tick = timing_of(model).resolution
-    unit = tick if model.parameters[RESOLUTION] else _decimal_step(tick)
+    unit = _unit(model)
     deficit = -_margin(model, race)
     for name in model.declared_parameters:
         value = model.parameters[name]

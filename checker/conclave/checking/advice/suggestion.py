@@ -7,14 +7,13 @@ from conclave.checking.shrinking.changes import Change
 
 @dataclass(frozen=True)
 class Suggestion:
-    """``text`` says what to write. It claims no result.
+    """A change to try. Nothing of it is printed unless a property then holds.
 
-    change: the model as the author would edit it; None if there is nothing to try.
+    change: the model as the author would edit it.
     label: names the change in its result: "with *ttl=31*, uniqueness holds".
-    is_guess: whether it is offered only if the trial confirms it.
+    sums: the race from which the change is computed, if any.
     """
 
-    text: str
-    change: Change | None = None
-    label: str = "that"
-    is_guess: bool = False
+    change: Change
+    label: str
+    sums: str = ""

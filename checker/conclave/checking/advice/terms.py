@@ -37,19 +37,19 @@ def declare_term(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugges
         return
     leaders = leaders_in(trace, trace.states[-1])
 
-    candidates = {}
+    candidates = []
     for place, value_type, rows in _per_node_numbers(trace, trace.states):
         values = [rows[-1][i] for i in leaders]
         histories = [[row[i] for row in rows] for i in leaders]
         grows = values != leaders and all(h == sorted(h) and h[0] < h[-1] for h in histories)
         may_be_term = _TERM_NAME.search(place) or grows or isinstance(value_type, CounterType)
         if may_be_term and 1 < len(set(values)) == len(values):
-            candidates[place] = " and ".join(map(str, values))
+            candidates.append(place)
     if not candidates:
         return
 
     steps = list(_steps_near_end(trace))
-    candidates = {place: values for place, values in candidates.items() if not _may_be_time(trace, steps, place)}
+    candidates = [place for place in candidates if not _may_be_time(trace, steps, place)]
     if not candidates:
         return
 
@@ -60,11 +60,7 @@ def declare_term(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugges
 
     place = next(iter(named or candidates))
     definition = f"def term_of(self, i): return self.{place}"
-    text = (
-        f"the leaders differ in {place} ({candidates[place]}). If leaders of different terms may coexist, "
-        f"write {definition}; uniqueness then accepts this run, so something else has to stop the older leader"
-    )
-    yield Suggestion(text, Change(definition=definition))
+    yield Suggestion(Change(definition=definition), f'"{definition}", which allows one leader in each term')
 
 
 def _steps_near_end(trace: Trace) -> Iterator[_Transition]:

@@ -13,7 +13,6 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.work import Allowance, spending
 from conclave.checking import budgets
 from conclave.checking.advice.suggestion import Suggestion
-from conclave.checking.asking.backstops import backstop_note
 from conclave.checking.asking.log import recording
 from conclave.checking.asking.supervisor import Supervisor
 from conclave.checking.questions import FIRST_BUDGET
@@ -24,50 +23,51 @@ from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of, has_uns
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.cutoffs import CutoffKind, describe_cutoffs
-from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.results.statements import TrialResult
+from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.trace_text import join_with_and
 
 _NAMED_BY_ADVICE = (AssumptionKind.EARLY_TIMEOUTS, AssumptionKind.TIES_STOP, AssumptionKind.PROMPT)
 """The parameters, ``random=True`` and ``prompt=True`` state these."""
 
 
+@dataclass(frozen=True)
+class TrialBug:
+    problem: str
+
+    def __str__(self) -> str:
+        return f"a trial of advice met a bug in Conclave, please report it: {self.problem}"
+
+
 @dataclass
 class Trial:
-    """A suggestion for the verdicts ``failed`` of a request. ``advice`` is the line to print, or empty."""
+    """A suggestion for the verdicts ``failed`` of a request. It was made for the first of them."""
 
     request: Request
     suggestion: Suggestion
     failed: list[Verdict]
-    advice: str
     work: float = 0.0
     """Its own budget in nominal seconds, so that the number of cores does not decide which trials end."""
 
-    def run(self) -> Iterator[str]:
-        """Yield the advice, unless the model does not accept the change, or the resources end."""
+    def run(self) -> Iterator[TrialResult | TrialBug]:
+        """Yield the result, unless the model does not accept the change, or the resources end."""
         try:
             with suppress(UsageError, ModelMistake, GaveUp, MemoryError):
-                yield self._tried()
+                yield from self._tried()
         except Exception as bug:  # advice must not cost the verdicts, but the bug has to show
-            problem = f"{type(bug).__name__}: {bug}".strip().splitlines()[-1]
-            yield f"{self.suggestion.text}. Its trial met a bug in Conclave, please report it: {problem}"
+            yield TrialBug(f"{type(bug).__name__}: {bug}".strip().splitlines()[-1])
 
-    def _tried(self) -> str:
-        suggestion = self.suggestion
-        assert suggestion.change is not None
-        allowance = Allowance(self.work, "Its trial")
-        with spending(allowance) as deadline:
+    def _tried(self) -> list[TrialResult]:
+        with spending(Allowance(self.work, "a trial of advice")) as deadline:
             with interruptible(deadline):  # binding actors executes their code
-                model = suggestion.change.bind(self._failing_model())
+                model = self.suggestion.change.bind(self._failing_model())
             verdicts = self._check(model, deadline)
-        if allowance.is_overdue() and self.advice:
-            return f"{self.advice}. {backstop_note(allowance)}"
-        if deadline.is_over:
-            return self.advice
-        if not verdicts or any(verdict.vacuous for verdict in verdicts):
-            return ""
-        if holding := [verdict for verdict in verdicts if verdict.outcome is Outcome.HOLDS]:
-            return f"{suggestion.text}. Tried: {self._describe(suggestion, model, holding)}"
-        return "" if all(verdict.is_final for verdict in verdicts) else self.advice
+        holding = [verdict for verdict in verdicts if verdict.is_proof]
+        if deadline.is_over or not holding or any(verdict.vacuous for verdict in verdicts):
+            return []
+        is_confirmed = any(verdict.property == self.failed[0].property for verdict in holding)
+        sums = self.suggestion.sums if is_confirmed else ""
+        return TrialResult.of_check(self._describe_change(model), holding, _describe_scope(holding), sums)
 
     def _failing_model(self) -> Model:
         """A counterexample may have more early timeouts than the first search, or other nodes."""
@@ -91,24 +91,25 @@ class Trial:
         )
         return [verdict for verdict in run_engine(request).verdicts if verdict.property in names]
 
-    def _describe(self, suggestion: Suggestion, model: Model, holding: Sequence[Verdict]) -> str:
-        assert suggestion.change is not None
-        given = dict(suggestion.change.budgets)
+    def _describe_change(self, model: Model) -> str:
+        given = dict(self.suggestion.change.budgets)
         others = {name: value for name, value in _differences(self.request.model, model).items() if name not in given}
         if has_unstated_budget(model) or (has_unstated_budget(self.request.model) and budget_of(model) == FIRST_BUDGET):
             others[EARLY_TIMEOUTS] = FIRST_BUDGET  # unlike a check, a trial does not go on with more
         assignments = [f"{name}={model.declared_parameters[name].show(value)}" for name, value in others.items()]
-        names = join_with_and(verdict.property for verdict in holding)
-        verb = "holds" if len(holding) == 1 else "hold"
-        cutoffs = [*dict.fromkeys(cutoff for verdict in holding for cutoff in verdict.bounded_by)]
-        cutoffs = [cutoff for cutoff in cutoffs if cutoff.kind is not CutoffKind.EARLY_TIMEOUTS]  # they are assigned
-        limit = f" {describe_cutoffs(cutoffs)}" if cutoffs else ""
-        if any(verdict.is_almost_sure for verdict in holding):
-            limit = f" with probability 1{limit}"
-        assumed = (one for verdict in holding for one in verdict.assumptions if one.kind not in _NAMED_BY_ADVICE)
-        if conditions := dict.fromkeys(one.condition for one in assumed if one.condition):
-            limit += f" in runs with {join_with_and(conditions)}"
-        return f"with {join_with_and([suggestion.label, *assignments])}, {names} {verb}{limit}"
+        return f"with {join_with_and([self.suggestion.label, *assignments])}"
+
+
+def _describe_scope(holding: Sequence[Verdict]) -> str:
+    cutoffs = [*dict.fromkeys(cutoff for verdict in holding for cutoff in verdict.bounded_by)]
+    cutoffs = [cutoff for cutoff in cutoffs if cutoff.kind is not CutoffKind.EARLY_TIMEOUTS]  # they are assigned
+    limit = f" {describe_cutoffs(cutoffs)}" if cutoffs else ""
+    if any(verdict.is_almost_sure for verdict in holding):
+        limit = f" with probability 1{limit}"
+    assumed = (one for verdict in holding for one in verdict.assumptions if one.kind not in _NAMED_BY_ADVICE)
+    if conditions := dict.fromkeys(one.condition for one in assumed if one.condition):
+        limit += f" in runs with {join_with_and(conditions)}"
+    return limit
 
 
 def _differences(model: Model, other: Model) -> dict[str, int]:
@@ -116,15 +117,14 @@ def _differences(model: Model, other: Model) -> dict[str, int]:
     return {name: other.parameters[name] for name in shared if other.parameters[name] != model.parameters[name]}
 
 
-def run_trials(trials: Sequence[Trial], deadline: Deadline, supervisor: Supervisor) -> None:
-    """Note the advice that arrives by the deadline. The cores go to the trials in turn, and to guesses last."""
-    changes = [trial for trial in trials if trial.suggestion.change is not None]
-    changes.sort(key=lambda trial: trial.suggestion.is_guess)
-    tasks = [supervisor.task(trial.run, trial.request.model) for trial in changes]
+def run_trials(trials: Sequence[Trial], deadline: Deadline, supervisor: Supervisor) -> list[TrialResult | TrialBug]:
+    """Return the results that arrive by the deadline. The cores go to the trials in turn."""
+    tasks = [supervisor.task(trial.run, trial.request.model) for trial in trials]
+    results: list[TrialResult | TrialBug] = []
     with recording():  # their searches are no questions of the plan
         with suppress(GaveUp), interruptible(deadline):
             supervisor.finish(tasks)
-        for trial, task in zip(changes, tasks, strict=True):
+        for task in tasks:
             supervisor.release(task)
-            if task.values:
-                trial.advice = task.values[0]
+            results += task.values
+    return results

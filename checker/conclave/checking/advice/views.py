@@ -27,15 +27,6 @@ def leaders_in(trace: Trace, state: State) -> list[Plain]:
     return [i for i in live_nodes(trace, state) if view(trace, state, "is_leader", i)]
 
 
-def lasting_states(trace: Trace) -> Sequence[State]:
-    return trace.states[-1 if trace.loop_start is None else trace.loop_start :]
-
-
-def ends_with_leader(trace: Trace) -> bool:
-    """Return whether a node leads in the last state, or anywhere in the loop."""
-    return any(leaders_in(trace, state) for state in lasting_states(trace))
-
-
 def loop_without_draws(trace: Trace) -> Sequence[TraceStep]:
     """Return the steps of a loop that timing may end. One with random choices is ended by chance."""
     return () if trace.loop_start is None or random_rules_in_loop(trace) else trace.steps[trace.loop_start :]

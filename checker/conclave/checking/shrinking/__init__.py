@@ -2,7 +2,8 @@
 
 ``simplification.py`` is the entry point. ``smallest.py`` deletes steps (``lifted/deletion.py``), and searches the model
 with lower fault budgets (``fault_counts.py``, ``changes.py``, ``variant_search.py``). ``diagnosis.py`` adds what that
-has shown to the explanation of the violation, and ``timing_hints.py`` the faults of timing that it needs.
+has shown to the explanation of the violation, and ``timing_trials.py`` a timing with which the property holds.
+``run_facts.py`` has the facts that are always told.
 ``deciding_lines.py`` adds the slice of the run. That comes first in the budget for *Why* (``effort.py``), and the
 sentences get the rest.
 """

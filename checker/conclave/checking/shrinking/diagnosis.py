@@ -1,14 +1,16 @@
 """What the shrinking of a counterexample adds to its explanation, which reports show as *Why*."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import permutations
 
-from conclave.base.text import join_explanations
 from conclave.language.faults.crashes import Crashes
+from conclave.language.faults.skew import skew_of
 from conclave.language.model import Model
 from conclave.language.partitions import Partitions
 from conclave.language.timeouts.budget import AnyTiming, budget_of
-from conclave.semantics.results.verdict import Verdict
+from conclave.language.timeouts.rates import drift_rate_of
+from conclave.semantics.results.statements import Fact, FactForm, ReplayForm, Statement, TrialResult
 from conclave.semantics.traces.trace import Trace
 
 
@@ -16,6 +18,8 @@ def is_faultless(trace: Trace) -> bool:
     """Not every fault is a step: a run may begin with one, and those without a budget may be part of other steps."""
     model = trace.model
     if any(step.is_fault_of_environment for step in trace) or isinstance(budget_of(model), AnyTiming):
+        return False
+    if skew_of(model) or drift_rate_of(model):
         return False
     if any(links.is_monotonic for links in model.networks.values()):
         return False
@@ -29,23 +33,23 @@ def is_faultless(trace: Trace) -> bool:
 
 @dataclass(frozen=True)
 class Diagnosis:
-    """The findings about one counterexample. Each text is a sentence, or empty.
+    """The findings about one counterexample.
 
-    alternative: describes a longer run that does without some faults of a shortest one.
-    timing: says how many early timeouts the violation needs.
+    alternative: the result of a search with fewer faults that has found another run.
+    timing: the result of a check with better timing.
     model: the model of the new run, if that is another binding.
     """
 
-    alternative: str = ""
-    timing: str = ""
+    alternative: Sequence[TrialResult] = ()
+    timing: Sequence[TrialResult] = ()
     model: Model | None = None
 
-    def complete(self, verdict: Verdict) -> str:
-        """Return the *Why* of a verdict with these findings."""
-        trace = verdict.trace
-        assert trace is not None
+    def complete(self, trace: Trace, statements: Sequence[Statement]) -> list[Statement]:
+        """Add these findings to the statements on a run. A check of all runs says more than a replay of one."""
         may_fail = any(
             trace.model.parameters.get(rule.bound or "") or rule.function is None for rule in trace.model.rules
         )
-        faultless = "No fault is needed." if may_fail and is_faultless(trace) else ""
-        return join_explanations(faultless, verdict.why, self.alternative, self.timing)
+        faultless = [Fact.of(trace, FactForm.NO_FAULT)] if may_fail and is_faultless(trace) else []
+        checks = [*self.alternative, *self.timing]
+        replays = (ReplayForm.WITHOUT_ONE, ReplayForm.WITHOUT_EACH) if checks else ()
+        return [*faultless, *(one for one in statements if one.form not in replays), *checks]

@@ -14,7 +14,6 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interruptible
 from conclave.base.errors import ConclaveError, ModelFault
-from conclave.base.text import Context, Phrase, Text, join_explanations, render
 from conclave.checking.asking.backstops import with_backstop_notes
 from conclave.checking.asking.simplest import keeps_its_length
 from conclave.checking.shrinking.diagnosis import Diagnosis
@@ -23,10 +22,11 @@ from conclave.engines.counterexamples.reordering import reorder_trace
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.data.sizes import size_overrides
 from conclave.language.data.variant import copy_model, variant_of
+from conclave.language.faults.skew import skew_of
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope, TemporalProperty
-from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.rates import drift_rate_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.deciding_lines import Finding
@@ -34,6 +34,7 @@ from conclave.semantics.results.engine_names import REPLAY
 from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.refutation import describe_violation as why_refuted
 from conclave.semantics.results.refutation import holds_at_end
+from conclave.semantics.results.statements import Fact, FactForm, Statement, in_words
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.narrator import Narrator
@@ -172,11 +173,7 @@ class _Presentation:
             verdict = self._in_time(partial(self.sliced, effort=effort), verdict)
             explained = self._in_time(partial(self._explained, effort=effort), verdict)
             self._failures += effort.failures
-            verdict = self._with_diagnosis(explained)
-            if not explained.why:
-                verdict = _with_findings_in_words(verdict)
-            if verdict.deciding_lines:
-                verdict = replace(verdict, brief_why=render(verdict.why, Context.WITH_LINES))
+            verdict = self._completed(explained)
         return self._with_shown_reason(verdict)
 
     def _with_shown_reason(self, verdict: Verdict) -> Verdict:
@@ -224,25 +221,25 @@ class _Presentation:
         if trials is None or verdict.trace is None:
             return verdict
 
-        from conclave.checking.timing.unequal_clocks import OffsetSentence
+        from conclave.checking.timing.races import timer_statements
         from conclave.engines.counterexamples.why_violated import explain_violation
 
         target = trials.prop
         diagnosis = self._diagnoses.get(verdict.property, Diagnosis())
-        timers = ""
+        timers: list[Statement] = []
         with effort.on("the timing", expected=(ModelFault, ReplayError)):
-            timers = _describe_timers(verdict, trials, diagnosis)
+            if verdict.outcome is Outcome.VIOLATED:
+                timers = timer_statements(trials, verdict, needs_late_steps=bool(diagnosis.timing))
 
         with effort.on("the sentences", expected=(ModelFault, ReplayError)):
             if trials.is_invariant and isinstance(target, Property) and verdict.trace.fault is None:
                 own = Narrator.of(verdict.trace.model).explain_invariant(verdict.trace, target)
                 if own is not None:
-                    return replace(verdict, why=f"{own} {timers}".strip())
+                    return verdict.with_statements([*own, *timers])
 
-            explanation, trace = explain_violation(trials, not isinstance(timers, OffsetSentence))
-            sentences = (explanation, timers) if trace.loop_start is None else (timers, explanation)
-            return replace(verdict, why=join_explanations(*sentences), trace=trace)
-        return replace(verdict, why=timers)
+            explanation, trace = explain_violation(trials)
+            return replace(verdict, trace=trace).with_statements([*timers, *explanation])
+        return verdict.with_statements(timers)
 
     def sliced(self, verdict: Verdict, effort: Effort) -> Verdict:
         if verdict.property not in self._to_explain or verdict.outcome not in (Outcome.VIOLATED, Outcome.MODEL_ERROR):
@@ -254,28 +251,25 @@ class _Presentation:
             return with_deciding_lines(verdict, self._targets.get(verdict.property), trials)
         return verdict
 
-    def _with_diagnosis(self, verdict: Verdict) -> Verdict:
-        diagnosis = self._diagnoses.get(verdict.property)
-        return verdict if diagnosis is None else replace(verdict, why=diagnosis.complete(verdict))
+    def _completed(self, verdict: Verdict) -> Verdict:
+        """Add the results of the searches, and the facts that are always told."""
+        trace = verdict.trace
+        if trace is None or verdict.outcome not in (Outcome.VIOLATED, Outcome.MODEL_ERROR):
+            return verdict
+        from conclave.checking.shrinking.run_facts import missing_majority, stopped_clocks
+
+        statements = list(verdict.statements or _rows_in_words(verdict, trace))
+        if diagnosis := self._diagnoses.get(verdict.property):
+            statements = diagnosis.complete(trace, statements)
+        told = in_words(statements).lower()
+        suspends = [fact for fact in stopped_clocks(trace) if fact.text.lower().removesuffix(".") not in told]
+        return verdict.with_statements([*suspends, *statements, *missing_majority(trace, verdict.property)])
 
 
-def _with_findings_in_words(verdict: Verdict) -> Verdict:
-    """Add the facts of the slice to ``why``, for a caller who reads only that text."""
+def _rows_in_words(verdict: Verdict, trace: Trace) -> list[Statement]:
+    """State the facts of the slice, for a caller who reads only ``why``."""
     facts = [finding.text for finding in verdict.deciding_lines if not finding.is_detail]
-    if not facts:
-        return verdict
-    gap = " " if verdict.why else ""
-    summary = Phrase(f"{gap}In this run, {'; '.join(facts)}.", {Context.WITH_LINES: ""})
-    return replace(verdict, why=Text(verdict.why, summary))
-
-
-def _describe_timers(verdict: Verdict, trials: Counterfactual, diagnosis: Diagnosis) -> str:
-    """Say what durations contribute to the run that is shown."""
-    if verdict.outcome is not Outcome.VIOLATED or not timing_of(trials.trace.model).has_durations:
-        return ""
-    from conclave.checking.timing.races import describe_race
-
-    return describe_race(trials, verdict.property, needs_late_steps=bool(diagnosis.timing))
+    return [Fact.of(trace, FactForm.EVENTS, repeats_rows=True, events="; ".join(facts))] if facts else []
 
 
 def _with_failover_sum(verdict: Verdict) -> Verdict:
@@ -329,12 +323,14 @@ def _notes_on_replaced_ends(found: list[Verdict], shown: dict[str, Verdict]) -> 
 
 
 def _may_shrink(verdict: Verdict) -> bool:
-    """Return whether a counterexample has a loop or a fault. A saved run is shown as it was saved."""
+    """Return whether a counterexample has a loop, a fault or unequal clocks. A saved run is shown as it was saved."""
     trace = verdict.trace
     if trace is None or verdict.outcome not in (Outcome.VIOLATED, Outcome.MODEL_ERROR) or verdict.engine == REPLAY:
         return False
     if repeats_ties(trace):  # a smaller loop may be one that chance ends
         return False
+    if skew_of(trace.model) or drift_rate_of(trace.model):
+        return True
     return trace.loop_start is not None or any(step.is_fault_of_environment for step in trace)
 
 

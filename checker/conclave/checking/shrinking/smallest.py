@@ -11,7 +11,6 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
-from conclave.base.numerals import plural
 from conclave.checking.asking.simplest import has_stall, is_simpler, keeps_its_length
 from conclave.checking.beyond.bad_states import BadStateSearch
 from conclave.checking.budgets import SHRINKING_STEPS
@@ -20,22 +19,21 @@ from conclave.checking.lifted.stepper import OutOfWork, Stepper, Work
 from conclave.checking.saved.judging import NoViolation, judge
 from conclave.checking.saved.replaying import replay_saved
 from conclave.checking.saved.saved_run import save
-from conclave.checking.shrinking.changes import Change
-from conclave.checking.shrinking.diagnosis import Diagnosis, is_faultless
+from conclave.checking.shrinking.diagnosis import Diagnosis
 from conclave.checking.shrinking.fault_counts import count_faults, limited_to, lower_counts
-from conclave.checking.shrinking.timing_hints import describe_timing_faults
+from conclave.checking.shrinking.timing_trials import NO_STALL, describe_change, try_better_timing
 from conclave.checking.shrinking.variant_search import VariantSearch
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.semantics.interpreter.growth import loop_key
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.results.statements import TrialResult
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.trace import Trace
 
 _JUDGING_WORK = 30
 """The work of judging a run against a formula, for each of its states."""
-_NO_STALL = Change(((SLOW_LINKS, 0),))
 
 
 def shrink(verdict: Verdict, search: VariantSearch) -> tuple[Verdict, Diagnosis]:
@@ -54,22 +52,21 @@ def shrink(verdict: Verdict, search: VariantSearch) -> tuple[Verdict, Diagnosis]
 
     shown, diagnosis = _compare(verdict, best)
     if timely is not None and has_stall(best):
-        other = f"a run of {plural(len(_trace_of(timely)), 'step')} with more faults of other kinds"
-        return shown, replace(diagnosis, timing=f"No stall is needed: with {SLOW_LINKS}=0, {other} fails, too.")
-    return shown, replace(diagnosis, timing=describe_timing_faults(best, search))
+        return shown, replace(diagnosis, timing=TrialResult.of_check(describe_change(NO_STALL), [timely]))
+    return shown, replace(diagnosis, timing=try_better_timing(best, search))
 
 
 def _without_stall(verdict: Verdict, search: VariantSearch) -> Verdict | None:
     """Return a counterexample that avoids the stall of a verdict's run. It may have any of the other faults."""
     if not has_stall(verdict) or verdict.outcome is not Outcome.VIOLATED:
         return None
-    found = search.verdict(_NO_STALL, verdict.property)
+    found = search.verdict(NO_STALL, verdict.property)
     timely = None if found is None else _transferred(found, replace(verdict, is_shortest=False))
     return None if timely is None or has_stall(timely) else _with_fewest_faults(_after_deletions(timely), search)
 
 
 def _needs_stall(verdict: Verdict, search: VariantSearch) -> bool:
-    found = search.verdict(_NO_STALL, verdict.property) if has_stall(verdict) else None
+    found = search.verdict(NO_STALL, verdict.property) if has_stall(verdict) else None
     return found is not None and found.outcome is Outcome.HOLDS
 
 
@@ -86,9 +83,8 @@ def _compare(verdict: Verdict, best: Verdict) -> tuple[Verdict, Diagnosis]:
     if not count_faults(shortest) - needed:
         return verdict, Diagnosis()
 
-    claim = "Another run needs no fault" if is_faultless(other) else "Fewer faults suffice"
-    condition = limited_to(needed, shortest, verdict.property).describe_faults() or "with fewer of them"
-    return verdict, Diagnosis(f"{claim}: {condition}, a run of {plural(len(other), 'step')} fails, too.")
+    condition = limited_to(needed, shortest, verdict.property).describe_faults() or "with fewer faults"
+    return verdict, Diagnosis(TrialResult.of_check(condition, [best]))
 
 
 def _with_fewest_faults(verdict: Verdict, search: VariantSearch) -> Verdict:

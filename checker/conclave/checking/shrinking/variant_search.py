@@ -8,7 +8,9 @@ from conclave.base.errors import ConclaveError
 from conclave.base.stack import call_on_large_stack
 from conclave.base.work import Allowance, spending
 from conclave.checking import budgets
+from conclave.checking.asking.log import recording
 from conclave.checking.dispatch import dispatch
+from conclave.checking.run_engine import run_engine
 from conclave.checking.shrinking.changes import Change
 from conclave.language.model import Model
 from conclave.language.timeouts.timing import timing_of
@@ -33,6 +35,8 @@ class VariantSearch:
         is_timed = self._is_compiled and timing_of(model).has_durations
         work = budgets.TIMED_SHRINKING_WORK if is_timed else budgets.SHRINKING_WORK
         self._allowance = Allowance(work, "the search for a simpler counterexample")
+        trial_work = budgets.TIMED_TRIAL_WORK if is_timed else budgets.TRIAL_WORK
+        self._trial_allowance = Allowance(trial_work, "the trial with better timing")
         self._is_large = False
         self._results: dict[tuple[Change, str], Sequence[Verdict]] = {}
 
@@ -48,6 +52,36 @@ class VariantSearch:
                 return found
             self._is_large = True
         return self._ask(variant, SIMULATE, name) if self._is_compiled else None
+
+    def proof(self, variant: Change, name: str) -> Verdict | None:
+        """Return the verdict of a whole check, if the property holds in a variant.
+
+        One search knows neither all limits of its proof nor the runs beyond them, so it only rules variants out.
+        """
+        found = self.verdict(variant, name)
+        if found is None or not found.is_proof:
+            return None
+        with (
+            suppress(ConclaveError, GaveUp),
+            interruptible(self.deadline),
+            spending(self._trial_allowance, self.deadline.remaining) as deadline,
+            recording(),  # its searches are no questions of the plan
+        ):
+            request = Request(
+                variant.bind(self.model),
+                properties=[name],
+                memory=min(default_memory(), _MEMORY),
+                deadline=deadline,
+                threads=1,
+                is_bounded=True,
+                widening_seconds=0,
+                max_states=budgets.TRIAL_STATES,
+            )
+            result = run_engine(request)
+            self.deadline.is_interrupted |= result.interrupted and deadline.is_ctrl_c()
+            proofs = (verdict for verdict in result.verdicts if verdict.property == name and verdict.is_proof)
+            return None if deadline.is_over else next(proofs, None)
+        return None
 
     def _ask(self, variant: Change, engine: str, name: str) -> Verdict | None:
         key = variant, engine

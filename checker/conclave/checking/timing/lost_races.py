@@ -1,8 +1,8 @@
 """Explains a bug of timing as a race between two sums of waits.
 
-A race is a cause only if another setting wins it. Some duration must occur more often in the early sum than in the
-late one, and a replay with the two events in the other order must avoid the violation. For that, the early timer is
-held, or the ``Instant`` of the late event is moved.
+A race is a cause only if another setting wins it, so it is told only if the trial of ``advice/settings.py`` succeeds.
+Some duration must occur more often in the early sum than in the late one. A replay with the two events in the other
+order finds further races. For that, the early timer is held, or the ``Instant`` of the late event is moved.
 """
 
 from collections.abc import Iterator
@@ -25,7 +25,6 @@ from conclave.checking.timing.sums import (
     set_back,
     total,
 )
-from conclave.checking.timing.unequal_clocks import Overlap, describe_clocks
 from conclave.checking.timing.unordered import is_heartbeat
 from conclave.engines.counterexamples.blame import FaultEvents
 from conclave.engines.counterexamples.causality import CausalGraph, StatePath, differences, value_at
@@ -62,7 +61,7 @@ class Race(NamedTuple):
         """Add the sentence. The two clauses have the durations in them."""
         start = f"step {self.origin}" if self.origin else "the start"
         order = "; either may come first" if total(self.early) == total(self.late) else ""
-        return self._replace(sentence=f"Counted from {start}, {harm}, but {remedy}{order}.")
+        return self._replace(sentence=f"counted from {start}, {harm}, but {remedy}{order}")
 
 
 def lost_race(trace: Trace, name: str, trials: Counterfactual | None = None) -> Race | None:
@@ -115,8 +114,6 @@ def _with_end_of_violation(trace: Trace, invariant: Property, trials: Counterfac
     if longer is None or race is None:
         return None
     leaders = _handover(trace, longer) if invariant.name == "uniqueness" else None
-    if trials and leaders and (sentence := _describe_clocks(trials, race, leaders, longer)):
-        return race._replace(sentence=sentence)
     if trials and not _is_avoided_after_end(trials, race, longer):
         return None
 
@@ -129,15 +126,6 @@ def _with_end_of_violation(trace: Trace, invariant: Property, trials: Counterfac
         return race.told(f"{new} takes over after {early}", remedy)
     remedy = f"{_event(longer, longer[-1])}, which would prevent it, can take {late}"
     return race.told(f"the violation begins after {early}", remedy)
-
-
-def _describe_clocks(trials: Counterfactual, race: Race, leaders: tuple[Plain, Plain], longer: Trace) -> str:
-    length = total(race.late) - total(race.early)
-    if length <= 0 or not has_instants(longer.model):
-        return ""
-    actors = {longer[one.end - 1].actor for one in race.early if one.timer and one.length}
-    overlap = Overlap(*leaders, int(length), race.origin, is_timed_by_new=actors == {leaders[0]})
-    return describe_clocks(trials, overlap, longer.states[-1])
 
 
 def _is_avoided_after_end(trials: Counterfactual, race: Race, longer: Trace) -> bool:

@@ -3,11 +3,21 @@
 from dataclasses import replace
 
 from conclave.base.text import Context, Phrase
-from conclave.checking.timing.sums import Chains, Wait, continued, format_sum, format_terms, moment_of, total
+from conclave.checking.timing.sums import (
+    Chains,
+    Wait,
+    continued,
+    format_sum,
+    format_terms,
+    has_suspend,
+    moment_of,
+    total,
+)
 from conclave.language.model import State
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.outage import Failover
+from conclave.semantics.results.statements import Fact, FactForm
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_or
 
@@ -26,13 +36,14 @@ def explained(failover: Failover) -> Failover:
     return replace(failover, explanation=explanation)
 
 
-def describe_outage(trace: Trace) -> str:
-    """Return a sentence on a run that exceeds ``leader_within``, or ""."""
+def outage_facts(trace: Trace) -> list[Fact]:
+    """Say how long a run that exceeds ``leader_within`` can stay without a leader."""
     beginning, waits = _last_outage(trace)
     if waits:
-        return f"Counted from {beginning}, this run can stay without a leader for {format_sum(waits)}."
+        time = total(waits) if has_suspend(trace) else format_sum(waits)
+        return [Fact.of(trace, FactForm.OUTAGE, beginning=beginning, time=time)]
     endless = _describe_endless_wait(trace)
-    return endless and f"At the end, {endless}."
+    return [Fact.of(trace, FactForm.ENDLESS_WAIT, wait=endless)] if endless else []
 
 
 def _last_outage(trace: Trace) -> tuple[str, list[Wait]]:
@@ -61,4 +72,4 @@ def _describe_endless_wait(trace: Trace) -> str:
         rule for rule in trace.model.rules if rule.is_fair and not (timing.is_urgent(rule) or timing.ends_wait(rule))
     ]
     names = dict.fromkeys(step.rule for step in [*interpreter.steps(state, rules)] if interpreter.perform(state, step))
-    return f"any time may pass before {join_with_or(names)}; @timeout(after=...) sets a deadline" if names else ""
+    return f"any time may pass before {join_with_or(names)}" if names else ""

@@ -1,7 +1,6 @@
 """Says what the timers of a model with durations contribute to a counterexample.
 
-A timer may just beat a message or lack a restart, or several may expire in lockstep. Each such sentence is tested with
-the interpreter. For advice, ``TimedRun`` also finds the loops that need unlucky durations.
+A timer may lack a restart, several may expire in lockstep, or a loop may need unlucky durations.
 """
 
 from collections.abc import Iterator
@@ -10,9 +9,9 @@ from itertools import combinations
 from random import Random
 
 from conclave.base.errors import ModelFault
-from conclave.checking.timing.lost_races import lost_race
-from conclave.checking.timing.outage_sums import describe_outage
+from conclave.checking.timing.outage_sums import outage_facts
 from conclave.checking.timing.sums import set_back
+from conclave.checking.timing.unordered import find_overtaking
 from conclave.engines.counterexamples.counterfactual import Counterfactual
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.types import Plain
@@ -21,34 +20,38 @@ from conclave.language.model import State
 from conclave.language.rules import Pace
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import RuleTimer
+from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_waits, wait
 from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.results.election_properties import MAY_BE_ALMOST_SURE
 from conclave.semantics.results.outage import TIME_LIMIT
+from conclave.semantics.results.statements import Fact, FactForm, ReplayForm, Statement, TrialResult
+from conclave.semantics.results.verdict import Verdict
+from conclave.semantics.traces.random_loops import random_rules_in_loop
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace, TraceStep
-from conclave.semantics.traces.trace_text import node_name
+from conclave.semantics.traces.trace_text import join_with_and, node_name
 
 _LUCKY_STEPS = 120
 _SHARE_OF_SHORT_DRAWS = 0.25
 
 
-def describe_race(trials: Counterfactual, name: str, needs_late_steps: bool) -> str:
-    """Return the most telling sentence about the timers of a counterexample to the named property, or ""."""
+def timer_statements(trials: Counterfactual, verdict: Verdict, needs_late_steps: bool) -> list[Statement]:
+    """Return what is to be said of the timers in the counterexample of a verdict."""
     trace = trials.trace
     with suppress(ModelFault, ReplayError):  # a view that fails, or a test out of time, only costs the sentence
-        if name == TIME_LIMIT:
-            return describe_outage(trace)
-        if needs_late_steps:
-            return _describe_lost_race(trials, name)
+        if overtaking := find_overtaking(trace):
+            return [Fact.of(trace, FactForm.UNORDERED, first=overtaking[0], second=overtaking[1])]
+        if not timing_of(trace.model).has_durations:
+            return []
+        if verdict.property == TIME_LIMIT:
+            return [*outage_facts(trace)]
         run = TimedRun(trace)
-        return run.describe_tie(trials) or _describe_lost_race(trials, name) or run.describe_desertion(trials)
-    return ""
-
-
-def _describe_lost_race(trials: Counterfactual, name: str) -> str:
-    race = lost_race(trials.trace, name, trials)
-    return "" if race is None else race.sentence
+        facts = [] if needs_late_steps else run.tie_facts(trials) or run.desertion_facts(trials)
+        may_be_bad_luck = verdict.property in MAY_BE_ALMOST_SURE and not verdict.is_almost_sure
+        return [*facts, *(run.try_other_durations() if may_be_bad_luck else ())]
+    return []
 
 
 class TimedRun:
@@ -67,23 +70,29 @@ class TimedRun:
         timers = ((step, self._clock.timer_of(step.rule, step.step.arguments)) for step in steps)
         self._expiries = [(step, timer) for step, timer in timers if timer is not None and timer.timeout.has_deadline]
 
-    def describe_tie(self, trials: Counterfactual) -> str:
+    def tie_facts(self, trials: Counterfactual) -> list[Fact]:
         together = "at most one latency apart" if self._clock.latency else "in the same instant"
         for first, second in self._ties():
             if not trials.is_eagerly_stuck:  # there, each expiry is heard of before the next
-                return f"In every round, {first.step} and {second.step} expire {together}."
-        return ""
+                return [Fact.of(self._trace, FactForm.TIE, first=first.step, second=second.step, together=together)]
+        return []
 
-    def describe_desertion(self, trials: Counterfactual) -> str:
+    def desertion_facts(self, trials: Counterfactual) -> list[Fact]:
         """Name an expiry without which the violation does not occur, and that a live leader has not prevented."""
-        for step, timer, followed in self.harmful_desertions(trials):
+        for step, timer, followed in self._harmful_desertions(trials):
             name = Step(timer.timeout.rule.name, timer.arguments)
             waited = self._moment(step.before).waited(timer) * self._clock.resolution
-            return (
-                f"In step {step.number}, {name} expires after {waited}: {node_name(self._model, followed)} leads, "
-                "but has not restarted it in that time."
-            )
-        return ""
+            leader = node_name(self._model, followed)
+            form = FactForm.NOT_RESTARTED
+            return [Fact.of(self._trace, form, number=step.number, timeout=name, time=waited, node=leader)]
+        return []
+
+    def try_other_durations(self) -> list[TrialResult]:
+        """Find candidates that block each other without a tie, although they can still elect a leader."""
+        drawn = [name for name, timeout in self._clock.timeouts.items() if timeout.can_tie]
+        if not drawn or not self._loop or random_rules_in_loop(self._trace):
+            return []
+        return TrialResult.of_replay(ReplayForm.OTHER_DURATIONS, self._needs_bad_luck, timeouts=join_with_and(drawn))
 
     def _leaders(self, state: State) -> list[Plain]:
         if not isinstance(self._model, Election):
@@ -92,7 +101,7 @@ class TimedRun:
             self._interpreter.evaluate(lambda m: [i for i in m.Node if m.is_alive(i) and m.is_leader(i)], state)
         )
 
-    def harmful_desertions(self, trials: Counterfactual) -> Iterator[tuple[TraceStep, RuleTimer, Plain]]:
+    def _harmful_desertions(self, trials: Counterfactual) -> Iterator[tuple[TraceStep, RuleTimer, Plain]]:
         """Yield the expiries by which a node gives up a live leader, with that leader, if a restart would help."""
         if getattr(type(self._model), "leader_of", None) is Election.leader_of:
             return
@@ -119,7 +128,7 @@ class TimedRun:
             if is_close and first.actor != second.actor:
                 yield first, second
 
-    def needs_bad_luck(self) -> bool:
+    def _needs_bad_luck(self) -> bool:
         """Return whether the durations of the loop elect no single leader, but other draws of the random ones do."""
         if any(len(self._leaders(step.before)) == 1 for step in self._loop):
             return False

@@ -15,6 +15,7 @@ from typing import NamedTuple
 from conclave.base.deadline import check_deadlines
 from conclave.base.exact import Time, exact
 from conclave.engines.counterexamples.causality import CausalGraph
+from conclave.language.faults.suspends import is_suspend
 from conclave.language.model import State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
@@ -54,6 +55,11 @@ class Wait(NamedTuple):
 
 def total(waits: Sequence[Wait]) -> Time:
     return exact(sum(one.length for one in waits))
+
+
+def has_suspend(trace: Trace) -> bool:
+    """Return whether timers stand still in a run, so that a wait may last longer than its timer."""
+    return any(is_suspend(step.rule) for step in trace)
 
 
 def format_sum(waits: Sequence[Wait]) -> str:

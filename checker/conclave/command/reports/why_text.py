@@ -2,12 +2,13 @@
 
 from conclave.semantics.results.deciding_lines import Finding
 from conclave.semantics.results.finding_rows import finding_rows, without_details, wrapped
+from conclave.semantics.results.statements import in_words
 from conclave.semantics.results.verdict import Verdict
 
 
 def sentences_of(verdict: Verdict) -> str:
     """Return what *Why* says beyond the deciding lines."""
-    return verdict.why if verdict.brief_why is None or not verdict.deciding_lines else verdict.brief_why
+    return in_words(verdict.statements, beside_rows=bool(verdict.deciding_lines))
 
 
 class SliceLayout:

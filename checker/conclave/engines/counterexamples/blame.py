@@ -207,7 +207,8 @@ class FaultEvents:
 
     def describe_pause(self, node: Plain, number: int) -> str:
         if self.is_suspended(self.trace.states[number], node):
-            return f"{self.name(node)} is suspended {self._describe_interval(number, self.is_suspended, node)}"
+            when = self._describe_interval(number, self.is_suspended, node)
+            return f"{self.name(node)} is suspended {when}: its monotonic clock and its timers stand still"
         return f"{self.name(node)} is paused {self._describe_interval(number, self.is_paused, node)}"
 
     def describe_partition(self, source: Plain, target: Plain, number: int) -> str:
@@ -278,7 +279,7 @@ class BlameAnalysis:
         self.counterfactual = counterfactual
         self.trace = faults.trace
 
-    def explanations(self) -> list[str]:
+    def explanations(self) -> list[Hypothesis]:
         """Return the confirmed explanations, most informative first."""
         causes: list[Iterable[Hypothesis]] = [[hypothesis] for hypothesis in self._link_hypotheses()]
         causes += map(self.fault_hypotheses, self.fault_steps())
@@ -288,7 +289,7 @@ class BlameAnalysis:
 
         return self._confirmed(causes) or self._joint_faults()
 
-    def _joint_faults(self) -> list[str]:
+    def _joint_faults(self) -> list[Hypothesis]:
         """Handle overdetermination: find a minimal set of faults that must all be removed to prevent the violation."""
         blamed = {step.number: step for step in self.fault_steps()[:MAX_JOINT_FAULTS]}
         if len(blamed) < 2 or not self.counterfactual.is_prevented_by(Intervention(without=frozenset(blamed))):
@@ -300,7 +301,8 @@ class BlameAnalysis:
                 del blamed[number]
 
         phrases = [self.describe_fault(step) for step in blamed.values()]
-        return [" and ".join(phrases)] if all(phrases) else []
+        without_all = Intervention(without=frozenset(blamed))
+        return [Hypothesis(" and ".join(phrases), (without_all,))] if all(phrases) else []
 
     def describe_fault(self, fault: TraceStep) -> str:
         party = self.faults.crashed_or_restarted(fault)
@@ -308,17 +310,17 @@ class BlameAnalysis:
             return self.faults.describe_downtime(party, fault.number)
         return next((hypothesis.text for hypothesis in self.fault_hypotheses(fault)), "")
 
-    def remaining_faults(self, reported: Collection[int]) -> list[str]:
+    def remaining_faults(self, reported: Collection[int]) -> list[Hypothesis]:
         """Explain the faults that are not in ``reported``."""
         remaining = [step for step in self.fault_steps() if step.number not in reported]
         return self._confirmed(map(self.fault_hypotheses, remaining))
 
-    def _confirmed(self, causes: Iterable[Iterable[Hypothesis]]) -> list[str]:
+    def _confirmed(self, causes: Iterable[Iterable[Hypothesis]]) -> list[Hypothesis]:
         """Return the first confirmed explanation of each cause, dropping those that another one contains."""
         prevents = self.counterfactual.is_prevented_by
-        firsts = (next((text for text, tests in cause if prevents(*tests)), "") for cause in causes)
-        texts = list(dict.fromkeys(filter(None, firsts)))
-        return [s for s in texts if not any(s != t and re.search(rf"{re.escape(s)}\b", t) for t in texts)]
+        firsts = (next((one for one in cause if prevents(*one.tests)), None) for cause in causes)
+        found = {one.text: one for one in firsts if one is not None and one.text}
+        return [found[s] for s in found if not any(s != t and re.search(rf"{re.escape(s)}\b", t) for t in found)]
 
     def fault_steps(self) -> list[TraceStep]:
         """Return the faults, message losses first. A crash that is a cause stands for its restart."""

@@ -135,14 +135,12 @@ def _describe_loop(trace: Trace, observer: Observer, denormalized: Trace, steps:
     return f"{subject} forever ({'; '.join(remarks)})"
 
 
-def describe_zeno(trace: Trace, loop: Sequence[TraceStep]) -> str:
-    """Describe Zeno behavior, if present: a timer runs, but urgent steps keep time from passing."""
+def is_zeno(trace: Trace, loop: Sequence[TraceStep]) -> bool:
+    """Return whether a timer runs, but no time passes in a loop."""
     if any(step.rule.timing is Pace.TICK for step in loop):
-        return ""
+        return False
     trace.model.load(loop[0].before)
-    if not runs(trace.model):
-        return ""
-    return "no time passes, because an urgent step (prompt=True) is always enabled"
+    return bool(runs(trace.model))
 
 
 def describe_random_choices(trace: Trace, loop: Sequence[TraceStep]) -> str:

@@ -1,11 +1,11 @@
-"""Explains a violation in a few sentences: the decisive steps, their causes, and what a node did not yet know.
+"""Tells of a violation in a few sentences: its decisive steps, its faults, and what a replay without these shows.
 
 For an invariant, the *events* are the steps whose writes make the last state bad. The causal graph (``causality.py``)
 gives the steps that each event depends on. The candidate causes are the earlier faults (``blame.py``), and the
-reordered messages among those steps; for actors, which have no slice, also resets and timeouts. A cause follows
-"because" only if a replay without it avoids both the event and the violation (``counterfactual.py``).
+reordered messages among those steps; for actors, which have no slice, also resets and timeouts. Those without which a
+replay avoids the violation (``counterfactual.py``) are stated as facts, followed by that result.
 
-Other properties get what their loop depends on, and the faults that ``blame.py`` confirms.
+Other properties get the facts of their loop, and the faults that ``blame.py`` confirms.
 Start with ``explain_violation``.
 """
 
@@ -14,32 +14,27 @@ from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.errors import ConclaveError
-from conclave.base.text import Context, Phrase, Text, join_explanations, render
 from conclave.engines.counterexamples.blame import BlameAnalysis, FaultEvents, Hypothesis, deliver_in_order
 from conclave.engines.counterexamples.causality import Dependency, StatePath, value_at, with_values
 from conclave.engines.counterexamples.counterfactual import Counterfactual, Intervention
-from conclave.engines.counterexamples.why_temporal import describe_random_choices, describe_zeno
+from conclave.engines.counterexamples.why_temporal import describe_random_choices, is_zeno
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.types import Plain
-from conclave.language.faults.skew import clocks_ahead
 from conclave.language.properties import Property
 from conclave.language.rules import Pace
 from conclave.language.timeouts.expansion import slow_link
-from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.subject import Traits
-from conclave.semantics.traces.clock_readings import describe_offsets
+from conclave.semantics.results.advisor import Advisor
+from conclave.semantics.results.statements import Fact, FactForm, ReplayForm, Statement, TrialResult
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.trace import Trace, TraceStep
-
-UNCONFIRMED = "In this run, "
-"""Introduces faults of which no trial has shown that they matter."""
 
 _STOPS = "stops leading"
 _MAX_EVENTS = 3
 _MAX_REASONS = 3
 
 
-def explain_violation(counterfactual: Counterfactual, names_offsets: bool = True) -> tuple[str, Trace]:
+def explain_violation(counterfactual: Counterfactual) -> tuple[list[Statement], Trace]:
     """Return an explanation, and the trace with its irrelevant steps marked."""
     trace = counterfactual.trace
     explainer = _Explainer(counterfactual)
@@ -57,30 +52,11 @@ def explain_violation(counterfactual: Counterfactual, names_offsets: bool = True
             trace = replace(trace, aside=irrelevant)
 
     has_events = counterfactual.is_invariant and len(trace) in critical
-    clauses = explainer.explain_events(critical) if has_events else explainer.explain_run()
-    offsets = _decisive_offsets(counterfactual) if names_offsets else ""
-    return join_explanations(*map(_sentence, clauses), offsets), trace
+    return explainer.explain_events(critical) if has_events else explainer.explain_run(), trace
 
 
-def _decisive_offsets(counterfactual: Counterfactual) -> str:
-    """State the clock offsets that the violation needs, if the run keeps its invariant without any.
-
-    They are not called a cause, since the same bug may only take longer with equal clocks.
-    """
-    trace = counterfactual.trace
-    offsets: list[StatePath] = [*clocks_ahead(trace.model, trace.initial)]
-    if not offsets or not counterfactual.is_invariant:
-        return ""
-    equal_clocks = with_values(trace.initial, dict.fromkeys(offsets, 0))
-    if not counterfactual.is_prevented_by(Intervention(initial=equal_clocks)):
-        return ""
-
-    needed = trace.initial
-    for offset in offsets:
-        fewer = with_values(needed, {offset: 0})
-        if counterfactual.persists_with(Intervention(initial=fewer)):
-            needed = fewer
-    return describe_offsets(replace(trace, initial=needed))
+def event_fact(trace: Trace, event: str, repeats_rows: bool = False) -> Fact:
+    return Fact.of(trace, FactForm.EVENT, repeats_rows, event=event)
 
 
 class _Explainer:
@@ -96,52 +72,67 @@ class _Explainer:
         self._used: set[int] = set()
         """The backward slice of the events explained so far."""
 
-    def explain_events(self, critical: dict[int, list[StatePath]]) -> list[str]:
+    def explain_events(self, critical: dict[int, list[StatePath]]) -> list[Statement]:
         """Describe the steps in ``critical``, the result of ``critical_writes``, and their causes."""
         steps = [self.trace.steps[number - 1] for number in critical]
         events = [step for step in steps if self._leadership_change(step, critical[step.number])]
         if len(events) < 2:  # Two leaders explain a bad state. One needs the other writes, such as a lost entry.
             events = [step for step in steps if not step.is_fault_of_environment or step is steps[-1]]
 
-        clauses = []
+        facts: list[Fact] = []
+        causes: list[Hypothesis] = []
         for step in events[-_MAX_EVENTS:]:
-            clauses.append(self._explain_event(step, critical[step.number]))
-            clauses.append(self._stale_read(step) or _unless_sliced(self._other_leaders(step, events)))
+            is_in_rows = not step.is_fault_of_environment or bool(self._new_leaders(step))
+            facts.append(event_fact(self.trace, self._describe_event(step, critical[step.number]), is_in_rows))
+            facts += self._stale_read(step) or self._first_leader(step)
+            causes += self._causes_of(step, critical[step.number])
 
         reported = self._blamed | {step.number for step in events if step.is_fault_of_environment}
-        others = self.blame.remaining_faults(reported) if reported else self.blame.explanations() or self._all_faults()
-        return [*others[:_MAX_REASONS], *clauses]
+        causes += self.blame.remaining_faults(reported) if reported else self.blame.explanations()
+        return [*facts, *(self._replayed(causes) if reported or causes else self._all_faults())]
 
-    def _explain_loop(self) -> str:
-        """Say whether a loop needs time to stand still, bad luck, or a certain order of steps."""
+    def _replayed(self, causes: list[Hypothesis]) -> list[Statement]:
+        """State some events, and that replays without them avoid the violation."""
+        shown = causes[:_MAX_REASONS]
+        tests = [test for cause in shown for test in cause.tests]
+        form = ReplayForm.WITHOUT_EACH if shown[1:] else ReplayForm.WITHOUT_ONE
+        result = TrialResult.of_replay(form, lambda: self.counterfactual.is_prevented_by(*tests))
+        return [*(event_fact(self.trace, cause.text) for cause in shown), *result]
+
+    def _explain_loop(self) -> list[Statement]:
+        """Say whether time stands still in a loop, its random choices repeat, or another order of steps ends it."""
         trace = self.trace
         counterfactual = self.counterfactual
         if trace.loop_start is None or not (loop := trace.steps[trace.loop_start :]):
-            return ""
+            return []
         with suppress(ConclaveError, ReplayError):
-            if zeno := describe_zeno(trace, loop):
-                return zeno
+            if is_zeno(trace, loop):
+                return [Fact.of(trace, FactForm.NO_TIME)]
             if (luck := describe_random_choices(trace, loop)) and counterfactual.can_be_lucky():
-                return luck
-            if counterfactual.goal.tests and self.faults.wording.names_rules and not counterfactual.is_eagerly_stuck:
-                return "the loop depends on its order of steps: it ends if each step is taken as soon as it can be"
-        return ""
+                return [event_fact(trace, luck)]
+            if any(map(Advisor.of(trace.model).picks_random_number, loop)):
+                return [Fact.of(trace, FactForm.SAME_NUMBERS)]
+            if counterfactual.goal.tests and self.faults.wording.names_rules:
+                return [*TrialResult.of_replay(ReplayForm.EAGER, lambda: not counterfactual.is_eagerly_stuck)]
+        return []
 
-    def explain_run(self) -> list[str]:
-        """Say which faults the run needs, and what its loop depends on or what it does last."""
+    def explain_run(self) -> list[Statement]:
+        """Say what the loop of a run depends on or what it does last, and which faults it needs."""
         is_safety = self.counterfactual.is_safety
-        loop = "" if is_safety else self._explain_loop()
-        faults = self.blame.explanations()[:_MAX_REASONS] or self._all_faults()
+        loop = [] if is_safety else self._explain_loop()
+        faults = self._replayed(self.blame.explanations()) or self._all_faults()
         if not is_safety or self.trace.fault is not None or not self.faults.wording.names_rules:
-            return [loop, *faults]
+            return [*loop, *faults]
 
         steps = [step for step in self.trace[::-1] if not step.is_fault_of_environment]
         events = (self._describe_event(step, cells) for step in steps if (cells := self._variables_changed(step)))
-        return [*faults, _unless_sliced(next(events, ""))]
+        last = next(events, "")
+        return [event_fact(self.trace, last, repeats_rows=True), *faults] if last else faults
 
-    def _all_faults(self) -> list[str]:
+    def _all_faults(self) -> list[Statement]:
+        """State the faults of which no replay has shown that they matter."""
         texts = list(dict.fromkeys(filter(None, map(self.blame.describe_fault, self.blame.fault_steps()))))
-        return [UNCONFIRMED + "; ".join(texts[:_MAX_REASONS])] if texts else []
+        return [Fact.of(self.trace, FactForm.EVENTS, events="; ".join(texts[:_MAX_REASONS]))] if texts else []
 
     # Events
 
@@ -149,13 +140,6 @@ class _Explainer:
         return [
             i for i in self.trace.nodes if self.faults.leads(step.state, i) and not self.faults.leads(step.before, i)
         ]
-
-    def _explain_event(self, step: TraceStep, cells: list[StatePath]) -> str:
-        event = self._describe_event(step, cells)
-        causes = self._because_clause(step, cells)
-        if step.is_fault_of_environment and not self._new_leaders(step):
-            return event + causes
-        return Text(event, causes) if causes else _unless_sliced(event)
 
     def _describe_event(self, step: TraceStep, cells: list[StatePath]) -> str:
         party = self.faults.crashed_or_restarted(step)
@@ -185,7 +169,7 @@ class _Explainer:
             event = f"{change} from step {step.number} on"
         else:
             event = f"in step {step.number}, {self._describe_value(step, cells[0], 'becomes')}"
-        return Text(event, _unless_sliced(trigger))
+        return event + trigger
 
     def _origin(self, receipt: TraceStep) -> str:
         """Say when a message was sent, if a timeout has sent it, or its receiver has had a timeout or fault since."""
@@ -198,7 +182,7 @@ class _Explainer:
                 return f" (sent in step {sent}, before {step.step})"
         return ""
 
-    def _stale_read(self, event: TraceStep) -> str:
+    def _stale_read(self, event: TraceStep) -> list[Fact]:
         """Describe the node's previous step, if the event needs it and another node has changed what it read."""
         sources = {dep.source for dep in self.causes.dependencies if dep.dependent == event.number}
         own = [step for step in self.trace[: event.number - 1] if step.actor == event.actor]
@@ -208,8 +192,10 @@ class _Explainer:
                 for cell in self._variables_changed(write):
                     if self.causes.behaves_differently(read, {cell: value_at(write.state, cell)}):
                         change = f"{self._describe_value(write, cell, 'becomes')} in step {write.number}"
-                        return f"step {event.number} relies on {read.step} in step {read.number}, but {change}"
-        return ""
+                        first, second = (f"{step.step} in step {step.number}" for step in (read, event))
+                        form = FactForm.WRITE_BETWEEN
+                        return [Fact.of(self.trace, form, change=change, first=first, second=second)]
+        return []
 
     def _variables_changed(self, step: TraceStep) -> list[StatePath]:
         return [cell for cell, _ in self.causes.writes[step.number] if cell[0] not in self.causes.links]
@@ -245,43 +231,33 @@ class _Explainer:
     def _describe_value(self, step: TraceStep, cell: StatePath, verb: str) -> str:
         return self.faults.describe_value(step.state or step.before, cell, verb)
 
-    def _other_leaders(self, step: TraceStep, events: list[TraceStep]) -> str:
-        """Name a node that has always led, or the leaders whose election is not in the new leader's causal past."""
-        if not self._new_leaders(step):
-            return ""
-        for node in self.trace.nodes:
+    def _first_leader(self, step: TraceStep) -> list[Fact]:
+        """Name a node that has always led, if a step makes another one lead."""
+        for node in self.trace.nodes if self._new_leaders(step) else ():
             if all(self.faults.leads(state, node) for state in self.trace.states):
-                may_expire = has_instants(self.trace.model)
-                return f"{self.faults.name(node)} {'has led from the start' if may_expire else 'never stops leading'}"
-        actor_steps = [event.number for event in self.trace.steps[: step.number] if event.actor == step.actor]
-        past = self.causes.causal_past(step.number) | self.causes.backward_slice(actor_steps)
-        earlier = [event for event in events if event.number < step.number and event.number not in past]
-        leaders = [i for event in earlier for i in self._new_leaders(event) if self.faults.leads(step.state, i)]
-        names = [self.faults.name(i) for i in leaders]
-        if not names or not self.causes.dependencies:
-            return ""
-        return f"{self.faults.name(self._new_leaders(step)[0])} has not heard that {' and '.join(names)} leads"
+                return [Fact.of(self.trace, FactForm.ALWAYS_LED, repeats_rows=True, node=self.faults.name(node))]
+        return []
 
     # Causes
 
-    def _because_clause(self, step: TraceStep, cells: list[StatePath]) -> str:
-        """Return a clause with the confirmed causes of a step, faults first."""
+    def _causes_of(self, step: TraceStep, cells: list[StatePath]) -> list[Hypothesis]:
+        """Return the confirmed causes of a step, faults first."""
         needed = self.causes.backward_slice([step.number])
         faults = [fault for fault in self.blame.fault_steps() if fault.number < step.number]
         candidates = [self.blame.fault_hypotheses(fault, step) for fault in faults]
         candidates += [self._hypotheses(dep, needed) for dep in self.causes.dependencies if dep.dependent in needed]
 
-        texts: list[str] = []
+        confirmed: list[Hypothesis] = []
         for hypotheses in candidates:
             for text, tests in hypotheses:
                 changed = {number for test in tests for number in (*test.without, *test.frozen, *test.deliver_before)}
-                is_wanted = len(texts) < _MAX_REASONS and not changed <= self._blamed
+                is_wanted = len(confirmed) < _MAX_REASONS and not changed <= self._blamed
                 if is_wanted and all(self._is_confirmed(test, step, cells) for test in tests):
-                    texts.append(text)
+                    confirmed.append(Hypothesis(text, tests))
                     self._blamed |= changed
                     break
         self._used |= needed
-        return ", because " + ", and because ".join(texts) if texts else ""
+        return confirmed
 
     def _is_confirmed(self, test: Intervention, step: TraceStep, cells: list[StatePath]) -> bool:
         """Return whether a change prevents the violation, and the step's effect both in its place and at the end."""
@@ -322,21 +298,3 @@ class _Explainer:
         overwriter = self.trace.steps[number - 1]
         last = self.trace.steps[max(needed) - 1]
         return not writer.is_fault_of_environment and not writer.actor == overwriter.actor == last.actor
-
-
-def _unless_sliced(fact: str) -> str:
-    """Mark a fact that reports omit beside the deciding lines. Actors have no such lines, and JSON keeps it."""
-    return Phrase(fact, {Context.WITH_LINES: ""})
-
-
-def _sentence(clause: str) -> str:
-    brief = render(clause, Context.WITH_LINES)
-    return Phrase(_punctuated(clause), {Context.WITH_LINES: _punctuated(brief)})
-
-
-def _punctuated(clause: str) -> str:
-    if not clause:
-        return ""
-    first, _, rest = clause.partition(" ")
-    is_name_in_code = not first.isalpha() or rest.startswith(("from ", "("))  # as in "ask (term=1) from node 0"
-    return f"{clause}." if is_name_in_code else f"{clause[0].upper()}{clause[1:]}."

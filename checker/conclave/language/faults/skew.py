@@ -139,13 +139,6 @@ def with_offsets(model: M, offsets: Iterable[int]) -> M:
     return copy_model(model, variant=replace(variant_of(model), offsets=tuple(sorted(new.union(tried)))))
 
 
-def clocks_ahead(model: Any, state: tuple[Plain, ...]) -> Iterator[tuple[int, int]]:
-    """Yield the variable and the entry, as indices, of each offset that is not 0."""
-    for variable, name in enumerate(model.variables):
-        if name in OFFSET_VARIABLES:
-            yield from ((variable, entry) for entry, offset in enumerate(state[variable]) if offset)
-
-
 def offsets_for_reading(model: Any) -> tuple[int, ...]:
     """Return ``tried_offsets``. Raise ``ModelMistake`` if an initial value asks, since no offset is chosen by then."""
     is_initializing = "rules" in vars(model) and "initial_values" not in vars(model)

@@ -32,6 +32,10 @@ class Advisor(Facet):
         """Return whether the scheduler picks a number in this step that the author's code takes to be random."""
         return False
 
+    def majority_declaration(self) -> str:
+        """Return the line by which the author declares that an election needs a majority; empty if there is none."""
+        return "def can_elect(self): return self.majority_is_up()"
+
     def idle_remedy(self, usual: str) -> str:
         """Return the remedy for a model with only one state, given the ``usual`` one for rules."""
         return usual

@@ -45,6 +45,7 @@ from conclave.semantics.results.notes import AuthorNote, DetailNote, assumption_
 from conclave.semantics.results.reasons import SEARCH_ON, Preamble, Rerun, with_remedies
 from conclave.semantics.results.safeguards import TESTS_CHOSEN_BOUNDS, Safeguard, first_release_with
 from conclave.semantics.results.scope_text import Extent, Method, Setting, describe_scope, setting_of
+from conclave.semantics.results.statements import Statement, in_words
 from conclave.semantics.traces.trace import Trace, with_waits
 
 if TYPE_CHECKING:
@@ -221,6 +222,13 @@ class Verdict:
     """Whether the user knows the steps of the trace by their numbers, so that they must not be reordered."""
     next_question: str = ""
     """The argument for ``--why`` that leads on from ``deciding_lines``; empty if there is none."""
+    statements: tuple[Statement, ...] = ()
+    """The facts of the run and the results of trials, of which ``why`` is the text."""
+
+    def with_statements(self, statements: Iterable[Statement]) -> Verdict:
+        told = tuple(statements)
+        brief = in_words(told, beside_rows=True) if self.deciding_lines else None
+        return replace(self, statements=told, why=in_words(told), brief_why=brief)
 
     def with_each_run(self, change: Callable[[Verdict], Verdict]) -> Verdict:
         """Apply a change to the verdict, and to each of its ``counterexamples``."""
@@ -364,6 +372,7 @@ class Verdict:
             is_leaderless=False,
             certificate=None,
             why="",
+            statements=(),
             false_parts=(),
             deciding_lines=(),
             next_question="",

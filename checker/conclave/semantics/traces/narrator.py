@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from conclave.language.model import Rule
     from conclave.language.properties import Property
     from conclave.language.steps import Step
+    from conclave.semantics.results.statements import Statement
     from conclave.semantics.traces.timeline import Timeline
     from conclave.semantics.traces.trace import Trace
 
@@ -30,8 +31,8 @@ class Narrator(Facet):
         """Return who takes a step and what it does, in the words of a timeline, but without its message."""
         return None
 
-    def explain_invariant(self, trace: Trace, prop: Property) -> str | None:
-        """Return why a run violates an invariant."""
+    def explain_invariant(self, trace: Trace, prop: Property) -> list[Statement] | None:
+        """Return the facts and the results of replays for a run that violates an invariant."""
         return None
 
     def step_wording(self, trace: Trace) -> StepWording:

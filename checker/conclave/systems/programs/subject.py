@@ -24,6 +24,7 @@ from conclave.language.params import UNLIMITED
 from conclave.semantics.requests.checker import EngineCall
 from conclave.semantics.results.advisor import Advice
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR, SIMULATE
+from conclave.semantics.results.statements import Statement
 from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.timeline import format_seconds
 from conclave.systems.actors.actor import Actor
@@ -316,7 +317,7 @@ class ProgramNarrator(Narrator):
             return "clock" if rule.name == "tick" else "network", clause.text
         return self.model._tables.behavior.config.names[clause.process], clause.text
 
-    def explain_invariant(self, trace: Trace, prop: Property) -> str:
+    def explain_invariant(self, trace: Trace, prop: Property) -> list[Statement]:
         return explain_invariant(trace, prop)
 
     def step_wording(self, trace: Trace) -> TimeWording:

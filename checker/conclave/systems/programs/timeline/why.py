@@ -1,7 +1,4 @@
-"""Explains a violation of programs in the words of its timeline, and ties each fault to the leaders that it explains.
-
-A fault explains a leader if the same run without the fault keeps the invariant, and ends without that leader.
-"""
+"""Tells of a violation of programs in the words of its timeline: who leads, and which faults a replay needs."""
 
 from __future__ import annotations
 
@@ -15,6 +12,7 @@ from conclave.language.properties import Property
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Argument, Step
 from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.results.statements import Fact, FactForm, ReplayForm, Statement, TrialResult
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.step_wording import StepWording
@@ -32,11 +30,11 @@ _MAX_FAULTS = 4
 _ARMED = {"lose_segment": "loses a TCP segment", "preemption": "has a thread preempted"}
 
 
-def explain_invariant(trace: Trace, prop: Property) -> str:
+def explain_invariant(trace: Trace, prop: Property) -> list[Statement]:
     model = system_of(trace)
     moments = moments_of(trace)
     if prop.name == LEADER_WITHIN and isinstance(model, LeaderlessSystem):
-        return _explain_leaderless(trace, model)
+        return [_explain_leaderless(trace, model)]
     standings = Standings(model)
     final = standings.in_state(trace.states[-1])
     leaders = [node for node, standing in enumerate(final) if standing.leader == node]
@@ -44,45 +42,33 @@ def explain_invariant(trace: Trace, prop: Property) -> str:
         leaders = []
 
     since = dict.fromkeys(leaders, 0) | {node: moment.number for moment in moments for node in moment.standings}
-    outlasting: set[int] = set()
-    causes: dict[int | None, list[str]] = {node: [] for node in (*leaders, None)}
-    faults = [moment for moment in moments if moment.step.is_fault_of_environment]
-    untested = {fault.number: fault for fault in faults[-_MAX_FAULTS:]}
-    for fault in faults[-_MAX_FAULTS:] if len(trace) <= _MAX_STEPS else ():
-        with Replayer.of(model).speculation():
-            end = _end_without(trace, fault, prop)
-            del untested[fault.number]
-            if end is not None:
-                explained = [node for node in leaders if standings.of(end, node) != final[node]]
-                # If a fault keeps an earlier leader from stepping down, it is that leader which it explains.
-                earlier = [node for node in explained if since[node] < fault.number]
-                outlasting.update(earlier)
-                owners: Sequence[int | None] = earlier or explained
-                for owner in owners or [None]:
-                    causes[owner].append(_describe(trace, fault, moments))
-
     names = model._tables.behavior.config.names
-    clauses = []
     times = times_of(trace)
+    statements: list[Statement] = []
     for node in sorted(leaders, key=since.__getitem__):
-        clause = f"{names[node]} leads from {format_seconds(times[since[node]])} on"
-        link = ", and still does because" if node in outlasting else ", because"
-        clauses.append(f"{clause}{link} {' and '.join(causes[node])}" if causes[node] else clause)
-    if causes[None]:
-        clauses.append(f"the property is violated because {' and '.join(causes[None])}")
-    if untested:  # nothing shows that these are causes
-        clauses.append(f"in this run, {' and '.join(_describe(trace, fault, moments) for fault in untested.values())}")
-    if leaders and not faults:
-        clauses.append("no fault is needed")
+        statements.append(_event(trace, f"{names[node]} leads from {format_seconds(times[since[node]])} on"))
 
-    text = printable(with_short_ids("; ".join(clauses)))
-    return f"{text[0].upper()}{text[1:]}." if text else ""
+    faults = [moment for moment in moments if moment.step.is_fault_of_environment][-_MAX_FAULTS:]
+    if not faults:
+        return [*statements, Fact.of(trace, FactForm.NO_FAULT)] if leaders else []
+
+    needed = []
+    for fault in faults if len(trace) <= _MAX_STEPS else ():
+        with Replayer.of(model).speculation():
+            if _end_without(trace, fault, prop) is not None:
+                needed.append(fault)
+    statements += (_event(trace, _describe(trace, fault, moments)) for fault in needed or faults)
+    form = ReplayForm.WITHOUT_EACH if needed[1:] else ReplayForm.WITHOUT_ONE
+    return [*statements, *TrialResult.of_replay(form, lambda: bool(needed))]
 
 
-def _explain_leaderless(trace: Trace, model: LeaderlessSystem) -> str:
+def _event(trace: Trace, clause: str) -> Fact:
+    return Fact.of(trace, FactForm.EVENT, event=printable(with_short_ids(clause)))
+
+
+def _explain_leaderless(trace: Trace, model: LeaderlessSystem) -> Fact:
     limit = format_seconds(model._constants.leader_within or 0)
-    end = format_seconds(times_of(trace)[-1])
-    return f"By {end}, no node has led for more than {limit}, and no fault has happened in that time."
+    return Fact.of(trace, FactForm.LEADERLESS, end=format_seconds(times_of(trace)[-1]), limit=limit)
 
 
 def _describe(trace: Trace, fault: Moment, moments: Sequence[Moment]) -> str:
