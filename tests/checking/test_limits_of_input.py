@@ -56,7 +56,7 @@ def test_a_late_counterexample_is_kept_and_explained(monkeypatch):
     run = run_engine(Request(Bully(n=2, crashes=1, restarts=1), properties=["uniqueness"]))
     monkeypatch.setattr(simplification, "_GRACE_SECONDS", 0.0)
     early, late = (simplification.simplify_traces(run, None, Deadline(one)).verdicts[-1] for one in (None, 0.0))
-    assert "because node 1 is down" in early.why and "because node 1 is down" in late.why
+    assert "Node 1 is down" in early.why and "Node 1 is down" in late.why
     assert len(late.trace) == len(early.trace)
 
 

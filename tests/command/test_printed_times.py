@@ -106,7 +106,7 @@ def test_a_clock_that_is_not_called(conclave, tmp_path):
 
 def test_advice_and_room_have_no_fractions(conclave, tmp_path, trials):
     output = conclave("run patroni-timed n=2 party_cuts=1 demotion=1 --property uniqueness")[1]
-    assert "ttl=31 just avoids this race" in output  # ttl + 0.1 > 31, in steps of 0.1
+    assert "ttl=31," in output  # ttl + 0.1 > 31, in steps of 0.1
 
     (tmp_path / "handover.py").write_text(
         MODEL.replace("m.enter / 7 if i else m.leave", "m.enter if i else 7 * m.leave")

@@ -101,10 +101,10 @@ def test_a_lease_that_ends_too_soon(seed: int, trials) -> None:
     needed = sleep + tries * patience
     ttl = random.randint(max(sleep, needed // 2) + 1, needed)
     result = check(Lease, properties=["uniqueness"], ttl=ttl, sleep=sleep, patience=patience, tries=tries)
-    why = result.verdict("uniqueness").why
+    why = " ".join(result.notes)
     assert f"after {ttl} (expire)" in why
     assert f"can take {needed} (renew {sleep} + {tries} × retry {patience})" in why
-    assert any(f"with ttl={needed + 1}, uniqueness holds" in note for note in result.notes)
+    assert any(f"With ttl={needed + 1}, uniqueness holds" in note for note in result.notes)
 
 
 @pytest.mark.parametrize("seed", range(cases(8)))
@@ -115,8 +115,8 @@ def test_a_heartbeat_that_comes_too_late(seed: int, trials) -> None:
     settings = {"period": period, "latency": latency, "silence": 2 * period + random.randint(0, latency)}
     needed = 2 * period + latency
     result = check(Standby, properties=["uniqueness"], losses=1, **settings)
-    assert f"can take {needed} (2 × beat {period} + latency {latency})" in result.verdict("uniqueness").why
-    assert any(f"with silence={needed + 1}, uniqueness holds" in note for note in result.notes)
+    assert f"can take {needed} (2 × beat {period} + latency {latency})" in " ".join(result.notes)
+    assert any(f"With silence={needed + 1}, uniqueness holds" in note for note in result.notes)
 
 
 @pytest.mark.parametrize(("latency", "time"), [(1, 4), (0.01, 3.01)])
@@ -173,5 +173,5 @@ def test_the_value_that_blocks_a_takeover_is_named(enough: int) -> None:
 @pytest.mark.parametrize("stall", [500, 2000])
 def test_a_stall_of_a_given_length_is_a_term(stall: int, trials) -> None:
     result = check(Standby, period=100, silence=150, slow_links=1, longest_stall=stall, properties=["uniqueness"])
-    assert f"{100 + stall} (beat 100 + late message {stall})" in result.verdict("uniqueness").why
-    assert any(f"with silence={101 + stall}, uniqueness holds" in note for note in result.notes)
+    assert f"{100 + stall} (beat 100 + late message {stall})" in " ".join(result.notes)
+    assert any(f"With silence={101 + stall}, uniqueness holds" in note for note in result.notes)

@@ -7,6 +7,7 @@ from hypothesis import strategies as st
 from conclave import check
 from conclave.checking import budgets
 from conclave.checking.advice import advise
+from conclave.checking.advice.terms import declare_term
 from conclave.checking.asking.supervisor import Supervisor
 from conclave.command.main import main
 from tests.checking.hints.test_advice import HASTY, HEAD, STALE, STANDBY, TIES, advice_of, explore
@@ -25,7 +26,7 @@ def test_random_is_offered_if_and_only_if_it_helps(wins):
     body = TIES.format(wins=wins)
     advice = advice_on("random=True", explore(body, early_timeouts=0))
     helps = explore(body.replace("@timeout(i=Node", "@timeout(i=Node, random=True"), early_timeouts=0).holds
-    assert bool(advice) == advice.endswith("termination holds") == helps
+    assert bool(advice) == advice.endswith("termination holds.") == helps
 
 
 CLIMBS = """
@@ -51,50 +52,55 @@ def test_a_spread_that_is_too_small_needs_no_advice(spread, height):
 
 def test_verdicts_are_printed_before_the_trials(tmp_path, capsys, monkeypatch):
     printed = []
-    monkeypatch.setattr(advise, "run_trials", lambda *_: printed.append(capsys.readouterr().out))
+    monkeypatch.setattr(advise, "run_trials", lambda *_: printed.append(capsys.readouterr().out) or [])
     file = tmp_path / "stale.py"
     file.write_text(HEAD + STALE)
     main(["run", str(file), "--engine", "explorer"])
-    advice = capsys.readouterr().out
-    assert "✗ uniqueness" in printed[0] and "def term_of" not in printed[0]
-    assert "def term_of" in advice and "gave no verdict" in advice and "Tried" not in advice
+    assert "✗ uniqueness" in printed[0] and "def term_of" not in printed[0] + capsys.readouterr().out
 
 
-def test_term_of_is_dropped_if_leaders_can_share_a_term(monkeypatch):
+def test_a_trial_without_a_verdict_prints_nothing(monkeypatch):
+    run = explore(STALE)
+    assert advice_on("term_of", run)
+    monkeypatch.setattr(budgets, "TRIAL_WORK", 1e-9)
+    assert advice_of(run) == []
+
+
+def is_term_suggested(run):
+    verdict = run.verdict("uniqueness")
+    return any(declare_term(run, verdict, verdict.trace))
+
+
+def test_term_of_is_dropped_if_leaders_can_share_a_term():
     body = STALE.replace("self.term[i] = max", "self.term[i] = self.term[1 - i] if is_stale else max")
     body = body.replace("i=Node", "i=Node, is_stale=bool").replace("take(self, i)", "take(self, i, is_stale)")
     run = explore(body)
     assert run.violated and not advice_on("term_of", run)
-
-    monkeypatch.setattr(budgets, "TRIAL_WORK", 0)
-    assert advice_on("def term_of", explore(body)), "only the trial can have dropped it"
+    assert is_term_suggested(explore(body)), "only the trial can have dropped it"
 
 
 @pytest.mark.filterwarnings("ignore:no two nodes ever have the same term")
-def test_term_of_is_dropped_if_uniqueness_then_holds_vacuously(monkeypatch):
+def test_term_of_is_dropped_if_uniqueness_then_holds_vacuously():
     """No two nodes ever have the same number, so it would excuse any two leaders."""
     body = STALE.replace("Range(3))", "Range(3), initial=[1, 2])").replace("max(self.term.values()) + 1", "i + 1")
     assert explore(f"{body}    def term_of(self, i): return self.term[i]\n").verdict("uniqueness").vacuous
     assert not advice_on("term_of", explore(body))
-
-    monkeypatch.setattr(budgets, "TRIAL_WORK", 0)
-    assert advice_on("def term_of", explore(body)), "only the trial can have dropped it"
+    assert is_term_suggested(explore(body)), "only the trial can have dropped it"
 
 
 def test_a_setting_must_help_with_all_faults():
-    assert advice_on("silence=3", explore(HASTY, slow_links=0)).endswith("with silence=3, uniqueness holds")
+    assert advice_on("silence=3", explore(HASTY, slow_links=0)).endswith("With silence=3, uniqueness holds.")
     assert not advice_on("silence=", explore(HASTY, slow_links=1))
 
 
 def test_one_thread_tries_advice_without_a_fork(monkeypatch):
     monkeypatch.delattr("os.fork")
-    assert "Tried" in advice_on("silence=3", explore(HASTY, slow_links=0, threads=1))
+    assert "holds" in advice_on("silence=3", explore(HASTY, slow_links=0, threads=1))
 
 
-def test_a_stall_is_named_without_a_trial(monkeypatch):
+def test_a_stall_gets_no_advice(monkeypatch):
     monkeypatch.setattr(Supervisor, "task", lambda *_: pytest.fail("a trial has started"))
-    [advice] = advice_of(explore(STANDBY))
-    assert "has a stalled link" in advice and "holds" not in advice
+    assert advice_of(explore(STANDBY)) == []
 
 
 SNATCHES = """
@@ -122,7 +128,7 @@ def test_no_fault_is_needed_only_if_the_model_fails_without_faults(reason, fault
 def test_the_order_is_blamed_only_if_a_fair_run_avoids_the_step(fair):
     body = SNATCHES.format(reason="True").replace("@timeout(i=Node", f"@rule(i=Node, fair={fair}")
     why = check(load_class(HEAD.replace("bool)", "bool, initial=[True, False])") + body)).verdict("recovery").why
-    assert ("depends on its order of steps" in why) == (fair == "None")
+    assert ("takes each step as soon as it can" in why) == (fair == "None")
 
 
 def test_why_names_the_early_timeout_that_makes_a_leader():
@@ -151,7 +157,7 @@ def test_why_names_the_early_timeout_that_makes_a_leader():
 def test_a_trial_names_its_early_timeouts():
     """The check of the edited model allows any number, and may find a violation with more."""
     advice = advice_on("random=True", explore(TIES.format(wins="True")))
-    assert advice.endswith("with that and early_timeouts=1, termination holds")
+    assert advice.endswith("for stand and early_timeouts=1, termination holds.")
 
 
 def test_a_trial_names_a_bound_that_stops_time():

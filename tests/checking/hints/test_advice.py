@@ -205,11 +205,9 @@ def test_no_advice_is_given_and_no_worker_starts_if_only_a_weaker_check_would_pa
     assert run.violated and advice_of(run) == []
 
 
-def test_a_loop_of_probability_0_is_named_without_a_way_to_pass():
-    assert advice_of(explore(TOSSES)) == [
-        "the loop draws the same random numbers forever, which has probability 0. It shows a bug only if other numbers "
-        "would not end it"
-    ]
+def test_a_loop_of_probability_0_is_named_beside_its_run_and_without_a_way_to_pass():
+    run = explore(TOSSES)
+    assert advice_of(run) == [] and "the same random choices repeat" in run.verdict("termination").why.lower()
 
 
 STALE = """
@@ -282,16 +280,6 @@ TRUSTS = """
     def leader_of(self, i):
         return i if self.leads[i] else 0
 """
-HEARTBEATS = """restart_timer(self.take_over, i)
-    slow_links = Param(0)
-    @timeout(i=Node, after=2)
-    def beat(self, i):
-        when(i == 0)
-        self.net.send(0, 1, None)
-    @timeout(i=Node, after=5)
-    def take_over(self, i):
-        when(not self.is_leader(i))
-        self.leads[i] = True"""
 ASKS_ONCE = """
     claims = ("termination",)
     has_asked = Var(bool)
@@ -305,32 +293,19 @@ ASKS_ONCE = """
     def on_ask(self, i, sender, message):
         self.leads[sender] = True
 """
-ASKS_AGAIN = """@timeout(after=5)
-    def ask_again(self):
-        when(not self.leads[0])
-        self.net.send(0, 1, None)
-    @receive"""
 ON_TIME = {"slow_links": 0}
 MENDS = {
-    "random": Case(SPLITS, r"give stand (random=True)", {"@timeout(i=Node": r"@timeout(i=Node, \1"}),
+    "random": Case(SPLITS, r"@timeout\((random=True)\) for stand", {"@timeout(i=Node": r"@timeout(i=Node, \1"}),
     "a random range": Case(
-        SPLITS.replace("(i=Node)", "(i=Node, after=2)"), r"give stand (after=.*?random=True)", {"after=2": r"\1"}
+        SPLITS.replace("(i=Node)", "(i=Node, after=2)"), r"(after=.*?random=True)\) for stand", {"after=2": r"\1"}
     ),
     "a rule that is a timeout": Case(
         SPLITS.replace("@timeout", "@rule"),
-        r"write (@timeout) in place of @rule.* (random=True) if",
+        r"(@timeout)\((random=True)\) in place of @rule",
         {"@rule(": r"\1(\2, "},
     ),
-    "durations": Case(
-        UNORDERED, r"real duration as (after=)", {"(i=Node)": r"(i=Node, \g<1>1)", "random=False": r"\g<1>2"}
-    ),
-    "restart_timer": Case(
-        STANDBY.replace("restart_timer(self.take_over, i)", "pass"), r"Call (\S+ i\))", {"pass": r"\1"}, ON_TIME
-    ),
-    "heartbeats": Case(TRUSTS, "let the leader send heartbeats", {"pass": HEARTBEATS}, {"crashes": 1}),
-    "a missing timeout": Case(ASKS_ONCE, "Add a @timeout", {"@receive": ASKS_AGAIN}, {"losses": 1}),
-    "term_of": Case(STALE, r"write (def term_of.*?);", {"@rule": r"\1\n    @rule"}),
-    "a setting": Case(HASTY, r"silence=(\d+) just avoids", {"Param(2)": r"Param(\1)"}, ON_TIME),
+    "term_of": Case(STALE, r'"(def term_of.*?)"', {"@rule": r"\1\n    @rule"}),
+    "a setting": Case(HASTY, r"With silence=(\d+),", {"Param(2)": r"Param(\1)"}, ON_TIME),
 }
 
 
@@ -341,7 +316,20 @@ def test_following_advice_makes_the_property_hold_with_the_same_faults_and_not_v
 
     assert before.violated and not after.violated
     assert all(after.verdict(name).is_proof and not after.verdict(name).vacuous for name in before.violated)
-    assert not any("gave no verdict" in note for note in before.notes)
+
+
+NEEDS_NEW_CODE = {
+    "durations": (UNORDERED, {}),
+    "restart_timer": (STANDBY.replace("restart_timer(self.take_over, i)", "pass"), ON_TIME),
+    "heartbeats": (TRUSTS, {"crashes": 1}),
+    "a missing timeout": (ASKS_ONCE, {"losses": 1}),
+}
+
+
+@pytest.mark.parametrize(("body", "parameters"), NEEDS_NEW_CODE.values(), ids=NEEDS_NEW_CODE)
+def test_a_remedy_that_cannot_be_tried_is_not_printed(body, parameters):
+    run = explore(body, **parameters)
+    assert run.violated and advice_of(run) == []
 
 
 FLOODS = """

@@ -57,7 +57,7 @@ def vote(decorator=RULE, guard="", votes_twice=False):
 
 def test_a_split_vote_leads_to_a_timeout_that_ends_it():
     notes = check(vote()).notes
-    assert any("stand can repeat at any moment" in note and "@timeout in place of @rule" in note for note in notes)
+    assert any("in place of @rule for stand" in note and " hold" in note for note in notes)
     assert check(vote(RANDOM)).holds
 
 

@@ -72,7 +72,9 @@ BLOCKS = """
 
 @pytest.mark.parametrize("can_win", [True, False])
 @pytest.mark.parametrize(
-    ("body", "blame"), [(RESTARTS, "hurry restarts it"), (BLOCKS, "same durations of stand")], ids=["restart", "draw"]
+    ("body", "blame"),
+    [(RESTARTS, "hurry restarts it"), (BLOCKS, "other random durations of stand")],
+    ids=["restart", "draw"],
 )
 def test_timers_are_blamed_only_if_a_node_can_win(body, blame, can_win):
     run = check(load_class(HEAD + body.format(can_win=can_win)), engine="explorer", properties="termination")
@@ -101,7 +103,6 @@ STANDBY = """
 @pytest.mark.parametrize("stays", [True, False])
 def test_a_stall_gets_one_neutral_line_whether_or_not_the_split_brain_lasts(stays):
     run = check(load_class(HEAD + STANDBY.format(stays=stays)), engine="explorer")
-    assert [note for note in run.notes if "slow_links=0" in note] == [
-        "the run that violates uniqueness has a stalled link; slow_links=0 is no fix: it assumes that fault away, "
-        "and checks a network that is never late"
-    ]
+    assert ("(slow_links=0), uniqueness holds" in run.violated["uniqueness"].why) == check(
+        load_class(HEAD + STANDBY.format(stays=stays)), engine="explorer", slow_links=0
+    ).verdict("uniqueness").is_proof

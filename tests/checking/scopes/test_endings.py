@@ -109,4 +109,4 @@ def test_late_advice_looks_for_no_race(refuted, monkeypatch):
     monkeypatch.setattr("conclave.checking.timing.sums.due_steps", lambda *_: pytest.fail("the run was continued"))
     deadline = Deadline(1)
     request = Request(refuted.model, deadline=replace(deadline, started=deadline.started - 60))
-    assert any("slow_links=0" in line for line in advise(request, refuted))
+    assert advise(request, refuted) == []

@@ -132,9 +132,8 @@ def test_actors_are_searched_with_fewer_faults() -> None:
     verdict = result.verdict("uniqueness")
     assert faults_of(verdict) == ["crash", "restart"]
     assert verdict.why == (
-        "Node 1 leads from step 2 on, when it restarts, because node 1 crashes in step 1 and loses its volatile state. "
-        "Node 0 never stops leading. Another run needs no fault: with crashes=0 restarts=0, a run of 4 steps fails, "
-        "too."
+        "Node 1 leads from step 2 on, when it restarts. Node 0 has led from the start. "
+        "Node 1 crashes in step 1 and loses its volatile state. With crashes=0 restarts=0, uniqueness fails, too."
     )
 
 
@@ -157,7 +156,7 @@ class Overrun(Election):
 def test_a_model_error_after_a_fault_without_a_budget() -> None:
     verdict = check(Overrun, engine="explorer").verdict("no model error")
     assert faults_of(verdict) == ["skip"]
-    assert verdict.why.startswith("The fault skip() happens in step 1. Another run needs no fault: without skip, a run")
+    assert verdict.why.startswith("The fault skip() happens in step 1. Without skip, no model error fails, too.")
 
 
 BUDGETS = {

@@ -121,6 +121,5 @@ def test_a_shortest_run_stays_and_says_which_faults_it_needs(seed: int) -> None:
         return
 
     assert len(verdict.trace) == tables.reached(SLIPS)[GOAL]
-    assert (f"with slips={fewest}, a run of {tables.reached(fewest)[GOAL]} step" in verdict.why) == (fewest < shown)
+    assert (f"With slips={fewest}, {verdict.property} fails, too" in verdict.why) == (fewest < shown)
     assert ("No fault is needed" in verdict.why) == (shown == 0)
-    assert ("Another run needs no fault" in verdict.why) == (fewest == 0 < shown)

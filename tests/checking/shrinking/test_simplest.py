@@ -84,7 +84,7 @@ def test_shrinking_trades_a_stall_for_another_fault(timely):
 
 def test_a_timely_run_with_more_faults_is_named():
     result = simplify_traces(with_stall(slips=2))
-    assert faults(result) == STALL and "No stall is needed: with slow_links=0" in result.verdict("quiet").why
+    assert faults(result) == STALL and "(slow_links=0), quiet fails, too" in result.verdict("quiet").why
 
 
 @pytest.mark.parametrize("is_interrupted", [False, True])

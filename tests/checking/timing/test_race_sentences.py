@@ -1,4 +1,4 @@
-"""A sentence on a race is plain and confirmed by a replay, or absent. The expected times follow from the models."""
+"""A sentence on a race is plain and confirmed by a trial, or absent. The expected times follow from the models."""
 
 from typing import Literal
 
@@ -6,11 +6,14 @@ import pytest
 
 from conclave import Election, Instant, Map, Network, Param, Var, check, invariant, receive, rule, timeout, when
 
+pytestmark = pytest.mark.usefixtures("trials")
+
 Node = Election.Node
 
 
 def why(model, name="uniqueness", **parameters):
-    return check(model, properties=[name], **parameters).verdict(name).why
+    result = check(model, properties=[name], **parameters)
+    return " ".join([result.verdict(name).why, *result.notes])
 
 
 class Row(Election):
@@ -50,7 +53,7 @@ def test_a_lease_that_is_held_too_long_names_both_leaders():
 def test_an_offset_is_no_cause_if_equal_clocks_only_delay_the_overlap(skew):
     """With equal clocks, node 1 would be refused at 1080, but not at 1100, when node 0 still leads."""
     text = why(Row, hold=1030, look=1080, skew=skew)
-    assert "takes over after 1080" in text and "so it" not in text
+    assert "Node 1 leads" in text and "so it" not in text
 
 
 class Standby(Election):
@@ -75,14 +78,14 @@ class Standby(Election):
         return self.has_taken_over if i else self.monotonic(0) < self.until
 
 
-def test_drift_is_named_with_its_amount():
-    assert "so node 1 takes over" in (text := why(Standby, drift_rate="10%"))
-    assert "node 1's monotonic clock gains 90" in text or "loses 111" in text
+def test_drift_is_named_if_the_property_holds_without_it():
+    assert "With drift_rate=0, uniqueness holds" in why(Standby, silence=1001, drift_rate="10%")
+    assert "drift_rate=0" not in why(Standby, silence=900, drift_rate="10%")
 
 
-def test_a_suspend_is_named_as_lost_time():
-    text = why(Standby, suspends=1, suspend_length=300)
-    assert "node 0's monotonic clock loses 300, so node 1 takes over 300 before node 0 steps down" in text
+def test_a_suspend_is_named_as_a_stopped_clock_and_has_no_sums():
+    text = why(Standby, silence=1001, suspends=1, suspend_length=300)
+    assert text.count("its monotonic clock and its timers stand still") == 1 and "ounted from" not in text
 
 
 class Jump(Election):
@@ -160,7 +163,7 @@ class Window(Election):
 @pytest.mark.parametrize("last", [80, 500])
 def test_a_window_races_against_a_round_trip(last, trials):
     result = check(Window, last=last, properties=["uniqueness"])
-    text = result.verdict("uniqueness").why
+    text = " ".join(result.notes)
     assert "decide(i=0) expires after 80 (decide), but ok from node 1" in text
     assert "can take 100 (2 × latency 50)" in text
-    assert any("window=101 just avoids" in note for note in result.notes)
+    assert any("With window=101, uniqueness holds" in note for note in result.notes)

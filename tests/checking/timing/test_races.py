@@ -9,6 +9,8 @@ from hypothesis import strategies as st
 from tests.checking.timing.test_without_durations import RIVALS, explore
 from tests.random_cases import cases
 
+pytestmark = pytest.mark.usefixtures("trials")
+
 STANDBY = """
 class Standby(Election):
     claims = ("uniqueness",)
@@ -50,8 +52,10 @@ def standby(period, silence, restarts=True, bound="", decorator=None):
 def test_why_tells_a_slow_link_from_a_short_timeout_and_a_missing_restart(period, latency, margin, restarts):
     silence = period + latency + margin
     why = explore(standby(period, silence, restarts), latency=latency).violated["uniqueness"].why
-    assert ("needs 1 slow link; the property holds with slow_links=0" in why) == (restarts and margin > 0)
-    assert (f"take_over(i=1) expires after {silence} (take_over)," in why) == (restarts and margin == 0)
+    assert ("Without a stall (slow_links=0), uniqueness holds" in why) == (restarts and margin > 0)
+    advice = " ".join(explore(standby(period, silence, restarts), latency=latency, slow_links=0).notes)
+    assert (f"take_over(i=1) expires after {silence} (take_over)," in advice) == (restarts and margin == 0)
+    assert (f"With after={silence + 1} for take_over, uniqueness holds" in advice) == (restarts and margin == 0)
     assert ("has not restarted it" in why) == (not restarts)
     assert "prompt" not in why and "no order" not in why
 
@@ -67,14 +71,14 @@ def test_the_range_that_is_proposed_for_ties_ends_them(duration, latency):
         return explore(source, latency=latency, slow_links=0, properties="termination")
 
     run = rivals(duration)
-    (note,) = [note for note in run.notes if "To let chance" in note]
+    (note,) = [note for note in run.notes if "random=True) for" in note]
     assert "strong" not in run.violated["termination"].why and "would hold" not in run.violated["termination"].why
     assert rivals(re.search(r"after=(\(.*?\))", note)[1] + ", random=True").holds
 
 
 def test_a_timeout_that_time_overtakes_is_named():
     source = standby(0, 20, bound="when(self.net.count(0, 1) == 0)", decorator="@timeout(i=Election.Node)")
-    assert any("no order" in note for note in explore(source, slow_links=0).notes)
+    assert "no order" in explore(source, slow_links=0).verdict("uniqueness").why
 
 
 @pytest.mark.soundness

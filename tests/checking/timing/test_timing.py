@@ -72,7 +72,7 @@ class Impatient(Election):
 def test_a_bug_that_needs_several_early_timeouts_is_found_by_default(patience, floods):
     verdict = check(Impatient, patience=patience, floods=floods).violated["uniqueness"]
     assert sum(name.startswith("ping_early") for name in verdict.trace.names) == patience
-    assert f"needs {patience} early timeouts; the property holds with early_timeouts={patience - 1}" in verdict.why
+    assert f"With early_timeouts={patience - 1}, {verdict.property} holds" in verdict.why
 
 
 def test_so_is_a_small_model_that_stops_electing():

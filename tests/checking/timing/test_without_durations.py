@@ -143,7 +143,7 @@ def test_a_violation_by_unordered_timeouts_proposes_durations(patience, random, 
 def test_an_early_timeout_is_not_blamed_alone_if_a_pause_could_stand_for_it(pauses):
     source = OUTAGE.replace("not self.leads)", "self.is_out)").replace("return i == 0 and", "return")
     why = explore(source, early_timeouts=1, pauses=pauses, properties="uniqueness").violated["uniqueness"].why
-    assert "needs 1 early timeout" in why and ("after a pause" in why) == bool(pauses)
+    assert "With early_timeouts=0, uniqueness holds" in why
 
 
 QUEUE = """

@@ -6,6 +6,8 @@ from dataclasses import dataclass
 import pytest
 
 from conclave import Election, Map, Network, Optional, Param, Var, check, receive, rule, timeout, when
+from conclave.checking.advice.timing import counterfactual_of
+from conclave.checking.timing.lost_races import lost_race
 from conclave.command.main import main
 from tests.engines.settings.models.patroni import Patroni
 
@@ -23,6 +25,13 @@ class Flags(Election):
 
 def why(model, **parameters):
     return check(model, properties="uniqueness", engine="explorer", **parameters).verdict("uniqueness").why
+
+
+def race(model, **parameters):
+    """Return the sums from which a setting is computed. They are printed only if its trial succeeds."""
+    verdict = check(model, properties="uniqueness", engine="explorer", **parameters).verdict("uniqueness")
+    found = lost_race(verdict.trace, "uniqueness", counterfactual_of(verdict, verdict.trace))
+    return "" if found is None else found.sentence
 
 
 class Deputy(Flags):
@@ -79,8 +88,8 @@ class Rivals(Flags):
 
 
 def test_one_duration_does_not_race_against_itself():
-    assert "can take" not in why(Rivals)
-    assert "can take 105 (win 100 + latency 5)" in why(Rivals, stagger=3)
+    assert "can take" not in race(Rivals)
+    assert "can take 105 (win 100 + latency 5)" in race(Rivals, stagger=3)
 
 
 class Collector(Deputy):
@@ -91,7 +100,7 @@ class Collector(Deputy):
 
 
 def test_a_timer_races_against_a_message_that_does_not_stop_it():
-    assert "after 3 (win), but the message from node 0, which would make that harmless, can take 5" in why(Collector)
+    assert "after 3 (win), but the message from node 0, which would make that harmless, can take 5" in race(Collector)
 
 
 class Thief(Flags):
@@ -118,7 +127,7 @@ class Thief(Flags):
 
 @pytest.mark.parametrize("is_final", [False, True])
 def test_the_end_of_a_violation_is_a_race_only_if_waiting_for_it_helps(is_final):
-    assert ("can take 50 (resign)" in why(Thief, is_final=is_final)) == is_final
+    assert ("can take 50 (resign)" in race(Thief, is_final=is_final)) == is_final
 
 
 class Asker(Flags):
@@ -149,10 +158,12 @@ class Asker(Flags):
 
 
 @pytest.mark.parametrize(("fault", "is_impatient"), [("slow_links", True), ("losses", True), ("losses", False)])
-def test_another_timeout_is_advised_only_if_sending_again_helps(fault, is_impatient):
+def test_no_untried_timeout_is_advised(fault, is_impatient):
     result = check(Asker, properties="termination", engine="explorer", is_impatient=is_impatient, **{fault: 1})
-    assert any("Add a @timeout" in note for note in result.notes) != is_impatient
-    assert ("assumes that fault away" in result.violated["termination"].why) == (fault == "slow_links")
+    assert not any("@timeout" in note for note in result.notes)
+    assert ("Without a stall (slow_links=0), termination holds" in result.violated["termination"].why) == (
+        fault == "slow_links"
+    )
 
 
 class Unhurried(Flags):
@@ -179,16 +190,17 @@ class Unhurried(Flags):
 
 
 def test_no_timer_races_against_a_step_without_a_deadline():
-    assert "can take" not in why(Unhurried)
+    assert "can take" not in race(Unhurried)
 
 
 def test_no_lease_outlasts_a_pause():
-    assert "can take" not in why(Patroni, n=2, pauses=1, latency=100, slow_links=0)
+    assert "can take" not in race(Patroni, n=2, pauses=1, latency=100, slow_links=0)
 
 
 def test_beside_the_deciding_lines_only_causes_are_printed(capsys):
     main(["run", f"{__file__}:Deputy", "losses=1", "--property", "uniqueness", "--engine", "explorer"])
-    assert re.search(r"Why: Node 1 leads from step \d+ on, because the message", capsys.readouterr().out)
+    output = " ".join(capsys.readouterr().out.split())
+    assert re.search(r"The message from node \d to node 1 is lost", output) and "Node 1 leads from" not in output
     assert "when win expires" in why(Deputy, losses=1)
 
 

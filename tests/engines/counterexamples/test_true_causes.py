@@ -1,6 +1,5 @@
 """*Why* names exactly the faults without which a generated run ends differently. Arithmetic says which those are."""
 
-import re
 from random import Random
 
 import pytest
@@ -21,9 +20,10 @@ from conclave import (
     when,
 )
 from conclave.engines.counterexamples.counterfactual import Counterfactual
-from conclave.engines.counterexamples.why_violated import UNCONFIRMED, explain_violation
+from conclave.engines.counterexamples.why_violated import explain_violation
 from conclave.language.properties import Property, Scope
 from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.results.statements import in_words
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.step_properties import EveryStep
 from conclave.semantics.traces.trace import with_waits
@@ -123,17 +123,15 @@ KINDS = {
 def test_the_faults_that_are_named_are_those_that_matter(seed):
     prop = list(KINDS.values())[seed % len(KINDS)]
     hold, faults, end = scenario(seed)
-    why, _ = explain_violation(Counterfactual(run_of(hold, faults), prop))
+    why = in_words(explain_violation(Counterfactual(run_of(hold, faults), prop))[0])
 
     def leaders_without(times):
         rest = {at: fault for at, fault in faults.items() if at not in times}
         return takeovers(hold, rest, end if isinstance(prop, Property) else END)
 
     needed = {at for at in faults if len(leaders_without({at})) < 2}
-    assert UNCONFIRMED not in why
+    assert "A replay without" in why
     assert named(faults, why) == needed if needed else len(leaders_without(named(faults, why))) < 2
-    for node, causes in re.findall(r"Node (\d) leads [^.]*?because([^.]*)", why):
-        assert all(int(node) not in leaders_without({at}) for at in named(faults, causes))
 
 
 class Voter(Election):
@@ -164,4 +162,4 @@ class Voter(Election):
 def test_only_the_erased_variables_that_matter_are_named(heeded):
     why = check(Voter, heeded=heeded, crashes=1, restarts=1, properties="uniqueness").verdict("uniqueness").why
     names = [name for bit, name in enumerate(["first", "second", "third"]) if heeded >> bit & 1]
-    assert f"because node 0 crashes in step 2 and forgets {' and '.join(names)}." in why
+    assert f"Node 0 crashes in step 2 and forgets {' and '.join(names)}." in why

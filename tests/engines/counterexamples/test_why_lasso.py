@@ -124,4 +124,4 @@ class Busy(Waiting):
 
 
 def test_zeno_loop() -> None:
-    assert verdict(Busy(n=2)).why == "No time passes, because an urgent step (prompt=True) is always enabled."
+    assert verdict(Busy(n=2)).why == "No time passes in the loop, although a timer runs."

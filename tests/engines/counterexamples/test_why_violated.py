@@ -13,10 +13,13 @@ from conclave.engines.counterexamples.counterfactual import Counterfactual
 from conclave.engines.counterexamples.why_violated import explain_violation
 from conclave.language.model import State
 from conclave.language.properties import Property, Scope
+from conclave.semantics.results.statements import in_words
 from conclave.semantics.traces.trace import Trace
 from tests.command.reports.examples import Hasty, run
 from tests.engines.counterexamples.test_liveness_slice import brief_slice
 from tests.random_cases import large
+
+AVOIDED = "A replay without that avoids the violation."
 
 
 def told(trace: Trace) -> tuple[str, frozenset[int]]:
@@ -27,15 +30,12 @@ def told(trace: Trace) -> tuple[str, frozenset[int]]:
     words, marked = explain_violation(
         Counterfactual(trace, Property("one leader", Scope.ALWAYS, lambda m: not two_lead(m.dump())))
     )
-    return words, marked.aside
+    return in_words(words), marked.aside
 
 
-def test_second_leader_has_not_heard_of_the_first() -> None:
+def test_both_leaders_are_named() -> None:
     words, aside = told(run(Hasty(n=3), "ask(i=0)", "ask(i=2)", "win(i=0)", "ask(i=1)", "win(i=1)"))
-    assert words == (
-        "Node 0 leads from step 3 on, through win(i=0). Node 1 leads from step 5 on, through win(i=1). "
-        "Node 1 has not heard that node 0 leads."
-    )
+    assert words == ("Node 0 leads from step 3 on, through win(i=0). Node 1 leads from step 5 on, through win(i=1).")
     assert aside == {2}
 
 
@@ -47,10 +47,7 @@ def test_informed_node_is_not_called_uninformed() -> None:
 
 def test_a_node_that_was_down_is_a_reason() -> None:
     found = check("bully", n=2, crashes=1, restarts=1).verdict("uniqueness")
-    assert found.why.startswith(
-        "Node 0 leads from step 3 on, through no_answer(i=0), because node 1 is down from step 1 to 4, "
-        "so ELECTION from node 0 to node 1 is lost. Node 1 leads"
-    )
+    assert "Node 1 is down from step 1 to 4, so ELECTION from node 0 to node 1 is lost." in found.why
 
 
 def test_steps_are_irrelevant_only_if_the_violation_remains_without_them() -> None:
@@ -85,18 +82,18 @@ def test_blocking_steps_are_relevant() -> None:
         Counterfactual(trace, Property("not last", Scope.ALWAYS, lambda m: not m.heard_last()))
     )
     assert marked.aside == frozenset(), "the second word cannot come before the first"
-    assert words == "In step 3, heard[1] becomes 1, after the message 1 from node 0."
+    assert in_words(words) == "In step 3, heard[1] becomes 1, after the message 1 from node 0."
 
 
 @pytest.mark.middle
 @pytest.mark.parametrize(
     ("name", "words"),
     [
-        large("raft-vote-not-on-disk", "because node 1 crashes in step 3 and forgets voted_for"),
-        ("lease-counted-from-answer", "because node 0 is paused from step 2 to 6."),
-        large("raft-vote-counted-twice", "because VOTE_RESP (term=1) from node 0 to node 1 is duplicated in step "),
+        large("raft-vote-not-on-disk", "Node 1 crashes in step 3 and forgets voted_for"),
+        ("lease-counted-from-answer", "Node 0 is paused from step 2 to 6."),
+        large("raft-vote-counted-twice", "VOTE_RESP (term=1) from node 0 to node 1 is duplicated in step "),
         large("raft-pre-vote-in-old-term", "VOTE (term=1) from node 1 to node 2 is lost in step 5"),
-        ("lock-not-compared", "Step 4 relies on look(i=0) in step 1, but holder becomes 1 in step 3."),
+        ("lock-not-compared", "holder becomes 1 in step 3, between look(i=0) in step 1 and "),
         ("raft-votes-despite-leader", "Nodes 0 and 2 never reach each other."),
     ],
 )
@@ -122,7 +119,9 @@ def test_the_slice_shows_a_mistaken_reset(name: str, words: str) -> None:
 
 def test_lost_message_explains_missing_progress() -> None:
     found = check("chang-roberts", n=3, crashes=1).verdict("agreement")
-    assert found.why == "The message 3 from node 2 to node 0 is lost in step 3, as node 0 is down since step 1."
+    assert found.why == (
+        "The message 3 from node 2 to node 0 is lost in step 3, as node 0 is down since step 1. " + AVOIDED
+    )
 
 
 def test_harmless_state_loss_is_no_cause() -> None:
@@ -134,7 +133,7 @@ def test_harmless_state_loss_is_no_cause() -> None:
 @pytest.mark.middle
 def test_unnoticed_leader_crash() -> None:
     found = check("chang-roberts", n=3, crashes=1, announcement=True).verdict("no dead leader")
-    assert found.why == "Node 1 is down since step 5."
+    assert found.why == "Node 1 is down since step 5. " + AVOIDED
 
 
 class Hub(Election):
@@ -171,7 +170,7 @@ class Hub(Election):
 def test_a_message_to_a_node_that_is_down_is_not_blamed_for_that() -> None:
     """Had node 2 stayed up, it would not matter whether it hears that it leads."""
     found = check(Hub, n=3, crashes=1, properties="no dead leader").verdict("no dead leader")
-    assert found.why == "Node 2 is down since step 3."
+    assert found.why == "Node 2 is down since step 3. " + AVOIDED
 
 
 def test_a_reason_is_not_given_twice() -> None:
@@ -183,7 +182,7 @@ def test_a_reason_is_not_given_twice() -> None:
 def test_state_loss_is_not_attributed_to_the_sender() -> None:
     """``After a message from node 1, because it forgets`` would blame node 1."""
     found = check("randomized", n=2, numbers=3, crashes=1, restarts=1, properties="uniqueness").verdict("uniqueness")
-    assert "from node 1, because node 0 crashes in step 2 and forgets status. Node 0 has not heard" in found.why
+    assert "Node 0 crashes in step 2 and forgets status." in found.why
 
 
 @pytest.mark.quick
@@ -194,7 +193,7 @@ def test_state_loss_is_not_attributed_to_the_sender() -> None:
             "paxos",
             "decision",
             {"n": 2},
-            "The loop depends on its order of steps",
+            "A replay that takes each step as soon as it can reaches the goal",
         ),
         (
             "chang-roberts",
@@ -234,11 +233,11 @@ def test_ties() -> None:
 
 def test_the_loss_that_leaves_no_way_to_a_leader() -> None:
     found = check("chang-roberts", n=3, losses=1).verdict("no dead end")
-    assert re.search(r"The message 3 from node \d to node \d is lost in step 2\.$", found.why)
+    assert re.search(r"The message 3 from node \d to node \d is lost in step 2\. A replay without", found.why)
 
 
 def test_without_a_confirmed_cause_nothing_is_said() -> None:
     never = Property("never", Scope.QUIESCENT, lambda m: False)
     for trace in (run(Hasty(n=2), "ask(i=0)"), run(Hasty(n=2))):
         words, marked = explain_violation(Counterfactual(trace, never))
-        assert words == "" and marked == trace
+        assert words == [] and marked == trace

@@ -96,4 +96,4 @@ def test_the_locks_of_redis_hold_without_faults(example):
 @pytest.mark.full
 def test_redlock_fails_if_one_of_three_servers_restarts():
     verdict = check(EXAMPLES / "redlock_quorum.py", properties="uniqueness", n=2, reboots=1).violated["uniqueness"]
-    assert re.search(r"because redis \d crashes", verdict.why)
+    assert re.search(r"Redis \d crashes", verdict.why)

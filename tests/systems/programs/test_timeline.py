@@ -32,7 +32,9 @@ def test_a_lost_heartbeat_explains_the_node_that_takes_over():
     text = str(verdict.trace)
     assert re.search(rf"node 0 +{place_of('# the heartbeat')} +sends beat to node 1 \(lost\)", text)
     assert re.search(rf"node 1 +{place_of('# the takeover')} +self.leader = self.me +leads, too", text)
-    assert re.fullmatch(r"Node 0 leads from 0 s on; node 1 leads from \d+ s on, because beat .* lost .*", verdict.why)
+    assert re.fullmatch(
+        r"Node 0 leads from 0 s on. Node 1 leads from \d+ s on. beat .* lost .* A replay .*", verdict.why
+    )
 
     for view in (diagram_text(verdict.trace), sequence_svg(verdict.trace), trace_player(verdict.trace, "run", "")):
         assert "sends beat to node 1 (lost)" in view and "on_timeout" not in view
@@ -62,7 +64,7 @@ def test_a_prepared_statement_is_shown_with_its_arguments():
 
 def test_a_pause_explains_the_leader_that_does_not_step_down():
     why = verdict_of("Lingering", n=2, pauses=1).why
-    assert re.fullmatch(r"Node 0 leads from 0 s on, and still does because node 0 is paused .*; node 1 .* 2 s on.", why)
+    assert re.fullmatch(r"Node 0 leads from 0 s on. Node 1 .* 2 s on. Node 0 is paused .* A replay without .*", why)
 
 
 AWAITING = """
