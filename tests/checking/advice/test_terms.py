@@ -3,6 +3,7 @@
 import pytest
 
 from conclave import check
+from conclave.checking.advice.terms import declare_term
 from tests.language.snippets import load_class
 
 STAMPS = """
@@ -34,7 +35,8 @@ def proposals(end, lease, leads="self.now + i < self.{}[i]", epoch="0"):
     cls = load_class(STAMPS.format(end=end, lease=lease, leads=leads.format(end), epoch=epoch))
     run = check(cls, n=2, properties="uniqueness", engine="explorer")
     assert "uniqueness" in run.violated
-    return [note for note in run.notes if "term_of" in note]
+    verdict = run.violated["uniqueness"]
+    return [suggestion.label for suggestion in declare_term(run, verdict, verdict.trace)]
 
 
 @pytest.mark.parametrize("case", [("until", 3), ("until", 1), ("term_ends", 3), ("token", 3, "self.{}[i] > 0")])
