@@ -5,7 +5,6 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from conclave.base.numerals import plural
 from conclave.command.terminal import terminal_width
 from conclave.language.model import Model
 from conclave.semantics.results.model_properties import state_properties, temporal_properties
@@ -16,8 +15,8 @@ from conclave.semantics.traces.trace import Trace
 if TYPE_CHECKING:
     from conclave.semantics.traces.timeline import Timeline
 
-_MAX_LISTED_LINES = 40
-"""A longer list of steps gives way to the diagram."""
+MAX_LINES = 16
+"""A run is folded to this many lines, with its heading and its remarks."""
 
 
 def format_trace(verdict: Verdict, trace: Trace, everything: bool, diagram: bool) -> str:
@@ -26,27 +25,29 @@ def format_trace(verdict: Verdict, trace: Trace, everything: bool, diagram: bool
         return format_timeline(timeline, everything, diagram)
 
     from conclave.command.reports.flow import message_flow
-    from conclave.command.reports.folding import routine_steps
     from conclave.command.reports.sequence.text import flow_text
+    from conclave.command.reports.short_list import ShortList
     from conclave.command.reports.text import trace_text
 
     flow = message_flow(trace)
-    folded = frozenset[int]() if everything or trace.choice.shown else routine_steps(flow)
+    width = terminal_width()
+    is_whole = everything or bool(trace.choice.shown)
     has_text = _explains_itself(verdict.property, trace.model)
 
     # Only the list shows variables, and what a failing step has raised.
-    needs_list = everything or trace.choice or trace.fault is not None
-    listed = trace_text(trace, terminal_width(), folded) if needs_list or not has_text else ""
-    if not needs_list and flow.arrows and listed.count("\n") >= _MAX_LISTED_LINES:
-        listed = ""
+    needs_list = bool(trace.choice) or trace.fault is not None
+    listed = ""
+    if is_whole:
+        listed = trace_text(trace, width)
+    elif needs_list or not has_text:
+        short = ShortList(flow, width, MAX_LINES)
+        gives_way = short.is_folded and flow.arrows and not needs_list
+        listed = "" if gives_way else short.text
 
-    views = [listed]
-    if has_text or diagram or everything or not listed:
-        drawn = replace(flow, trace=replace(flow.trace, remark="")) if listed else flow
-        views.append(flow_text(drawn, terminal_width(), folded))
-    if folded:
-        views.append(f"{plural(len(folded), 'routine step')} folded (⋮): add --all to see every step")
-    return "\n\n".join(filter(None, views))
+    if listed and not (diagram or everything or (has_text and is_whole)):
+        return listed
+    drawn = replace(flow, trace=replace(flow.trace, remark="")) if listed else flow
+    return "\n\n".join(filter(None, [listed, flow_text(drawn, width, None if is_whole else MAX_LINES)]))
 
 
 def format_timeline(timeline: Timeline, everything: bool, diagram: bool) -> str:

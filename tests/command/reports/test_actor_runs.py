@@ -1,6 +1,5 @@
 """Counterexamples of actors: rows for attributes, and the steps of a long run that are shown."""
 
-import re
 from dataclasses import dataclass
 
 import pytest
@@ -9,7 +8,7 @@ from conclave import Actor, Param, Party, check
 from conclave.command.reports.evidence import trace_player
 from conclave.command.reports.flow import message_flow
 from conclave.command.reports.folding import routine_steps
-from conclave.command.reports.text import trace_text
+from conclave.command.reports.short_list import ShortList
 from conclave.command.reports.trace_data import trace_data
 from conclave.command.show import violations_text
 from conclave.systems.programs.formatting import format_packet
@@ -73,12 +72,12 @@ def test_the_table_has_a_row_for_each_attribute_that_changes(verdict):
 
 def test_a_long_run_shows_its_rare_changes_and_counts_the_other_steps(verdict):
     short, whole = violations_text([verdict]), violations_text([verdict], everything=True)
-    listed = trace_text(verdict.trace, folded=routine_steps(message_flow(verdict.trace)))
-    numbers = [int(number) for number in re.findall(r"^ ?(\d+)  ", listed, re.MULTILINE)]
-    counted = sum(map(int, re.findall(r"(\d+) (?:step|tick)", listed)))
-    assert len(numbers) == 4 and len(numbers) + counted == len(verdict.trace) == numbers[-1]
+    flow = message_flow(verdict.trace)
+    listed = ShortList(flow, 100, 16).text
+    counted = len(routine_steps(flow))
+    assert len(listed.splitlines()) <= 16 and counted == len(verdict.trace) - 4
     assert "actor[1].peers[0].status: 'alive' → 'suspect'" in listed and "actor[1].leader: 0 → 1" in listed
-    assert f"{counted} routine steps folded" in short and "★" in short and "⋮" not in whole
+    assert "★" in short and "⋮" not in whole
     assert f"fold the {counted} routine steps" in str(trace_player(verdict.trace, "run", ""))
 
 

@@ -1,22 +1,23 @@
-"""However often a run repeats its steps, its diagram fits a screen, and shows all that is no routine."""
+"""However long a run is, it fits 16 lines, shows its faults and its end, and counts the other steps."""
 
 import re
+from collections import Counter
 from itertools import chain
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import Phase, given, settings
 from hypothesis import strategies as st
 
 from conclave import Election, Map, Network, Param, Range, Var, receive, rule, timeout, when
 from conclave.command.reports.flow import message_flow
-from conclave.command.reports.folding import routine_steps
-from conclave.command.reports.sequence.text import diagram_text
-from conclave.command.reports.text import trace_text
-from conclave.command.show import violations_text
+from conclave.command.reports.sequence.text import flow_text
+from conclave.command.reports.short_list import ShortList
+from conclave.command.show_trace import format_trace
 from conclave.language.params import UNLIMITED
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.replay import replay
+from tests.command.reports.examples import Hasty, random_run
 
 
 class Impatient(Election):
@@ -51,7 +52,7 @@ class Impatient(Election):
         return self.leads[i]
 
 
-@settings(max_examples=8)
+@settings(max_examples=8, phases=[Phase.generate])
 @given(st.integers(12, 18), st.integers(1, 2), st.booleans(), st.integers(0, 30), st.randoms(use_true_random=True))
 def test_rounds_of_heartbeats_fold(rounds, period, counts, crash_at, random):
     model = Impatient(n=3, crashes=1, slow_links=0, patience=rounds * period + 1, period=period, counts=counts)
@@ -65,14 +66,43 @@ def test_rounds_of_heartbeats_fold(rounds, period, counts, crash_at, random):
         state = interpreter.perform(state, steps[-1]).state
 
     verdict = Verdict("uniqueness", Outcome.VIOLATED, "", "explorer", trace=replay(model, initial, steps))
-    text = violations_text([verdict])
-    assert len(text.splitlines()) <= 36
-    assert all(word in text for word in (" beat ", "on_beat", "✗ crash", "★ take_over", "--all"))
+    text = format_trace(verdict, verdict.trace, everything=False, diagram=False)
+    assert len(text.splitlines()) <= 16
+    assert all(word in text for word in ("beat", "on_beat", "✗ crash", "★ take_over", "--all"))
+    assert_accounts_for_each_step(text, verdict.trace)
+    assert "⋮" not in format_trace(verdict, verdict.trace, everything=True, diagram=False)
 
-    rows = re.findall(r"^ *\d+  (?!time)", text, re.M)
-    folded = sum(map(int, re.findall(r"⋮ (\d+) step", text)))
-    assert len(rows) + folded == sum(step.rule != "tick" for step in steps)
-    assert "⋮" not in violations_text([verdict], everything=True)
+
+def assert_accounts_for_each_step(text, trace):
+    """A step has a row with its number, or lies in one fold, which counts the rules of its steps rightly."""
+    lines = text.splitlines()
+    heading = next((line for line in lines if re.match(r" *(time|tick) +step", line)), "")
+    rows = []
+    for line in lines:
+        if fold := re.search(r"⋮  steps? (\d+)(?: to (\d+))?:? ?(.*?)(?: \(--all.*)?$", line):
+            steps = trace.steps[int(fold[1]) - 1 : int(fold[2] or fold[1])]
+            rows += [step.number for step in steps]
+            counts = Counter(step.rule.name for step in steps)
+            for count, name in re.findall(r"(?:(\d+) × )?(\w+)(?:, |$)", fold[3]):
+                assert counts[name] == int(count or 1)
+            assert trace.loop_start is None or not steps[0].number <= trace.loop_start < steps[-1].number
+        elif number := re.match(r"[╭│╰]? *(\d+)  ", line[heading.find("step") - 1 :] if heading else line):
+            rows.append(int(number[1]))
+    assert rows == sorted(set(rows)) and rows[-1] == len(trace)
+    assert {step.number for step in trace if step.rule.name != "tick"} <= set(rows)
+
+
+@pytest.mark.parametrize("n", [2, 3, 5])
+@pytest.mark.parametrize("width", [80, 100])
+def test_a_random_run_fits_and_keeps_its_faults(n, width):
+    for seed in range(6):
+        trace = random_run(Hasty(n=n, crashes=1, restarts=1), 40, seed)
+        flow = message_flow(trace)
+        for text in (flow_text(flow, width, 16), ShortList(flow, width, 16).text):
+            assert len(text.splitlines()) <= 16 and max(map(len, text.splitlines())) <= width
+            assert_accounts_for_each_step(text, trace)
+            for step in trace:
+                assert not step.is_fault_of_environment or re.search(rf"(?m)^ *{step.number}  .*{step.rule.name}", text)
 
 
 class Rotation(Election):
@@ -112,8 +142,10 @@ def run_of(model, beginnings, loop_start=None):
 
 
 def views_of(trace):
-    folded = routine_steps(message_flow(trace))
-    return trace_text(trace, 120, folded), diagram_text(trace, 120, folded)
+    flow = message_flow(trace)
+    views = ShortList(flow, 120, 16).text, flow_text(flow, 120, 16)
+    assert all(len(view.splitlines()) <= 16 for view in views)
+    return views
 
 
 @pytest.mark.parametrize("n", [2, 3, 5])
@@ -122,8 +154,8 @@ def test_repeated_changes_of_leader_fold(n, tells, keeps_log):
     rounds = [[f"hand_over(i={k % n})", *["on_news"] * tells] for k in range(1, 151)]
     trace = run_of(Rotation(n=n, tells=tells, keeps_log=keeps_log), chain.from_iterable(rounds))
     listed, drawn = views_of(trace)
-    assert len(listed.splitlines()) < 70 and len(drawn.splitlines()) < 40
-    assert "epoch: 0 → 1" in listed and "epoch: 149 → 150" in listed
+    assert_accounts_for_each_step(drawn, trace)
+    assert "epoch = 0" in listed and "epoch: 149 → 150" in listed
 
 
 @pytest.mark.parametrize("loop_start", [None, 0, 60])
@@ -132,11 +164,18 @@ def test_a_repeated_fault_folds_and_a_rare_one_stays(loop_start):
     model = Rotation(n=3, crashes=UNLIMITED, restarts=UNLIMITED)
     trace = run_of(model, [*flapping, *flapping[:20], "crash(i=2)", "restart(i=2)", *flapping], loop_start)
     listed, drawn = views_of(trace)
-    assert len(drawn.splitlines()) < 30
-    assert "crash(i=2)" in listed and "(crash, restart)" in listed.replace("restart, crash", "crash, restart")
+    assert_accounts_for_each_step(drawn, trace)
+    assert "node 2: crash" in listed and "× crash" in listed and "× restart" in listed
 
 
-def test_a_fold_of_partitions_names_only_the_last():
-    model = Rotation(n=3, partitions=UNLIMITED)
-    listed, _ = views_of(run_of(model, ["partition", "heal"] * 50))
-    assert len(listed.splitlines()) < 20
+def test_a_long_loop_is_folded_inside_its_bracket():
+    trace = run_of(Rotation(n=3, crashes=UNLIMITED, restarts=UNLIMITED), ["crash(i=1)", "restart(i=1)"] * 30, 2)
+    lines = views_of(trace)[1].splitlines()
+    assert re.findall(r"(?m)^([╭╰]) *(\d+)", "\n".join(lines)) == [("╭", "3"), ("╰", "60")]
+    assert any(line.startswith("│") and "⋮" in line for line in lines)
+
+
+def test_a_fold_is_not_marked_with_a_partition_that_holds_in_a_part_of_it():
+    _, drawn = views_of(run_of(Rotation(n=3, partitions=UNLIMITED), ["partition", "heal"] * 50))
+    folds = [line for line in drawn.splitlines() if "⋮" in line]
+    assert folds and not any("╎" in line for line in folds)

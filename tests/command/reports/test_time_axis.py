@@ -24,6 +24,11 @@ from tests.random_cases import cases
 HIDDEN = re.compile(r"\b_(beat|take_over|net|slow_links|real_time|node_clock)_")
 
 
+def times_in_margin(text):
+    heading, *rows = text.splitlines()
+    return [int(cell) for row in rows if (cell := row[1 : heading.index("step")].strip()).isdigit()]
+
+
 def times_in(text):
     return [int(time) for time in re.findall(r"\btime (\d+)", text)]
 
@@ -36,8 +41,10 @@ def test_each_report_has_a_line_for_each_time_at_which_something_happens(unit, t
     verdict = explore(standby(period, silence, restarts=False), slow_links=0).violated["uniqueness"]
     trace = verdict.trace
 
-    for text in (trace_text(trace), diagram_text(trace), sequence_svg(trace)):
+    for text in (trace_text(trace), sequence_svg(trace)):
         assert times_in(text) == [*range(period, silence, period), silence]
+    assert times_in_margin(diagram_text(trace)) == [*range(period, silence, period), silence]
+    assert "time passes" not in diagram_text(trace)
     assert f"waited for take_over[1]: {silence} → 0" in trace_text(trace)
     assert verdict_as_dict(verdict)["times"][-1] == silence
     assert json.loads(trace_itf(trace))["states"][-1]["#meta"]["time"] == silence
@@ -48,7 +55,7 @@ def test_each_report_has_a_line_for_each_time_at_which_something_happens(unit, t
 def test_a_fast_clock_lets_no_real_time_pass():
     trace = explore(standby(30, 40), slow_links=0, drift=10).violated["uniqueness"].trace
     real_ticks = [ticks_of(step.step) for step in trace if step.rule.name in ("tick", "miss_tick")]
-    assert times_in(diagram_text(trace))[-1] == 10 * sum(real_ticks)
+    assert times_in_margin(diagram_text(trace))[-1] == 10 * sum(real_ticks)
 
 
 @pytest.mark.middle

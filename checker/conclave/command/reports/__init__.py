@@ -3,7 +3,8 @@
 * Text: start with ``text.py``, which lists the steps of a trace.
 * *Why*, with the deciding lines: ``why_text.py``, and ``why_markup.py`` with ``excerpts.py`` for pages.
 * ``answer_markup.py`` packs the answers of ``--why`` into a report, and ``answers.js`` shows one after a click.
-* ``folding.py`` chooses the routine steps that a long run folds.
+* A run in the terminal: ``short_list.py`` and ``sequence/text.py`` share ``margin.py`` for the time, ``folding.py``,
+  ``step_words.py`` for faults, and ``run_remarks.py``.
 * Diagrams: ``flow.py`` extracts what ``sequence/`` draws. Programs have a ``timeline/`` instead, and ``graphs/`` draws
   whole state graphs.
 * ``run_picture.py`` adds a title to a diagram.

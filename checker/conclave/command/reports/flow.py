@@ -67,6 +67,10 @@ class MessageFlow:
     def values(self) -> dict[str, list[str]]:
         return value_columns(self.trace)
 
+    @cached_property
+    def partitions(self) -> "tuple[PartitionSpan, ...]":
+        return partition_spans(self.trace)
+
     @property
     def lane_names(self) -> list[str]:
         return ["the system" if party is None else node_name(self.trace.model, party) for party in self.lanes]

@@ -1,106 +1,145 @@
-"""Chooses the routine steps of a long run, such as rounds of heartbeats, which reports fold into one row."""
+"""Chooses the steps that a long run shows, and describes the stretches between them, which take one line each.
 
-from collections import defaultdict
-from collections.abc import Callable, Hashable
+A run always shows its faults, its last step, and the first step of its loop. The lines that are left go to the changes
+of leader, the loop, and the steps before the end, from the last one backward.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from functools import cache
 from itertools import groupby
 
-from conclave.base.numerals import plural
 from conclave.command.reports.flow import MessageFlow, step_subject
-from conclave.language.rules import Pace
-from conclave.language.timers import bound_timers
+from conclave.command.reports.margin import Margin
+from conclave.command.reports.step_words import plain_words
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.arrows import MessageOutcome
-from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace, TraceStep
-from conclave.semantics.traces.trace_text import budget_names, printable
+from conclave.semantics.traces.trace_text import printable
 
-_LONG_RUN = 20
-"""Runs of up to this many rows are shown in full."""
-_SCREEN = 36
-"""If more rows than this remain, steps that only resemble earlier ones are folded, too."""
-_MIN_FOLD = 3
-"""Fewer rows are easier to read than a row that stands for them."""
 _MAX_ALIKE = 4
 """If a node has more periods as leader, or a fault recurs more often, only the first and the last must be shown."""
-_SHOWN_STEPS = 14
-"""A folded run of actors shows rare changes as long as it stays within this many steps."""
+_LAST_STEPS = 2
+"""So many steps before the end, or before the loop, take precedence over earlier changes of leader."""
+_LONG_RUN = 20
+"""A page shows a run of actors in full if it has at most so many rows."""
+_RARE_STEPS = 14
+"""A change in a run of actors is rare as long as all rare steps stay within this number."""
+_HINT = " (--all shows them)"
+
+Fold = list[int]
+"""The numbers of the steps with a row for which one line stands."""
+
+
+def fold_to_fit(flow: MessageFlow, margin: Margin, height: Callable[[int], int], room: int) -> list[int | Fold]:
+    """Return the steps to show and the folds between them, in at most ``room`` lines unless the faults need more.
+
+    height: the number of lines that a step takes, by its number.
+    """
+    rows = margin.rows
+    height = cache(height)
+
+    def layout(shown: set[int]) -> Iterator[int | Fold]:
+        for is_shown, group in groupby(rows, shown.__contains__):
+            stretch = list(group)
+            if is_shown or (len(stretch) == 1 and height(stretch[0]) == 1):  # a fold takes a line itself
+                yield from stretch
+            else:
+                yield stretch
+
+    def fits(shown: set[int]) -> bool:
+        if len(shown) > room:
+            return False
+        return sum(height(row) if isinstance(row, int) else 1 for row in layout(shown)) <= room
+
+    if fits(set(rows)):
+        return list(rows)
+
+    loop_start = len(flow.trace) if flow.trace.loop_start is None else flow.trace.loop_start
+    prefix = [number for number in rows if number <= loop_start]
+    loop = rows[len(prefix) :]
+    shown = {*_faults(flow.trace), *loop[:1], *rows[-1:]}
+    if fits(shown | {*loop}):
+        shown.update(loop)
+    for wanted in _wishes(flow, margin, prefix, loop):
+        for number in wanted:
+            if not fits(shown | {number}):
+                break
+            shown.add(number)
+    return list(layout(shown))
+
+
+def _wishes(flow: MessageFlow, margin: Margin, prefix: Sequence[int], loop: Sequence[int]) -> Iterator[Iterable[int]]:
+    """Yield sequences of steps, the most telling first. Each is shown from its beginning, as far as there is room."""
+    trace = flow.trace
+    last = len(trace.states) - 1
+    yield (span.first for span in reversed(flow.leading) if span.last == last and span.first)
+    yield prefix[: -_LAST_STEPS - 1 : -1]
+    yield sorted(_turning_points(flow), reverse=True)[:_MAX_ALIKE]
+    if Traits.of(trace.model).holds_objects:
+        yield sorted(_rare_steps(flow) & {*margin.rows}, reverse=True)
+    yield _without_routine(trace, margin, loop)
+    yield _without_routine(trace, margin, prefix[::-1])
+    yield loop
+    yield prefix[::-1]
+
+
+def _without_routine(trace: Trace, margin: Margin, numbers: Sequence[int]) -> Iterator[int]:
+    """Skip the irrelevant steps, and those that repeat another and change nothing but timers, as heartbeats do."""
+    seen: set[Hashable] = set()
+    for number in numbers:
+        step = trace[number - 1]
+        is_routine = (step.step, step.sent) in seen and all(one.variable in margin.timers for one in step.changes)
+        seen.add((step.step, step.sent))
+        if not is_routine and number not in trace.aside:
+            yield number
+
+
+def _faults(trace: Trace) -> set[int]:
+    alike = defaultdict[Hashable, list[int]](list)
+    for step in trace:
+        if step.is_fault_of_environment:
+            alike[step.rule.name, step_subject(step)].append(step.number)
+    return {number for numbers in alike.values() for number in _ends_if_many(numbers)}
+
+
+def _turning_points(flow: MessageFlow) -> set[int]:
+    """Return the steps in which a node begins or ceases to lead, to be down, to be paused or to be cut off."""
+    alike = defaultdict[Hashable, list[int]](list)
+    for kind, spans in enumerate((flow.leading, flow.down, flow.paused)):
+        for span in spans:
+            alike[kind, span.lane, "begins"].append(span.first)
+            alike[kind, span.lane, "ends"].append(span.last + 1)
+    alike["heals"] = [span.last + 1 for span in flow.partitions]
+    return {number for numbers in alike.values() for number in _ends_if_many(numbers) if 0 < number <= len(flow.trace)}
+
+
+def _ends_if_many(numbers: Sequence[int]) -> Sequence[int]:
+    return numbers if len(numbers) <= _MAX_ALIKE else (numbers[0], numbers[-1])
 
 
 def routine_steps(flow: MessageFlow) -> frozenset[int]:
-    """Return the numbers of the steps to fold. The ends of a loop stay, as do rare faults and changes of leadership."""
-    trace = flow.trace
-    rows = {step.number for step in trace} - flow.axis.merged
-    if len(rows) <= _LONG_RUN:
-        return frozenset()
-    if Traits.of(trace.model).holds_objects:
-        return frozenset(rows - _rare_steps(flow))
-
-    timers = budget_names(trace.model) | {timer.variable for timer in bound_timers(trace.model)}
-
-    def as_heartbeat(step: TraceStep) -> Hashable:
-        has_effect = any(change.variable not in timers for change in step.changes)
-        return step.number if has_effect else (step.step, step.sent)
-
-    def by_effect(step: TraceStep) -> Hashable:
-        places = tuple(change.place for change in step.changes if change.variable not in timers)
-        return step.rule.name, step_subject(step), places, tuple((one.target, one.vanished) for one in step.sent)
-
-    folded = _repetitions(flow, as_heartbeat)
-    if len(rows - folded) > _SCREEN:
-        folded = _repetitions(flow, by_effect)
-    if len(rows - folded) > 3 * _SCREEN:  # each round may write another place, such as the next entry of a log
-        folded = _repetitions(flow, lambda step: (step.rule.name, step_subject(step)))
-    return folded
-
-
-def _landmarks(flow: MessageFlow) -> set[int]:
-    trace = flow.trace
-    events = defaultdict[Hashable, list[tuple[int, ...]]](list)
-    for step in trace:
-        if step.is_fault_of_environment:
-            events[step.rule.name, step_subject(step)].append((step.number,))
-    for kind, spans in enumerate((flow.leading, flow.down, flow.paused)):
-        for span in spans:
-            events[kind, span.lane].append((span.first, span.last + 1))
-
-    numbers = {len(trace)} if trace.loop_start is None else {len(trace), trace.loop_start + 1}
-    for alike in events.values():
-        numbers.update(*(alike if len(alike) <= _MAX_ALIKE else (alike[0], alike[-1])))
-    for tick in sorted(flow.axis.merged):  # Ticks in a row have the row of the last one.
-        if tick in numbers:
-            numbers.add(tick + 1)
-    return numbers
-
-
-def _repetitions(flow: MessageFlow, kind_of: Callable[[TraceStep], Hashable]) -> frozenset[int]:
-    """Return the stretches that have only ticks, and steps of a kind that the reader has seen."""
-    landmarks = _landmarks(flow)
-    seen: set[Hashable] = set()
-    repeated = set()
-    for step in flow.trace:
-        if step.number not in landmarks and (step.rule.timing is Pace.TICK or kind_of(step) in seen):
-            repeated.add(step.number)
-        seen.add(kind_of(step))
-        if step.number == flow.trace.loop_start:  # the loop shows all that it consists of
-            seen.clear()
-
-    folded: set[int] = set()
-    for is_repeated, numbers in groupby(range(1, len(flow.trace) + 1), repeated.__contains__):
-        stretch = list(numbers)
-        while stretch and stretch[-1] in flow.axis.ticks:  # this row tells the time of what follows
-            stretch.pop()
-        if is_repeated and len({*stretch} - flow.axis.merged) >= _MIN_FOLD:
-            folded.update(stretch)
-    return frozenset(folded)
+    """Return the steps that a page can fold in a long run of actors."""
+    rows = {step.number for step in flow.trace} - flow.axis.merged
+    return frozenset(rows - _rare_steps(flow)) if len(rows) > _LONG_RUN else frozenset()
 
 
 def _rare_steps(flow: MessageFlow) -> set[int]:
     """Heartbeats and retries of actors change the same attributes again and again, so a rare change tells most."""
-    shown = _landmarks(flow)
+    trace = flow.trace
+    shown = _faults(trace) | _turning_points(flow) | {len(trace)}
+    if trace.loop_start is not None:
+        shown.add(trace.loop_start + 1)
+    for tick in sorted(flow.axis.merged):  # On a page, ticks in a row have the row of the last one.
+        if tick in shown:
+            shown.add(tick + 1)
+
     lost = [a.sent for a in flow.arrows if a.outcome not in (MessageOutcome.RECEIVED, MessageOutcome.UNDERWAY)]
-    shown.update(lost[:_SHOWN_STEPS], lost[-1:])
-    for numbers in sorted(_steps_by_attribute(flow.trace), key=len):
-        if len(shown | numbers) <= _SHOWN_STEPS:
+    shown.update(lost[:_RARE_STEPS], lost[-1:])
+    for numbers in sorted(_steps_by_attribute(trace), key=len):
+        if len(shown | numbers) <= _RARE_STEPS:
             shown |= numbers
     return shown
 
@@ -117,19 +156,18 @@ def _steps_by_attribute(trace: Trace) -> list[set[int]]:
     return list(steps.values())
 
 
-def describe_fold(trace: Trace, last: int, folded: frozenset[int], axis: TimeAxis) -> str:
-    """Describe the consecutive folded steps up to ``last``; "" if ``last`` does not end such a stretch."""
-    if last + 1 in folded:
-        return ""
+def describe_fold(trace: Trace, margin: Margin, fold: Fold, width: int, has_hint: bool) -> str:
+    """Return text such as "steps 3 to 14: 4 × beat, 8 × on_beat". Faults come first, since the end may not fit."""
 
-    before = next(number for number in range(last, -1, -1) if number not in folded)
-    stretch = trace.steps[before:last]
-    rules = [step.step.rule for step in stretch if step.rule.timing is not Pace.TICK]
-    waits = [step.step for step in stretch if step.rule.timing is Pace.TICK]
-    # One step of a live run may pass many ticks.
-    ticks = sum(next((one.value for one in step.arguments if one.name == "count"), 1) for step in waits)
+    def name_of(step: TraceStep) -> str:
+        return "waiting" if margin.is_wait(step) else plain_words(trace.model, step) or printable(step.step.rule)
 
-    parts = [f"{plural(len(rules), 'step')} ({', '.join(dict.fromkeys(rules))})"] if rules else []
-    if ticks:
-        parts.append(f"until time {axis.times[last]}" if axis.times else plural(ticks, "tick"))
-    return printable(", ".join(parts))
+    steps = sorted((trace[number - 1] for number in fold), key=lambda step: not step.is_fault_of_environment)
+    counts = [name if count == 1 else f"{count} × {name}" for name, count in Counter(map(name_of, steps)).items()]
+    numbers = f"steps {fold[0]} to {fold[-1]}" if fold[1:] else f"step {fold[0]}"
+    hint = (_HINT if fold[1:] else _HINT.replace("them", "it")) if has_hint else ""
+    for kept in range(len(counts), 0, -1):
+        text = f"{numbers}: {', '.join(counts[:kept])}{', …' if counts[kept:] else ''}{hint}"
+        if len(text) <= width:
+            return text
+    return numbers + hint

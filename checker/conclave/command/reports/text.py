@@ -1,7 +1,7 @@
 """Formats results as text: a trace as numbered steps, and message counts, probabilities and expected values.
 
 ``trace_text`` lists the initial values that matter, and then each step with what it sends and changes. Ticks in a row
-share a line, as do the steps that ``folding.py`` has chosen.
+share a line. ``short_list.py`` has the brief form of this list.
 """
 
 import textwrap
@@ -9,7 +9,6 @@ from collections.abc import Iterator
 from decimal import ROUND_CEILING
 
 from conclave.command.reports.flow import partition_spans, partition_variables
-from conclave.command.reports.folding import describe_fold
 from conclave.command.reports.timeline.text import timeline_text
 from conclave.language.rules import Pace
 from conclave.semantics.results.probabilistic_results import Average, Chances, Value, format_exact, format_rounded
@@ -41,24 +40,25 @@ _MAX_NAME_COLUMN = 24
 """A longer name of a variable does not move the values of the others to the right."""
 
 
-def trace_text(trace: Trace, width: int | None = None, folded: frozenset[int] = frozenset()) -> str:
-    """Format a trace, wrapped at ``width`` columns unless that is None. Changes of fault budgets are omitted.
-
-    folded: the steps that are only counted.
-    """
+def trace_text(trace: Trace, width: int | None = None) -> str:
+    """Format a trace, wrapped at ``width`` columns unless that is None. Changes of fault budgets are omitted."""
     if timeline := Narrator.of(trace.model).timeline(trace):
         return timeline_text(timeline, width)
     trace = with_absolute_counters(trace)
-    return "\n".join(line for text, hang in _lines(trace, folded) for line in _wrap(text, hang, width))
+    return "\n".join(line for text, hang in _lines(trace) for line in _wrap(text, hang, width))
 
 
-def _lines(trace: Trace, folded: frozenset[int]) -> Iterator[tuple[str, int]]:
-    """Yield each line with the indentation of its continuation lines."""
-    partitions = _partition_changes(trace)
+def initial_values(trace: Trace) -> list[tuple[str, str]]:
+    """Return the names and values that matter at the start, and who is cut off then."""
     hidden = partition_variables(trace.model) - trace.choice.shown
-    lines = [(name, value) for name, value in initial_lines(trace) if name not in hidden]
-    if 0 in partitions:
-        lines.append(("cut off", partitions[0]))
+    values = [(name, value) for name, value in initial_lines(trace) if name not in hidden]
+    return values + [("cut off", span.label) for span in partition_spans(trace) if span.first == 0]
+
+
+def _lines(trace: Trace) -> Iterator[tuple[str, int]]:
+    """Yield each line with the indentation of its continuation lines."""
+    partitions = partition_changes(trace)
+    lines = initial_values(trace)
     columns = value_columns(trace)
     lines += [(text, column[0]) for text, column in columns.items()]
 
@@ -78,20 +78,15 @@ def _lines(trace: Trace, folded: frozenset[int]) -> Iterator[tuple[str, int]]:
         cut_off = partitions.get(step.number, cut_off)
         if step.number in axis.merged:
             continue
-        if step.number not in folded:
-            yield from _step_lines(trace, step, margin, axis)
-            yield from _value_lines(columns, step, margin + 6)
-        elif stretch := describe_fold(trace, step.number, folded, axis):
-            yield f"{'⋮':>{margin}}  {stretch}", 0
-        else:
-            continue
-        if cut_off and (step.number in folded or cut_off != partition_sides(trace.model, step.rule, step.step)):
+        yield from _step_lines(trace, step, margin, axis)
+        yield from _value_lines(columns, step, margin + 6)
+        if cut_off and cut_off != partition_sides(trace.model, step.rule, step.step):
             yield f"{'':{margin + 6}}cut off: {cut_off}", margin + 8
         cut_off = None
 
     if trace.loop_start is not None:
         yield describe_loop(trace), 0
-    if trace.aside and not folded:
+    if trace.aside:
         yield describe_irrelevant_steps(trace), 0
     if trace.fault is not None:
         yield printable(f"model error: {trace.fault}"), 4
@@ -99,7 +94,7 @@ def _lines(trace: Trace, folded: frozenset[int]) -> Iterator[tuple[str, int]]:
         yield note, 0
 
 
-def _partition_changes(trace: Trace) -> dict[int, str]:
+def partition_changes(trace: Trace) -> dict[int, str]:
     """Map each step that changes the network's connectivity to the new partition label."""
     spans = partition_spans(trace)
     last = len(trace.states) - 1
@@ -123,14 +118,19 @@ def _step_lines(trace: Trace, step: TraceStep, margin: int, axis: TimeAxis) -> I
         yield printable(f"{'':{indent}}    {line}"), indent + 8
     for message in step.sent:
         yield f"{'':{indent}}    {format_send(trace.model, message)}", indent + 6
+    for line in change_lines(trace, step):
+        yield f"{'':{indent}}    {line}", indent + 6
 
+
+def change_lines(trace: Trace, step: TraceStep) -> Iterator[str]:
+    """Yield text such as ``leader[0]: none → 0`` for each change that the reader wants to see."""
     hidden = (budget_names(trace.model) - hidden_names(trace.model)) | partition_variables(trace.model)
     is_tick = step.rule.timing is Pace.TICK
     for change in step.changes:
         is_routine = change.variable in hidden or (is_tick and change.after != "0")  # a timer matters when it expires
         if not trace.choice.shows(change.attribute or change.variable, by_default=not is_routine):
             continue
-        yield printable(f"{'':{indent}}    {change.place}: {change.before} → {change.after}"), indent + 6
+        yield printable(f"{change.place}: {change.before} → {change.after}")
 
 
 def _value_lines(columns: dict[str, list[str]], step: TraceStep, indent: int) -> Iterator[tuple[str, int]]:

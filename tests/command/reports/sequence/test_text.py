@@ -44,17 +44,14 @@ def test_the_whole_diagram_of_a_run() -> None:
     )
     assert diagram_text(trace, 65).splitlines() == [
         "            node 0              node 1              node 2",
-        "               │                   │                   │",
         "  1           ask                  │                   │",
         "  2            ├── ASK, who=0 ─────┼────────────▶ on_message",
         "  3            │                  ask                  │",
-        "               │                   ├╌╌ ASK, who=1 ╌╌✗  │",
         "  4            │                   │                ✗ crash",
-        "  5          ★ win                 │                   ┊",
-        "               ├╌╌ WON, who=0 ╌╌╌╌╌┼╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌✗  ┊",
+        "               │                   ├╌╌ ASK, who=1 ╌╌✗  ┊",
+        "  5          ★ win ╌╌╌╌╌╌╌╌╌╌╌ WON, who=0 ╌╌╌╌╌╌╌╌╌╌✗  ┊",
         "  6            ├ (1) ASK, who=0 ✗  │                   ┊",
         "  7       on_message ◀─────────────┼── (2) NO, who=2 ──┤",
-        "               ┃                   │                   ┊",
         "             leads                                   down",
         "still in transit:",
         "  0 → 1: WON, who=0 (sent in step 5)",
@@ -65,7 +62,7 @@ def test_long_message_label_replaces_the_step_label() -> None:
     trace = run(
         Hasty(n=2), "ask(i=0)", "on_message(i=1", "ask(i=1)", "win(i=1)", "on_message(i=0, sender=1, message=(kind=NO"
     )
-    assert diagram_text(trace, 48).splitlines()[2:7] == [
+    assert diagram_text(trace, 48).splitlines()[1:6] == [
         "  1           ask                   │",
         "  2            ├── ASK, who=0 ────▶ ●",
         "  3            │                   ask",
@@ -78,12 +75,10 @@ def test_a_server_has_a_lane_of_its_own() -> None:
     names = ("ask(i=0)", "answer", "crash(i=1)", "on_answer(i=0")
     assert diagram_text(run(Served(n=2, crashes=1), *names), 65).splitlines() == [
         "            node 0              node 1              server",
-        "               │                   │                   │",
         "  1           ask                  │                   │",
         "  2            ├── 0 ──────────────┼──────────────▶ answer",
         "  3            │                ✗ crash                │",
         "  4       ★ on_answer ◀────────────┼────────── (2) 0 ──┤",
-        "               ┃                   ┊                   │",
         "             leads               down",
     ]
 
@@ -129,7 +124,6 @@ class Named(Model):
 def test_steps_are_drawn_on_the_lane_of_their_subject() -> None:
     assert diagram_text(run(Named(), "put(slot=3, i=1)", "rest(k=3)", "come(k=4)"), 65).splitlines()[:5] == [
         "            node 0              node 1              node 4",
-        "               │                   │                   │",
         "  1            │                 put 3                 │",
         "  2  ┄┄┄┄┄┄┄┄┄┄│┄┄┄┄┄ rest 3 ┄┄┄┄┄┄│┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄│┄┄┄┄┄┄┄┄",
         "  3            │                   │                 come",
@@ -157,7 +151,7 @@ def test_falls_back_to_a_step_list_if_lanes_do_not_fit() -> None:
 def test_a_loop_has_a_bracket() -> None:
     model = Hasty(n=2, crashes=UNLIMITED, restarts=UNLIMITED)
     lines = diagram_text(run(model, "crash(i=1)", "crash(i=0)", "restart(i=0)", loop_start=1), 60).splitlines()
-    assert [line[0] for line in lines[2:5]] == [" ", "╭", "╰"]
+    assert [line[0] for line in lines[1:4]] == [" ", "╭", "╰"]
     assert lines[-1] == "end of the loop: steps 2 to 3 repeat forever"
 
 
@@ -174,12 +168,16 @@ class Wide(Model):
     def speak(self, i: Names) -> None:
         self.net.send(i, i, i)
 
+    @receive(net)
+    def hear(self, i: Names, sender: Names, message: Names) -> None:
+        pass
+
 
 def test_wide_characters_align_and_control_characters_are_escaped() -> None:
-    text = diagram_text(run(Wide(), "speak(i=長"), 40)
+    text = diagram_text(run(Wide(), "speak(i=長", "hear(i=長"), 100)
     assert "\x1b" not in text
     last = [line for line in text.splitlines() if line.endswith("│")]
-    assert len(last) == 3
+    assert len(last) == 2
     assert len({cell_len(line) for line in last}) == 1
 
 
@@ -199,14 +197,12 @@ class Nap(Clocks):
         self.sleep[i] = 0
 
 
-def test_ticks_span_all_lanes_and_faults_use_the_lane_of_their_target() -> None:
+def test_ticks_are_a_margin_and_faults_use_the_lane_of_their_target() -> None:
     trace = run(Nap(n=3), "lie_down(i=0)", "tick", "be_woken(i=0)")
-    assert diagram_text(trace, 50).splitlines()[:5] == [
-        "         node 0         node 1         node 2",
-        "            │              │              │",
-        "  1     lie_down           │              │",
-        "  2  ┄┄┄┄┄┄┄│┄┄┄ tick ┄┄┄┄┄│┄┄┄┄┄┄┄┄┄┄┄┄┄┄│┄┄┄┄┄┄",
-        "  3     be_woken           │              │",
+    assert diagram_text(trace, 50).splitlines() == [
+        "  tick step     node 0      node 1      node 2",
+        "     0    1    lie_down        │           │",
+        "     1    3    be_woken        │           │",
     ]
     assert sequence_svg(trace).count(">tick</text>") == 1
 
@@ -221,7 +217,7 @@ def test_message_contents_are_complete_in_narrow_lanes() -> None:
 
 def test_irrelevant_steps_are_in_parentheses() -> None:
     text = diagram_text(replace(two_leaders(), aside=frozenset({2})), 60)
-    assert [line[:5].strip() for line in text.splitlines()[2:6]] == ["1", "(2)", "3", "4"]
+    assert [line[:5].strip() for line in text.splitlines()[1:5]] == ["1", "(2)", "3", "4"]
 
 
 class Chatty(Election):
@@ -241,13 +237,11 @@ class Chatty(Election):
 
 def test_names_of_rules_reach_into_other_lanes_rather_than_being_cut() -> None:
     trace = run(Chatty(n=7), "say_something_to_itself(i=0", "say_something_to_itself(i=3", "hear(i=3")
-    assert diagram_text(trace, 62).splitlines()[:6] == [
+    assert diagram_text(trace, 62).splitlines()[:4] == [
         "      node 0  node 1  node 2  node 3  node 4  node 5  node 6",
-        "         │       │       │       │       │       │       │",
         "  1  say_something_to_itself     │       │       │       │",
         "  2      │       │    say_something_to_itself    │       │",
-        "  3      │       │       │       ● ↺     │       │       │",
-        "         │       │       │       │ about=12, to=34       │",
+        "  3      │       │       │       ● ↺ about=12, to=34     │",
     ]
 
 

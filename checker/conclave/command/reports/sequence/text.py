@@ -1,13 +1,15 @@
 """Renders a sequence diagram as text, with a column per node and a line per step.
 
 Arrows cannot slant, so a message is drawn on the line where it arrives. It is prefixed with the number of the sending
-step, unless that is the previous step.
+step, unless that is the previous step. Time is a margin, and ``folding.py`` fits a long run into a number of lines.
 """
 
 import math
 import textwrap
-from collections.abc import Iterator
-from itertools import zip_longest
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import groupby, zip_longest
+from typing import NamedTuple
 
 from rich.cells import cell_len
 
@@ -16,47 +18,49 @@ from conclave.command.reports.flow import (
     PartitionSpan,
     final_statuses,
     message_flow,
-    partition_spans,
     wrap_partition_labels,
 )
-from conclave.command.reports.folding import describe_fold
+from conclave.command.reports.folding import Fold, describe_fold, fold_to_fit
+from conclave.command.reports.margin import Margin
+from conclave.command.reports.run_remarks import remark_lines
 from conclave.command.reports.sequence.frame import box_text, global_text, lane_stars, step_icon
+from conclave.command.reports.short_list import ShortList
+from conclave.command.reports.step_words import plain_words
 from conclave.command.reports.text import trace_text
 from conclave.command.reports.timeline.diagram import timeline_diagram
-from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import has_instants
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome
-from conclave.semantics.traces.clock_rates import footnote
 from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import (
-    describe_loop,
     format_content,
     format_step,
-    join_with_and,
-    printable,
-    short_node_name,
 )
 
 _MIN_LANE_WIDTH = 7
 _USUAL_LANE_WIDTH = 30
 _ARROW_COLUMNS = 6
 """What an arrow takes beside its label."""
+_BRACKET_COLUMNS = 2
 _PARTITION_HEADING = "cut off"
 _ICONS = {"star": "★ ", "down": "✗ ", "": ""}
+_NO_CONTENT = "a message"
+_LIFELINES = " │┃┊╎"
 
 
-def diagram_text(trace: Trace, width: int = 80, folded: frozenset[int] = frozenset()) -> str:
+def diagram_text(trace: Trace, width: int = 80) -> str:
     """Draw the diagram in ``width`` columns, falling back to a list of steps if the lanes do not fit."""
     if timeline := Narrator.of(trace.model).timeline(trace):
         return timeline_diagram(timeline, width)
-    return flow_text(message_flow(trace), width, folded)
+    return flow_text(message_flow(trace), width)
 
 
-def flow_text(flow: MessageFlow, width: int, folded: frozenset[int]) -> str:
+def flow_text(flow: MessageFlow, width: int, max_lines: int | None = None) -> str:
+    """Draw every step, or fold the run so that it takes ``max_lines`` lines with its remarks."""
     trace = flow.trace
-    gutter = len(str(len(trace))) + 4
-    partitions = wrap_partition_labels(partition_spans(trace), _USUAL_LANE_WIDTH)
+    margin = Margin(flow)
+    gutter = margin.width + max(len(str(len(trace))), len("step") if margin.heading else 0) + 4
+    partitions = wrap_partition_labels(flow.partitions, _USUAL_LANE_WIDTH)
     side_width = max((cell_len(line) + 3 for lines in partitions.values() for line in lines), default=0)
     if partitions:
         side_width = max(side_width, len(_PARTITION_HEADING))
@@ -65,11 +69,11 @@ def flow_text(flow: MessageFlow, width: int, folded: frozenset[int]) -> str:
     # The header can break a name between its words, but not within one.
     names = flow.lane_names
     if lane_width < max(_MIN_LANE_WIDTH, *(cell_len(word) for name in names for word in name.split())):
-        return trace_text(trace, width, folded)
+        return trace_text(trace, width) if max_lines is None else ShortList(flow, width, max_lines).text
 
-    diagram = _TextDiagram(flow, gutter, lane_width, partitions)
-    epilogue = (line for text in diagram.epilogue() for line in textwrap.wrap(text, width, subsequent_indent="    "))
-    return "\n".join([*("".join(line).rstrip() for line in diagram.lines(folded)), *epilogue])
+    remarks = remark_lines(flow, width, is_brief=max_lines is not None)
+    diagram = _TextDiagram(flow, margin, gutter, lane_width, partitions, width - side_width)
+    return "\n".join([*diagram.lines(None if max_lines is None else max_lines - len(remarks)), *remarks])
 
 
 def _useful_lane_width(flow: MessageFlow) -> int:
@@ -85,87 +89,129 @@ def _useful_lane_width(flow: MessageFlow) -> int:
 
 
 def _message_label(trace: Trace, arrow: Arrow) -> str:
-    text = format_content(trace.model, arrow.message)
-    return text if arrow.end in (arrow.sent, arrow.sent + 1) else f"({arrow.sent}) {text}"
+    content = format_content(trace.model, arrow.message)
+    text = "" if arrow.message.content is None and content == _NO_CONTENT else content
+    return text if arrow.end in (arrow.sent, arrow.sent + 1) else f"({arrow.sent}) {text}".rstrip()
+
+
+class _Line(NamedTuple):
+    """A line of text, and the states of the run from ``first`` to ``last`` that it stands for."""
+
+    text: str
+    first: int
+    last: int
 
 
 class _TextDiagram:
     """Produces the lines of one diagram. Partition labels appear to the right of the lanes.
 
-    gutter: the number of columns for step numbers and the loop bracket.
+    While a line is drawn, it is a list with one string per column.
+
+    gutter: the number of columns for the loop bracket, the time and the step number.
+    max_width: the columns that text beside the lanes may reach.
     """
 
     def __init__(
-        self, flow: MessageFlow, gutter: int, lane_width: int, partitions: dict[PartitionSpan, list[str]]
+        self,
+        flow: MessageFlow,
+        margin: Margin,
+        gutter: int,
+        lane_width: int,
+        partitions: dict[PartitionSpan, list[str]],
+        max_width: int,
     ) -> None:
         self.flow = flow
+        self.margin = margin
         self.gutter = gutter
         self.lane_width = lane_width
-        self.pending_labels = {span: iter(lines) for span, lines in partitions.items()}
+        self.partitions = partitions
         self.ending: dict[int | None, list[Arrow]] = {}
         for arrow in flow.arrows:
             self.ending.setdefault(arrow.end, []).append(arrow)
         self.model = flow.trace.model
         self.width = gutter + lane_width * len(flow.lanes)
+        self.max_width = self.width if partitions else max_width
 
-    def lines(self, folded: frozenset[int]) -> Iterator[list[str]]:
-        """Yield each line as a list with one string per column."""
-        trace = self.flow.trace
-        yield from self._header()
-        yield self._blank_line(0)
+    def lines(self, max_lines: int | None) -> list[str]:
+        header = ["".join(line).rstrip() for line in self._header()]
+        start = [_Line("".join(line), 0, 0) for line in self._initial_lines()]
+        footer = self._footer()
+
+        rows: Sequence[int | Fold] = self.margin.rows
+        if max_lines is not None:
+            room = max_lines - len(header) - len(start) - len(footer)
+            rows = fold_to_fit(self.flow, self.margin, self._height, room)
+        return [*header, *self._with_partitions([*start, *self._body(rows)]), *footer]
+
+    def _height(self, number: int) -> int:
+        return len(list(self._step_lines(self.flow.trace[number - 1])))
+
+    def _initial_lines(self) -> Iterator[list[str]]:
+        """The initial state has a line if somebody leads in it, or if no step follows."""
+        leaders = [span.lane for span in self.flow.leading if span.first == 0]
+        is_cut_off = any(span.last == 0 for span in self.partitions)
+        if is_cut_off or (leaders and self.flow.trace.steps) or not self.flow.trace.steps:
+            line = self._blank_line(0)
+            for lane in leaders if self.flow.trace.steps else ():
+                self._put_centered(line, lane, "leads")
+            yield line
         yield from self._value_lines(0)
 
-        for step in trace:
-            if step.number in self.flow.axis.merged:
-                continue
-            if step.number not in folded:
-                yield from self._step_lines(step)
-            elif stretch := describe_fold(trace, step.number, folded, self.flow.axis):
-                line = self._with_gutter(self._blank_line(step.number), step)
-                self._put(line, self.gutter - 3, _truncate(f"⋮ {stretch} ", self.width - self.gutter + 3))
-                yield line
-
-        yield self._blank_line(len(trace.states) - 1)
+    def _footer(self) -> list[str]:
         footer = [" "] * self.width
         for k, status in enumerate(final_statuses(self.flow)):
             is_shortened = status.short and cell_len(status.text) >= self.lane_width
             self._put_centered(footer, k, status.short if is_shortened else status.text)
-        yield footer
+        text = "".join(footer).rstrip()
+        return [text] if text else []
 
-    def epilogue(self) -> Iterator[str]:
+    def _body(self, rows: Sequence[int | Fold]) -> list[_Line]:
+        """Return the lines of the steps and folds, with their margin and the bracket of the loop."""
         trace = self.flow.trace
-        if trace.loop_start is not None:
-            yield describe_loop(trace)
-        if trace.fault is not None:
-            yield printable(f"model error: {trace.fault}")
+        lines = []
+        previous = None
+        first_fold = next((row for row in rows if not isinstance(row, int)), None)
+        for row in rows:
+            if isinstance(row, int):
+                drawn = ["".join(line) for line in self._numbered_lines(trace[row - 1], previous)]
+                state = min(row, len(trace.states) - 1)
+                lines += [(row, _Line(text, state, state)) for text in drawn]
+                previous = row
+            else:
+                text = describe_fold(trace, self.margin, row, self.max_width - self.gutter - 1, row is first_fold)
+                lines.append((row[0], _Line("⋮  ".rjust(self.gutter) + text, row[0], row[-1])))
+                previous = None
 
-        if in_transit := list(self._in_transit()):
-            yield "still in transit:"
-            yield from in_transit
+        in_loop = sum(trace.loop_start is not None and number > trace.loop_start for number, _ in lines)
+        bracket = ("╭" + "│" * (in_loop - 2) + "╰" if in_loop > 1 else "╰" * in_loop).rjust(len(lines))
+        return [line._replace(text=char + line.text[1:]) for char, (_, line) in zip(bracket, lines, strict=True)]
 
-        yield from textwrap.wrap(footnote(trace), self.width)
+    def _numbered_lines(self, step: TraceStep, previous: int | None) -> list[list[str]]:
+        lines = list(self._step_lines(step))
+        number = f"({step.number})" if step.number in self.flow.trace.aside else f"{step.number} "
+        self._put(lines[0], _BRACKET_COLUMNS, self.margin.time_text(step.number, previous))
+        self._put(lines[0], self.gutter - 1 - len(number), number)
+        return lines
 
-    def _in_transit(self) -> Iterator[str]:
-        """Yield one line for a broadcast, and one for a message that was sent again and again."""
-        steps_of: dict[tuple[str, str, str], list[int]] = {}
-        for arrow in self.flow.arrows:
-            if arrow.outcome is MessageOutcome.UNDERWAY:
-                message = arrow.message
-                source, target = (short_node_name(self.model, end) for end in (message.source, message.target))
-                steps_of.setdefault((source, target, format_content(self.model, message)), []).append(arrow.sent)
+    def _with_partitions(self, lines: Sequence[_Line]) -> Iterator[str]:
+        """Mark the lines that a partition lasts through. Its label gets further lines if it needs them."""
 
-        targets_of: dict[tuple[str, str], list[str]] = {}
-        for (source, target, content), steps in steps_of.items():
-            text = f"{content} (sent in {'steps' if steps[1:] else 'step'} {join_with_and(steps)})"
-            targets_of.setdefault((source, text), []).append(target)
-        for (source, text), targets in targets_of.items():
-            yield f"  {source} → {', '.join(targets)}: {text}"
+        def span_of(line: _Line) -> PartitionSpan | None:
+            return next((span for span in self.partitions if span.first <= line.first <= line.last <= span.last), None)
+
+        for span, group in groupby(lines, span_of):
+            texts = [line.text.rstrip() for line in group]
+            if span is None:
+                yield from texts
+                continue
+            for text, label in zip_longest(texts, self.partitions[span], fillvalue=""):
+                yield f"{text}{' ' * (self.width - cell_len(text))}╎ {label}".rstrip()
 
     def _x(self, lane: int) -> int:
         return self.gutter + lane * self.lane_width + self.lane_width // 2
 
     def _blank_line(self, number: int) -> list[str]:
-        """Return the lanes in the state after step ``number``, and the next line of its partition's label."""
+        """Return the lanes in the state after step ``number``."""
         line = [" "] * self.width
         leaders = {span.lane for span in self.flow.leading if span.first <= number <= span.last}
         for k in range(len(self.flow.lanes)):
@@ -177,10 +223,6 @@ class _TextDiagram:
                 line[self._x(k)] = "┊"
             else:
                 line[self._x(k)] = "│"
-
-        for span, labels in self.pending_labels.items():
-            if span.first <= number <= span.last:
-                line += f"╎ {next(labels, '')}"
         return line
 
     def _put(self, line: list[str], column: int, text: str) -> None:
@@ -194,14 +236,14 @@ class _TextDiagram:
             line[column : column + char_width] = [char, *[""] * (char_width - 1)]
             column += char_width
 
-    def _put_across(self, line: list[str], text: str, is_time: bool) -> None:
-        """Draw a rule across all lanes. A time begins it; other text is between the first two lanes if it fits."""
+    def _put_across(self, line: list[str], text: str) -> None:
+        """Draw a rule across all lanes. The text is between the first two lanes if it fits."""
         for x in range(self.gutter, self.width - 1):
             if line[x] == " ":
                 line[x] = "┄"
 
         between = self._x(0) + self.lane_width // 2 if len(self.flow.lanes) > 1 else self._x(0)
-        self._put(line, self.gutter - 1 if is_time else max(between - cell_len(text) // 2, self.gutter + 1), text)
+        self._put(line, max(between - cell_len(text) // 2, self.gutter + 1), text)
 
     def _put_centered(self, line: list[str], lane: int, text: str) -> tuple[int, int]:
         """Center text on a lane as far as possible, and return its range of columns.
@@ -222,47 +264,69 @@ class _TextDiagram:
             line = [" "] * self.width
             for k, text in enumerate(row):
                 self._put_centered(line, k, text)
-            if self.pending_labels and row is rows[-1]:
+            if self.margin.heading and row is rows[-1]:
+                self._put(line, _BRACKET_COLUMNS, f"{self.margin.heading} ".rjust(self.margin.width))
+                self._put(line, self.gutter - 2 - len("step"), "step")
+            if self.partitions and row is rows[-1]:
                 line.append(_PARTITION_HEADING)
             yield line
 
     def _step_lines(self, step: TraceStep) -> Iterator[list[str]]:
+        """Yield the line of a step, and then those for what has no room in it."""
         arrows = self.ending.get(step.number, [])
-        last = len(self.flow.trace.states) - 1
-        number = min(step.number, last)
-        for arrow in arrows:
-            if arrow.outcome is MessageOutcome.DROPPED:
-                yield from self._lost_message(arrow, step, step.number - 1)
-        line = self._blank_line(number)
+        number = min(step.number, len(self.flow.trace.states) - 1)
+        ended = [arrow for arrow in arrows if arrow.outcome in (MessageOutcome.RECEIVED, MessageOutcome.LOST)]
+        lost = self._broadcasts(arrow for arrow in arrows if arrow not in ended)
 
+        line = self._blank_line(number)
         lane = self.flow.lane_of(step)
-        ending_outcomes = (MessageOutcome.RECEIVED, MessageOutcome.LOST)
-        ended = [arrow for arrow in arrows if arrow.outcome in ending_outcomes]
+        stars = lane_stars(self.flow, step)
         box = None
         if lane is not None:
             box = self._put_centered(line, lane, self._step_label(step, ended))
+        elif self.margin.is_wait(step) and self._put_leader_changes(line, step):
+            stars = []
         elif self.flow.is_global(step):
-            self._put_across(line, self._step_label(step, ended), bool(timing_of(self.model).time_taken(step.rule)))
+            self._put_across(line, self._step_label(step, ended))
         elif not ended:
             self._put(line, self.gutter, _truncate(format_step(self.model, step), self.width - self.gutter))
 
-        overflow = [(a, self._put_arrow(line, a, box)) for a in ended]
-        covered = self._put_stars(line, lane_stars(self.flow, step))
-        yield self._with_gutter(line, step, is_first=True)
+        overflow = [(arrow, self._put_arrow(line, arrow, box)) for arrow in ended]
+        if lost and box is not None and not ended and self._put_lost_from(line, lost[0], step, box):
+            del lost[0]
+        covered = self._put_stars(line, stars)
+        overflow = [(arrow, text) for arrow, text in overflow if not self._put_beside(line, arrow, text)]
+        instants = self._instants(step)
+        if instants and box is not None and self._put_in_gap(line, instants, box[1]):
+            instants = ""
+        yield line
+
         if covered:
             line = self._blank_line(number)
             self._put_stars(line, covered)
-            yield self._with_gutter(line, step)
-
+            yield line
         for arrow, text in overflow:
-            yield from self._overflow_line(arrow, text, step, number)
-        for arrow in arrows:
-            if arrow.outcome is MessageOutcome.VANISHED:
-                yield from self._lost_message(arrow, step, number)
-        if has_instants(self.model):
-            yield from self._instant_lines(step, lane or 0, number)
+            yield self._overflow_line(arrow, text, number)
+        for broadcast in lost:
+            yield from self._lost_lines(broadcast, number)
+        for part in _wrap_cells(instants, self.width - self.gutter) if instants else ():
+            line = self._blank_line(number)
+            self._put_centered(line, lane or 0, part)
+            yield line
         if step.state is not None:
-            yield from (self._with_gutter(line, step) for line in self._value_lines(number))
+            yield from self._value_lines(number)
+
+    def _put_leader_changes(self, line: list[str], wait: TraceStep) -> bool:
+        """Mark the nodes that begin or cease to lead as time passes. Return whether there are any."""
+        if wait.state is None:
+            return False
+        labels = {span.lane: "stops leading" for span in self.flow.leading if span.last + 1 == wait.number}
+        labels |= dict.fromkeys(lane_stars(self.flow, wait), "★ leads")
+        if len(labels) > 1 and self.lane_width <= max(map(len, labels.values())):
+            return False
+        for lane, label in labels.items():
+            self._put_centered(line, lane, label)
+        return bool(labels)
 
     def _value_lines(self, number: int) -> Iterator[list[str]]:
         """Yield a line for each chosen expression at the start, and for each that a step changes."""
@@ -275,14 +339,35 @@ class _TextDiagram:
                 self._put(line, self.gutter, f"{part} ")
                 yield line
 
-    def _instant_lines(self, step: TraceStep, lane: int, number: int) -> Iterator[list[str]]:
-        """Yield a line for each instant that a step stores."""
+    def _instants(self, step: TraceStep) -> str:
+        """Return the instants that a step stores."""
+        if not has_instants(self.model):
+            return ""
         from conclave.semantics.traces.clock_readings import written_instants
 
-        for text in written_instants(self.model, step):
-            line = self._blank_line(number)
-            self._put_centered(line, lane, text)
-            yield self._with_gutter(line, step)
+        instants = ", ".join(written_instants(self.model, step))
+        return f"({instants})" if instants else ""
+
+    def _put_in_gap(self, line: list[str], text: str, column: int) -> bool:
+        """Write text from ``column`` on if only lanes are there, and return whether that is so."""
+        end = column + cell_len(text) + 1
+        if column <= self.gutter or end > self.max_width or any(char not in _LIFELINES for char in line[column:end]):
+            return False
+        line += [" "] * (end - len(line))
+        self._put(line, column, f"{text} ")
+        return True
+
+    def _put_beside(self, line: list[str], arrow: Arrow, text: str) -> bool:
+        """Write the label of an arrow next to one of its ends. Return whether nothing is left to write."""
+        if not text:
+            return True
+        drawn = [x for x, char in enumerate(line) if char not in _LIFELINES]
+        right = drawn[-1] + 2
+        left = drawn[0] - cell_len(text) - 1
+        is_rightward = self.flow.lane(arrow.message.target) >= self.flow.lane(arrow.message.source)
+        return any(
+            self._put_in_gap(line, text, column) for column in ((right, left) if is_rightward else (left, right))
+        )
 
     def _put_stars(self, line: list[str], lanes: list[int]) -> list[int]:
         """Mark the lanes of new leaders. Return those that a label covers in this line."""
@@ -292,28 +377,76 @@ class _TextDiagram:
                 line[self._x(lane)] = "★"
         return covered
 
-    def _lost_message(self, arrow: Arrow, step: TraceStep, number: int) -> Iterator[list[str]]:
-        line = self._blank_line(number)
-        overflow = self._put_arrow(line, arrow)
-        yield self._with_gutter(line, step)
-        yield from self._overflow_line(arrow, overflow, step, number)
+    def _broadcasts(self, arrows: Iterable[Arrow]) -> list[list[Arrow]]:
+        """Group the arrows that share their source and their label, and so can share a line."""
+        groups: dict[tuple[int, int, str], list[Arrow]] = {}
+        copies = Counter[tuple[int, int, str]]()
+        for arrow in arrows:
+            source, target = self.flow.lane(arrow.message.source), self.flow.lane(arrow.message.target)
+            label = _message_label(self.flow.trace, arrow)
+            copies[source, target, label] += 1
+            copy = copies[source, target, label]
+            groups.setdefault((source, -copy if source == target else copy, label), []).append(arrow)
+        return list(groups.values())
 
-    def _overflow_line(self, arrow: Arrow, text: str, step: TraceStep, number: int) -> Iterator[list[str]]:
-        """Yield a line for a label that did not fit on its arrow."""
-        if text:
-            line = self._blank_line(number)
-            text = _truncate(text, self.width - self.gutter - 2)
-            left = min(self._x(self.flow.lane(arrow.message.source)), self._x(self.flow.lane(arrow.message.target)))
-            self._put(line, min(left + 1, self.width - cell_len(text) - 2), f" {text} ")
-            yield self._with_gutter(line, step)
+    def _put_lost(self, line: list[str], broadcast: Sequence[Arrow]) -> str:
+        """Draw lost messages of one source, with a cross before each target. Return the label if it did not fit."""
+        source = self.flow.lane(broadcast[0].message.source)
+        by_distance = sorted(broadcast, key=lambda arrow: -abs(self.flow.lane(arrow.message.target) - source))
+        for arrow in by_distance[:-1]:
+            self._put_arrow(line, arrow, has_label=False)
+        overflow = self._put_arrow(line, by_distance[-1])
+        if len({self.flow.lane(arrow.message.target) > source for arrow in broadcast}) > 1:
+            line[self._x(source)] = "┼"
+        return overflow
+
+    def _put_lost_from(
+        self, line: list[str], broadcast: Sequence[Arrow], step: TraceStep, box: tuple[int, int]
+    ) -> bool:
+        """Draw lost messages in the line of the step that sends them. Return whether there is room for that."""
+        source = self.flow.lane(broadcast[0].message.source)
+        if broadcast[0].sent != step.number or source != self.flow.lane_of(step):
+            return False
+        drawn = list(line)
+        for arrow in sorted(broadcast, key=lambda arrow: -abs(self.flow.lane(arrow.message.target) - source)):
+            target = self._x(self.flow.lane(arrow.message.target))
+            shaft = range(box[1], target - 2) if target > self._x(source) else range(target + 3, box[0])
+            if len(shaft) < 2:
+                return False
+            self._put_shaft(drawn, shaft, is_lost=True)
+            drawn[shaft[-1 if target > self._x(source) else 0]] = "✗"
+
+        if label := _message_label(self.flow.trace, arrow):
+            if cell_len(label) + 4 > len(shaft):
+                return False
+            self._put(drawn, shaft.start + (len(shaft) - cell_len(label)) // 2 - 1, f" {label} ")
+        line[:] = drawn
+        return True
+
+    def _lost_lines(self, broadcast: Sequence[Arrow], number: int) -> Iterator[list[str]]:
+        line = self._blank_line(number)
+        text = self._put_lost(line, broadcast)
+        is_complete = self._put_beside(line, broadcast[0], text)
+        yield line
+        if not is_complete:
+            yield self._overflow_line(broadcast[0], text, number)
+
+    def _overflow_line(self, arrow: Arrow, text: str, number: int) -> list[str]:
+        """Return a line for a label that has no room in the line of its arrow."""
+        line = self._blank_line(number)
+        text = _truncate(text, self.width - self.gutter - 2)
+        left = min(self._x(self.flow.lane(arrow.message.source)), self._x(self.flow.lane(arrow.message.target)))
+        self._put(line, min(left + 1, self.width - cell_len(text) - 2), f" {text} ")
+        return line
 
     def _step_label(self, step: TraceStep, ended: list[Arrow]) -> str:
         """Return the step's label, or just an icon if the message label needs the space."""
         icon = "! " if step.fault is not None else _ICONS[step_icon(self.flow, step)]
+        words = "time passes" if self.margin.is_wait(step) else plain_words(self.model, step)
         if self.flow.is_global(step):
-            return f" {icon}{global_text(self.flow, step, self.width - self.gutter - 3)} "
+            return f" {icon}{words or global_text(self.flow, step, self.width - self.gutter - 3)} "
 
-        text = f" {icon}{box_text(step, self.width)} "
+        text = f" {icon}{words or box_text(step, self.width)} "
         is_crowded = any(
             self._label_space(arrow, text) < cell_len(_message_label(self.flow.trace, arrow)) for arrow in ended
         )
@@ -324,7 +457,9 @@ class _TextDiagram:
         distance = abs(self.flow.lane(arrow.message.target) - self.flow.lane(arrow.message.source)) * self.lane_width
         return distance - cell_len(box) // 2 - 7
 
-    def _put_arrow(self, line: list[str], arrow: Arrow, box: tuple[int, int] | None = None) -> str:
+    def _put_arrow(
+        self, line: list[str], arrow: Arrow, box: tuple[int, int] | None = None, has_label: bool = True
+    ) -> str:
         """Draw a message to its lane or box, stopping short if it is lost. Return the label if it did not fit."""
         source = self.flow.lane(arrow.message.source)
         target = self.flow.lane(arrow.message.target)
@@ -360,6 +495,8 @@ class _TextDiagram:
         else:
             line[tip] = "◀"
 
+        if not text or not has_label:
+            return ""
         label = f" {text} "
         if cell_len(label) > high - low:
             return text
@@ -376,22 +513,6 @@ class _TextDiagram:
                 line[x] = "╌"
             else:
                 line[x] = "─"
-
-    def _with_gutter(self, line: list[str], step: TraceStep, is_first: bool = False) -> list[str]:
-        if is_first:
-            number = f"({step.number})" if step.number in self.flow.trace.aside else f"{step.number} "
-            self._put(line, self.gutter - 1 - len(number), number)
-
-        loop = self.flow.trace.loop_start
-        if loop is not None and step.number > loop:
-            if self.flow.axis.first_of(step.number) == loop + 1 and is_first:
-                char = "╭"
-            elif step.number == len(self.flow.trace):
-                char = "╰"
-            else:
-                char = "│"
-            line[0] = char
-        return line
 
 
 def _wrap_cells(text: str, max_columns: int) -> list[str]:

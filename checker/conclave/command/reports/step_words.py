@@ -1,0 +1,43 @@
+"""Plain words for the steps that Conclave adds to a model, whose rule names the author has never written."""
+
+from conclave.language.classes.bound_rules import Expiry
+from conclave.language.model import Model
+from conclave.semantics.traces.trace import TraceStep
+from conclave.semantics.traces.trace_text import printable
+
+_BUILT_IN = "conclave.language."
+_WORDS = {
+    "slow_link": "link from {source} stalls",
+    "stall_ends": "link from {source} recovers",
+    "cut_from_party": "cut off from {party}",
+    "reconnect_party": "reaches {party} again",
+    "link_fails": "link {i} → {j} fails",
+    "cut_link": "link {i} → {j} fails permanently",
+    "cut": "loses its connection",
+    "suspect_wrongly": "wrongly suspects {j}",
+    "unsent": "message to {target} never left",
+    "gain_tick": "clock runs fast",
+    "miss_tick": "clocks of {late} run slow",
+    "_step_node_clock": "clock jumps to {offset} ahead",
+    "_step_party_clock": "clock jumps to {offset} ahead",
+    "crash": "crash",
+    "restart": "restart",
+}
+"""By the name of the rule's function. The words go with the name of the node that the step affects."""
+
+
+def plain_words(model: Model, step: TraceStep) -> str:
+    """Return text such as "link from 0 stalls"; empty if the name of the rule serves."""
+    rule = step.rule
+    arguments = {argument.name: argument.type.show(argument.value) for argument in step.step.arguments}
+    if rule.expiry is Expiry.EARLY:
+        others = [a.type.show(a.value) for k, a in enumerate(step.step.arguments) if k != rule.subject and a.is_shown]
+        return printable(" ".join(filter(None, [rule.method, ", ".join(others), "too early"])))
+    if rule.function is None or not rule.function.__module__.startswith(_BUILT_IN):
+        return ""
+
+    words = _WORDS.get(rule.function.__name__, "").format_map(arguments)
+    for network in model.networks if len(model.networks) > 1 and words else ():
+        if rule.name in (f"slow_link_{network}", f"slow_link_{network}_recovers"):
+            words += f" ({network})"
+    return printable(words)
