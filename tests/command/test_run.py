@@ -112,7 +112,7 @@ def test_mistakes(words: list[str], message: str, capsys: pytest.CaptureFixture[
 def test_a_proof_for_every_n_is_suggested_where_the_model_explains_it(
     words: list[str], name: str | None, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    main(["run", *words])
+    main(["run", *words, "--verbose"])
     told = capsys.readouterr().out
     assert (
         "for every n" not in told

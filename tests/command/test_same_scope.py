@@ -44,5 +44,5 @@ def test_a_doubt_brings_the_horizon_back(result):
 
 def test_a_grid_names_the_proofs_that_go_beyond(capsys, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    main(["run", VOTE, "early_timeouts=0..1", "--property", "termination"])
+    main(["run", VOTE, "early_timeouts=0..1", "--property", "termination", "--verbose"])
     assert "beyond the horizon: no model error, termination\n" in capsys.readouterr().out

@@ -195,7 +195,7 @@ def test_the_way_from_an_unsafe_setting_to_a_safe_one(tmp_path: Path) -> None:
 
 def test_a_safe_sample_beside_an_unsafe_setting_has_its_scope() -> None:
     output = settings(Watchdog, "patience=2222")[1]
-    assert re.search(r"^covered  at patience=3000: all interleavings", output, re.MULTILINE)
+    assert re.search(r"^covered  at patience=3000: every order of events", output, re.MULTILINE)
     assert "the bowl is never empty" in output
 
 

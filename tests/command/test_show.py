@@ -55,7 +55,7 @@ def test_a_screen_has_the_first_counterexample_alone(bully: Run, capsys: pytest.
     assert out.count("This run violates uniqueness (--all shows the others).") == out.count("This run") == 1
     deciding_rows = 12
     assert len(out.splitlines()) < 40 + deciding_rows and max(map(len, out.splitlines())) <= 120
-    assert out.index("✗ uniqueness") < out.index("★ no_answer") < out.index("covered  all interleavings")
+    assert out.index("✗ uniqueness") < out.index("★ no_answer") < out.index("covered  every order of events")
     assert "(22 362 states" in out
 
 

@@ -13,7 +13,7 @@ from conclave.command.main import main
     ("command", "shown", "kept"),
     [
         ("run bully n=2 --verbose", "not checked: no dead leader", "not checked ("),
-        ("run chang-roberts n=2", "to prove it for every n:", "this can be asked for every n:"),
+        ("run chang-roberts n=2 --verbose", "to prove it for every n:", "this can be asked for every n:"),
         ("run bully n=2 --engine induction --property uniqueness", "inductive invariant: the", "every step keeps"),
         ("run bully n=2 --engine bdd --property uniqueness", "confirmed by Z3", "uniqueness: by decision diagrams"),
         ("run randomized n=2 --property validity", "never rules out a leader", "(see is_rightful)"),

@@ -47,7 +47,9 @@ def scope_text(result: Run, shown: Sequence[Verdict], verbose: bool = False) -> 
         else:
             lines = _brief_runs(runs, limits, names)
         if lines and not stated and (effort := _effort(result, verdicts, verbose)):
-            lines[0] += f" ({effort})"
+            with_effort = f"{lines[0]} ({effort})"
+            if verbose or _height(with_effort) == _height(lines[0]):
+                lines[0] = with_effort
         if lines and verdicts is proofs and any(v.outcome is Outcome.UNKNOWN for v in shown):
             lines[0] = f"{_subject_of(proofs)}: {lines[0]}"
         stated |= {*runs, *limits}
@@ -88,9 +90,12 @@ def run_together(phrases: Iterable[str]) -> str:
 
 def assumed_block(briefs: str) -> str:
     """Format brief forms of assumptions. The hint on their explanations never takes a line of its own."""
-    block = labeled("assumed", briefs)
-    with_hint = labeled("assumed", f"{briefs} (--verbose explains)")
-    return with_hint if briefs and with_hint.count("\n") == block.count("\n") else block
+    with_hint = f"{briefs} (--verbose explains)"
+    return labeled("assumed", with_hint if briefs and _height(with_hint) == _height(briefs) else briefs)
+
+
+def _height(line: str) -> int:
+    return len(labeled("", line).splitlines())
 
 
 def join_lines(blocks: Iterable[str]) -> str:

@@ -181,7 +181,7 @@ def test_a_grid_says_what_it_covers_and_its_next_step_finds_the_bug(conclave):
 
     _, output = conclave(proposed(output))
     assert "margin=99   ✗" in output and "1 of 2 cells hold" in output
-    assert "covered: at most 1 pause, wall clocks up to 100 apart" in output and "was tried" not in output
+    assert "covered: at most 1 pause, clocks up to 100" in output and "was tried" not in output
 
 
 def test_a_grid_names_the_cells_without_faults(conclave):

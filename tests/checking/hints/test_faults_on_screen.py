@@ -71,7 +71,7 @@ def test_a_crash_without_effect_is_noted(capsys, model, engine, notes):
 
 @pytest.mark.parametrize(
     ("options", "phrase"),
-    [({}, "slip at most 2 times (limited by slips)"), ({"slips": 0}, "no slip (slips=0)")],
+    [({}, "slip at most 2 times"), ({"slips": 0}, "no slip (slips=0)")],
 )
 def test_the_limit_of_a_fault_is_covered(capsys, options, phrase):
     run = check(Slipping, n=2, properties="uniqueness", **options)
@@ -80,4 +80,4 @@ def test_the_limit_of_a_fault_is_covered(capsys, options, phrase):
 
 
 def test_an_unlimited_fault_names_no_limit(capsys):
-    assert "limited by" not in screen_of(check(Slipping, n=2, slips=UNLIMITED, properties="uniqueness"), capsys)
+    assert "slip at most" not in screen_of(check(Slipping, n=2, slips=UNLIMITED, properties="uniqueness"), capsys)

@@ -84,4 +84,4 @@ def test_it_shares_the_line_on_time(tmp_path, capsys):
     file = tmp_path / "polling.py"
     file.write_text(HEAD + RUNNING)
     main(["run", str(file), "n=2", "--property", "uniqueness"])
-    assert f"assumed  timeouts expire on time; {TOGETHER} (see start_within=)\n" in capsys.readouterr().out
+    assert "assumed  timeouts expire on time; nodes start together" in capsys.readouterr().out

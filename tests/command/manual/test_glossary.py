@@ -66,7 +66,7 @@ def unexplained(words: set[str], capsys: Capture) -> list[str]:
     [
         ("run bully n=2 partitions=1", "✓ ✗ ★ ┃ ╌ ┄ ╎ covered assumed agreement"),
         ("run bully-timed n=2 period=1000 silence=900 --property recovery", "╭ ╰ ▶ searched next recovery"),
-        ("run raft n=2 crashes=1", "○ note"),
+        ("run raft n=2 crashes=1", "○ assumed"),
         ("faults bully n=2 --property uniqueness", "◐ reordering"),
         ("settings bully-timed n=2 answer=10..500", "box own unsafe"),
         ("settings row-lease n=2 skew=0..1", "borders samples"),

@@ -157,7 +157,7 @@ def _reasons(model: Model, name: str, source: _Source) -> Iterator[str]:
     elif name == PARTY_CUTS and has_party_cuts(model):
         is_linked = any(party in links.node for links in model.networks.values() for party in model.party_type or ())
         if not is_linked and not source.mentions("reaches"):
-            yield "no network links an external process, and no step asks reaches(i, party)"
+            yield "no network links a server outside the nodes, and no step asks reaches()"
     elif name in _LINK_FAULTS and isinstance(model, Partitions) and Partitions in owners:
         yield from _reasons_for_links(model, source)
 
@@ -183,7 +183,7 @@ def _reasons_for_links(model: Partitions, source: _Source) -> Iterator[str]:
     if not model.networks:
         yield "it has no network, and never asks reaches(i, j) or suspects(i, j)"
     elif not any(links.has_link(i, j) for links in model.networks.values() for i in model.Node for j in model.Node):
-        yield "its links all end at an external process, and only links between nodes fail"
+        yield "its links all end at a server, and only links between nodes fail"
 
 
 def _has_party_crashes(model: Model) -> bool:

@@ -5,7 +5,7 @@ A key of ``__assumes__`` is a pair of a brief form and an explanation. In a user
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
@@ -27,6 +27,7 @@ from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.traces.trace_text import join_with_and
 
 _FEW_NODES = 3
+_OF_OTHERS = " of other nodes"
 _PLACEHOLDER = re.compile(r"\{(\w+)\}")
 
 _KINDS = {
@@ -174,7 +175,17 @@ def _describe_step(model: Model, findings: Sequence[Finding]) -> str:
     is_plain = any(rule.name == step and rule.network is None and rule.expiry is None for rule in model.rules)
     if is_plain and any(finding.use is Use.READ and finding.variable in model.networks for finding in findings):
         text += "; if that stands for a timeout, write @timeout(after=...) in its place"
-    return Summarized(text, f"{step} {join_with_and(list(places))}")
+    return Summarized(text, f"{step} {_merged(places)}")
+
+
+def _merged(accesses: Iterable[str]) -> str:
+    """Return text such as "reads term and vote of other nodes"."""
+    objects: defaultdict[tuple[str, str], list[str]] = defaultdict(list)
+    for access in accesses:
+        verb, _, rest = access.partition(" ")
+        owner = _OF_OTHERS if rest.endswith(_OF_OTHERS) else ""
+        objects[verb, owner].append(rest.removesuffix(owner))
+    return join_with_and([f"{verb} {join_with_and(names)}{owner}" for (verb, owner), names in objects.items()])
 
 
 def _describe(model: Model, finding: Finding) -> str:
@@ -187,8 +198,8 @@ def _describe(model: Model, finding: Finding) -> str:
     if name in LINK_STATE and isinstance(model, Partitions):
         return f"{'reads' if is_read else 'changes'} which links work"
     if name not in model.declared_variables:
-        return f"restarts the timer {name.removeprefix('_').removesuffix('_waited')} of other nodes"
-    return f"{'reads' if is_read else 'writes'} {name} of other nodes"
+        return f"restarts the timer {name.removeprefix('_').removesuffix('_waited')}{_OF_OTHERS}"
+    return f"{'reads' if is_read else 'writes'} {name}{_OF_OTHERS}"
 
 
 def _line(position: Position | None) -> str:

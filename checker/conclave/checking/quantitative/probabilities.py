@@ -48,7 +48,7 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import MAY_BE_ALMOST_SURE
 from conclave.semantics.results.limits import describe_bounds
-from conclave.semantics.results.notes import AlmostSureNote, DetailNote
+from conclave.semantics.results.notes import AlmostSureNote
 from conclave.semantics.results.probabilistic_results import DEFAULT_GOAL, Average, Chances, Unfinished, format_rounded
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.replay import replay
@@ -57,8 +57,9 @@ from conclave.semantics.traces.trace import Trace
 from conclave.semantics.transitions.system import LabeledSystem
 from conclave.specs.election import elected
 
-_AGREED_ALMOST_SURELY = DetailNote(
-    "under every fair scheduler, a leader is agreed on with probability 1; conclave chance shows how soon"
+_AGREED_ALMOST_SURELY = AlmostSureNote(
+    "under every fair scheduler, a leader is agreed on with probability 1; conclave chance shows how soon",
+    "a leader is agreed on with probability 1",
 )
 _MAY_MISS = "under some fair scheduler, the goal may never be reached"
 _EXAMPLE = 'write counted = {"rounds": "draw(i=0)", "failures": ("crash", "lose")}'

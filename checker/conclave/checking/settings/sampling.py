@@ -12,6 +12,7 @@ from conclave.base.deadline import ENDINGS, Cause, check_deadlines, interruptibl
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import exact
 from conclave.base.numerals import plural
+from conclave.base.text import Summarized, brief_of
 from conclave.checking.asking.serialization import from_bytes
 from conclave.checking.faults.untried import UntriedFaults, untried_faults
 from conclave.checking.settings.bisection import Bisection, Mark
@@ -182,7 +183,7 @@ class Sampling:
             moved=self._question.moved,
             bugs=tuple(self._bug(setting, samples[setting]) for setting in failing),
             bounded_by=own.bounded_by,
-            scope=f"at {samples[proved[0]].label}: {proof.scope}" if proved else "",
+            scope=_scope_at(samples[proved[0]].label, proof.scope) if proved else "",
             assumptions=proof.assumptions,
             proviso=own.proviso,
             reason=reason,
@@ -247,3 +248,7 @@ def _faces_around(setting: Setting) -> Faces:
     axes = range(len(setting))
     forms = ([-sign * setting[k], *(Fraction(sign * (k == other)) for other in axes)] for k in axes for sign in (1, -1))
     return tuple(Face.of(form, is_strict=False) for form in forms)
+
+
+def _scope_at(label: str, scope: str) -> str:
+    return Summarized(f"at {label}: {scope}", f"at {label}: {brief_of(scope)}")

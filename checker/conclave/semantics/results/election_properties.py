@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
+from conclave.base.text import Summarized
 from conclave.language.election import AllBut, AlmostSure, Election
 from conclave.language.model import Model, did_you_mean
 from conclave.language.properties import SUPERSEDED, Property, TemporalProperty, properties_in, temporal_in
@@ -85,7 +86,8 @@ def inapplicable_properties(cls: type[Model]) -> dict[str, str]:
     from conclave.specs.election import ABOUT_FOLLOWERS
 
     names = [name for name in ABOUT_FOLLOWERS if name != "recovery"]
-    return dict.fromkeys(names, "the model has no leader_of(i), which says whom a node follows")
+    brief = "the model has no leader_of(i)"
+    return dict.fromkeys(names, Summarized(f"{brief}, which says whom a node follows", brief))
 
 
 def unclaimed_properties(cls: type[Model]) -> list[str]:

@@ -764,9 +764,9 @@ class Run:
         """The brief form leaves out the minor properties of elections, which a result lists only if they fail."""
         minor = {*election_property_names(type(self.model))} - {*MAIN_PROPERTIES}
         if major := [name for name in names if name not in minor]:
-            return Summarized(note, f"not checked: {', '.join(major)} ({self.left_out[major[0]]})")
+            return Summarized(note, f"not checked: {', '.join(major)} ({brief_of(self.left_out[major[0]])})")
         if "agreement" in names:
-            return AuthorNote(note, f"not checked: agreement ({self.left_out['agreement']})")
+            return AuthorNote(note, f"not checked: agreement ({brief_of(self.left_out['agreement'])})")
         return DetailNote(note)
 
     def verdict(self, name: str) -> Verdict:
