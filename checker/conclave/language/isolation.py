@@ -52,8 +52,8 @@ def with_isolation_counted(model: Election, parameters: Mapping[str, Any]) -> El
 
 def has_fixed_quorums(cls: Any) -> bool:
     """Return whether ``can_elect`` reads none of the model's own variables, which may change the quorums in a run."""
-    own = {name for base in cls.__mro__ if not is_environment_class(base) for name in vars(base)}
-    return reachable_names(cls, ["can_elect"]).isdisjoint(own & cls.declared_variables.keys())
+    environment = {name for base in cls.__mro__ if is_environment_class(base) for name in vars(base)}
+    return reachable_names(cls, ["can_elect"]).isdisjoint(cls.declared_variables.keys() - environment)
 
 
 def _quorums(model: Election) -> tuple[int, ...]:
