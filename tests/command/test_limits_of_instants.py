@@ -29,11 +29,11 @@ class Stamp(Election):
 """
 
 
-@pytest.mark.parametrize(("wider", "hint"), [(4, "; --wider 16 searches further"), (32, ", and no --wider searches")])
+@pytest.mark.parametrize(("wider", "hint"), [(4, "skew=640 --wider 16\n"), (32, ", and no --wider searches")])
 def test_wider_is_proposed_only_if_it_tries_more_offsets(tmp_path, capsys, wider, hint):
     (tmp_path / "stamp.py").write_text(STAMP)
-    assert main(["run", str(tmp_path / "stamp.py"), "n=2", "skew=640", "--wider", str(wider)]) == 0
-    assert f"limits on its line{hint}" in capsys.readouterr().out
+    assert main(["run", str(tmp_path / "stamp.py"), "n=2", "skew=640", "--wider", str(wider), "--verbose"]) == 0
+    assert hint in capsys.readouterr().out
 
 
 def test_too_many_offsets_are_the_reason_for_unknown(capsys):

@@ -174,7 +174,7 @@ def test_an_ordinary_timed_result_is_short_and_plain(stalls, capsys):
     assert [line.split()[1] for line in beginnings[:3]] == MAJOR[:3]
     assert len(beginnings) <= 3 + 4
     text = " ".join(" ".join(lines).split())
-    assert "longest time without a leader" in text
+    assert re.search(r"a leader again within \d+ ms after the last fault", text)
     assert not re.search(r"\b(vacuous|resolution|symbolic|ties?|outages?|further checks)\b", text)
     assert not re.search(r"zone|hull|horizon|tick|interleaving|prompt=|party", text)
 

@@ -93,7 +93,7 @@ def test_a_given_length_is_a_part_of_the_question(pauses, length, sign):
 
 def test_a_lease_on_the_wall_clock_holds_for_the_lengths_that_it_names(capsys):
     assert main(["run", "row-lease", "n=2", "suspends=1", "--property", "uniqueness", "--wider", "2"]) == 0
-    assert "◐ uniqueness      holds for suspends of 10000, 20000 and 40000" in capsys.readouterr().out
+    assert "◐ uniqueness  holds for suspends of 10000, 20000 and 40000" in capsys.readouterr().out
 
 
 class HalfwayAlarm(Election):

@@ -44,7 +44,7 @@ def test_the_manual_counts_the_mistakes() -> None:
 def test_a_mistake_shows(name: str, capsys: pytest.CaptureFixture[str]) -> None:
     mistake: Any = find_model(name)
     assert main(["run", name]) == EXIT_FAILED
-    assert re.search(rf"✗ {mistake.shows} +violated in [1-9]", capsys.readouterr().out)
+    assert re.search(rf"✗ {mistake.shows} +violated(: | in [1-9])", capsys.readouterr().out)
 
 
 def test_a_forgotten_vote_is_given_again(capsys: pytest.CaptureFixture[str]) -> None:

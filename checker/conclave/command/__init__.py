@@ -4,6 +4,7 @@ Start with ``main.py``, which dispatches to one module per subcommand. Each has 
 ``run``, which returns the exit status; ``run.py`` is typical. Imports are local to functions, to keep start-up fast.
 
 * ``show.py`` and the modules named after it format results for the terminal, and ``as_json.py`` for ``--json``.
+* ``verdict_meanings.py`` has the words of a verdict's line, and ``next_step.py`` the command that ends a result.
 * ``reports/`` has all other views of a result: diagrams, pages, and files for other tools.
 * ``manual/`` finds what ``conclave help`` shows.
 * ``watch.py`` repeats a command when a file is saved, and ``forked_command.py`` starts each repetition.

@@ -194,7 +194,7 @@ def test_a_bounded_verdict_holds_for_scripts(file, capsys):
 def test_a_proof_can_be_required(file, capsys):
     assert main(["run", file, "--require-proof"]) == 1
     output = capsys.readouterr().out
-    assert "◐ is fresh        holds while epoch < 3" in output
+    assert "◐ is fresh  holds while epoch < 3" in output
     assert output.count("--wider") == 1
 
     assert_holds(file)

@@ -164,9 +164,9 @@ def test_other_engines_are_right_or_say_unknown(engine: str, options: dict, seed
 def test_the_verdict_says_with_probability_1(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["run", f"{__file__}:Coins", "n=3", "crashes=1"]) == 0
     lines = [" ".join(line.split()) for line in capsys.readouterr().out.splitlines()]
-    assert "✓ termination holds with probability 1" in lines
-    assert "✓ recovery holds with probability 1" in lines
-    assert "✓ uniqueness holds" in lines
+    assert "✓ termination holds with probability 1: a leader is elected" in lines
+    assert "✓ recovery holds with probability 1: one lasting leader after the last fault" in lines
+    assert "✓ uniqueness holds: never two leaders" in lines
 
     assert main(["run", f"{__file__}:Coins", "n=2", "--property", "termination", "--json"]) == 0
     assert '"with_probability_1": true' in json.dumps(json.loads(capsys.readouterr().out))

@@ -383,7 +383,7 @@ def test_a_counterexample_has_no_step_for_a_second_and_can_be_replayed(tmp_path,
     file = tmp_path / "long.py"
     file.write_text(LONG)
     saved = str(tmp_path / "run.json")
-    assert main(["run", str(file), "n=2", "--property", "uniqueness", "--save", saved]) == 1
+    assert main(["run", str(file), "n=2", "--property", "uniqueness", "--save", saved, "--verbose"]) == 1
     printed = " ".join(capsys.readouterr().out.split())
     assert re.search("violated in [34] steps", printed)
     assert "A clock shows a whole multiple of 1000 when it reads" in printed
