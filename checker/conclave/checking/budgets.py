@@ -176,6 +176,8 @@ EXAMPLE_WORK = 1.0
 
 # Shrinking. With lower limits, more counterexamples keep a needless fault.
 
+TIMING_TRIAL_WORK = 1.8
+"""For the whole checks with better timing, which follow a search that has found no violation."""
 SHRINKING_SEARCHES = 8
 SHRINKING_STATES = 200_000
 SHRINKING_STATES_OF_ACTORS = 5_000

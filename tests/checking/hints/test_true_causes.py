@@ -103,6 +103,5 @@ STANDBY = """
 @pytest.mark.parametrize("stays", [True, False])
 def test_a_stall_gets_one_neutral_line_whether_or_not_the_split_brain_lasts(stays):
     run = check(load_class(HEAD + STANDBY.format(stays=stays)), engine="explorer")
-    assert ("(slow_links=0), uniqueness holds" in run.violated["uniqueness"].why) == check(
-        load_class(HEAD + STANDBY.format(stays=stays)), engine="explorer", slow_links=0
-    ).verdict("uniqueness").is_proof
+    assert "Without a stall (slow_links=0), uniqueness holds" in run.violated["uniqueness"].why
+    assert not any("slow_links=0" in note for note in run.notes)

@@ -269,7 +269,8 @@ class _Presentation:
 def _rows_in_words(verdict: Verdict, trace: Trace) -> list[Statement]:
     """State the facts of the slice, for a caller who reads only ``why``."""
     facts = [finding.text for finding in verdict.deciding_lines if not finding.is_detail]
-    return [Fact.of(trace, FactForm.EVENTS, repeats_rows=True, events="; ".join(facts))] if facts else []
+    text = "".join(f"{fact} " if fact.endswith(":") else f"{fact}; " for fact in facts).rstrip(":; ")
+    return [Fact.of(trace, FactForm.EVENT, repeats_rows=True, event=text)] if text else []
 
 
 def _with_failover_sum(verdict: Verdict) -> Verdict:

@@ -35,8 +35,7 @@ class VariantSearch:
         is_timed = self._is_compiled and timing_of(model).has_durations
         work = budgets.TIMED_SHRINKING_WORK if is_timed else budgets.SHRINKING_WORK
         self._allowance = Allowance(work, "the search for a simpler counterexample")
-        trial_work = budgets.TIMED_TRIAL_WORK if is_timed else budgets.TRIAL_WORK
-        self._trial_allowance = Allowance(trial_work, "the trial with better timing")
+        self._trial_allowance = Allowance(budgets.TIMING_TRIAL_WORK, "the trial with better timing")
         self._is_large = False
         self._results: dict[tuple[Change, str], Sequence[Verdict]] = {}
 
