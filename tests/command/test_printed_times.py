@@ -56,7 +56,7 @@ def test_the_failover_is_rounded_and_has_its_unit(conclave):
 
 def test_a_saved_run_stays_exact(conclave, tmp_path):
     _, output = conclave("run handover.py leave=4 --save run.json")
-    assert "time 3.143" in output and not FRACTION.search(output)
+    assert re.search(r"(?m)^ *3\.143 +\d+  ", output) and not FRACTION.search(output)
     assert "22/7" in (tmp_path / "run.json").read_text()
     status, output = conclave("replay run.json")
     assert status == 1 and "violated" in output

@@ -72,7 +72,7 @@ def test_ascii_keeps_the_columns_of_a_diagram() -> None:
     plain, signs = (shell(words, PYTHONIOENCODING=name).stdout.splitlines() for name in ("ascii", "utf-8"))
     begin = next(k for k, line in enumerate(signs) if line.split() == ["node", "0", "node", "1", "node", "2"])
     assert any("ELECTION" in line for line in signs[begin:])
-    end = signs.index("still in transit:")
+    end = next(k for k, line in enumerate(signs) if line.startswith("still in transit:"))
     assert [len(line) for line in plain[begin:end]] == [len(line) for line in signs[begin:end]]
 
 

@@ -51,7 +51,6 @@ def test_a_forgotten_vote_is_given_again(capsys: pytest.CaptureFixture[str]) -> 
     """Node 2 forgets its vote in step 5, and a late request gets a second one."""
     diagram = """
                  node 0                        node 1                        node 2
-                    │                             │                             │
   1              timeout                          │                             │
   2                 │                       early_timeout                       │
   3                 ├── (1) VOTE, term=1 ─────────┼──────────────────────▶ on_request
@@ -59,7 +58,6 @@ def test_a_forgotten_vote_is_given_again(capsys: pytest.CaptureFixture[str]) -> 
   5                 ├── APP, term=1 ──────────────┼───────────────────────▶ on_leader
   6                 ┃                             ├── (2) VOTE, term=1 ──▶ on_request
   7                 ┃                        ★ on_answer ◀─ VOTE_RESP, term=1 ──┤
-                    ┃                             ┃                             │
                   leads                         leads                       follows 0
 """
     assert main(["run", "raft-vote-forgotten"]) == EXIT_FAILED

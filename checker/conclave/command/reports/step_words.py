@@ -17,7 +17,7 @@ _WORDS = {
     "suspect_wrongly": "wrongly suspects {j}",
     "unsent": "message to {target} never left",
     "gain_tick": "clock runs fast",
-    "miss_tick": "clocks of {late} run slow",
+    "miss_tick": "clock runs slow at {late}",
     "_step_node_clock": "clock jumps to {offset} ahead",
     "_step_party_clock": "clock jumps to {offset} ahead",
     "crash": "crash",
@@ -29,7 +29,7 @@ _WORDS = {
 def plain_words(model: Model, step: TraceStep) -> str:
     """Return text such as "link from 0 stalls"; empty if the name of the rule serves."""
     rule = step.rule
-    arguments = {argument.name: argument.type.show(argument.value) for argument in step.step.arguments}
+    arguments = {argument.name: argument.type.show(argument.value).strip("{}") for argument in step.step.arguments}
     if rule.expiry is Expiry.EARLY:
         others = [a.type.show(a.value) for k, a in enumerate(step.step.arguments) if k != rule.subject and a.is_shown]
         return printable(" ".join(filter(None, [rule.method, ", ".join(others), "too early"])))

@@ -50,7 +50,7 @@ def test_the_whole_diagram_of_a_run() -> None:
         "  4            │                   │                ✗ crash",
         "               │                   ├╌╌ ASK, who=1 ╌╌✗  ┊",
         "  5          ★ win ╌╌╌╌╌╌╌╌╌╌╌ WON, who=0 ╌╌╌╌╌╌╌╌╌╌✗  ┊",
-        "  6            ├ (1) ASK, who=0 ✗  │                   ┊",
+        "  6            ├╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌✗ (1) ASK, who=0 is lost",
         "  7       on_message ◀─────────────┼── (2) NO, who=2 ──┤",
         "             leads                                   down",
         "still in transit:",

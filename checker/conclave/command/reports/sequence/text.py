@@ -91,7 +91,9 @@ def _useful_lane_width(flow: MessageFlow) -> int:
 def _message_label(trace: Trace, arrow: Arrow) -> str:
     content = format_content(trace.model, arrow.message)
     text = "" if arrow.message.content is None and content == _NO_CONTENT else content
-    return text if arrow.end in (arrow.sent, arrow.sent + 1) else f"({arrow.sent}) {text}".rstrip()
+    if arrow.end not in (arrow.sent, arrow.sent + 1):
+        text = f"({arrow.sent}) {text}"
+    return f"{text.rstrip() or content} is lost" if arrow.outcome is MessageOutcome.LOST else text.rstrip()
 
 
 class _Line(NamedTuple):
