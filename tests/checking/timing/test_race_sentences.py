@@ -167,3 +167,9 @@ def test_a_window_races_against_a_round_trip(last, trials):
     assert "decide(i=0) expires after 80 (decide), but ok from node 1" in text
     assert "can take 100 (2 × latency 50)" in text
     assert any("With window=101, uniqueness holds" in note for note in result.notes)
+
+
+def test_a_lease_that_polls_fill_is_lengthened():
+    """The leader steps down after retry + deadline = 12 s."""
+    text = why("client-go", n=2, party_cuts=1, lease="11s")
+    assert "after 11000, but node 0 steps down only after 12000. With lease=12001, uniqueness holds." in text

@@ -11,12 +11,13 @@ from conclave.checking.advice.suggestion import Suggestion
 from conclave.checking.advice.timing import counterfactual_of, redecorated
 from conclave.checking.shrinking.changes import Change
 from conclave.checking.timing.lost_races import Race, lost_race
-from conclave.checking.timing.sums import LATE_MESSAGE, LATENCY, REST, Wait, has_suspend
+from conclave.checking.timing.sums import LATE_MESSAGE, LATENCY, REST, Wait, has_suspend, total
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.classes.marks import mark_value
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import LONGEST_STALL, RESOLUTION, START_WITHIN, TIME_PARAMETERS, start_window
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.verdict import Run, Verdict
@@ -37,7 +38,7 @@ def change_setting(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugg
     sums = "" if has_suspend(trace) else race.sentence
     if sums and len(result.with_traces) > 1:
         sums = f"in the run that violates {verdict.property}, {sums}"
-    found = dict(_settings(trace.model, race))
+    found = dict(_longer_leases(trace.model, race)) or dict(_settings(trace.model, race))
     if not found:
         yield from (Suggestion(change, label, sums) for change, label in _longer_timeouts(trace.model, race))
         return
@@ -70,20 +71,32 @@ def _unit(model: Model) -> Time:
     return tick if model.parameters[RESOLUTION] else _decimal_step(tick)
 
 
+def _adjustable(model: Model) -> Iterator[tuple[str, Time]]:
+    """Yield the parameters that may be durations of the algorithm, with their values."""
+    for name in model.declared_parameters:
+        value = model.parameters[name]
+        is_of_environment = name in ("n", *TIME_PARAMETERS) or (name == START_WITHIN and start_window(model))
+        if not is_of_environment and not isinstance(value, bool) and isinstance(value, int | float) and value > 0:
+            yield name, value
+
+
+def _longer_leases(model: Model, race: Race) -> Iterator[tuple[str, Time]]:
+    """The wait for an ``Instant`` is no timer, and polls may fill it. So its parameter is known only by its value."""
+    if not has_instants(model):
+        return
+    lengths = {total(race.early), *(wait.length for wait in race.early if wait.timer is None)}
+    timers = {wait.length for wait in race.early if wait.timer is not None}
+    overlap = total(race.late) - total(race.early)
+    for name, value in _adjustable(model):
+        if value in lengths - timers:
+            yield name, exact(value + overlap + _unit(model))
+
+
 def _settings(model: Model, race: Race) -> Iterator[tuple[str, Time]]:
     """Binding the model with a larger value shows how a parameter enters the two sums."""
     unit = _unit(model)
     deficit = -_margin(model, race)
-    for name in model.declared_parameters:
-        value = model.parameters[name]
-        if (
-            name in ("n", *TIME_PARAMETERS)
-            or (name == START_WITHIN and start_window(model))
-            or isinstance(value, bool)
-            or not isinstance(value, int | float)
-            or value <= 0
-        ):
-            continue
+    for name, value in _adjustable(model):
         with suppress(ConclaveError, KeyError):  # the model may refuse the value, or have other timers with it
             if gain := _margin(Change(((name, exact(value + unit)),)).bind(model), race) + deficit:
                 distance = (as_fraction(deficit) // abs(as_fraction(gain)) + 1) * unit
