@@ -74,7 +74,7 @@ def test_the_reason_and_the_strongest_findings_are_said_once() -> None:
         "holds without stalls (up to term 3); no violation in 500 random runs with a stall",
         "? termination unknown, like uniqueness; no violation in 500 random runs with a stall",
         "? recovery unknown, like uniqueness; no violation in 500 random runs with a stall",
-        "? 6 further checks: unknown, for the same reason",
+        "? 6 further checks are unknown, too",
     ]
     whole = " ".join(lines_of(result, verbose=True))
     assert all(words in whole for words in ("7 zones", SMALLER, "n=2", "and more", "1 race"))
@@ -91,6 +91,14 @@ def test_a_different_answer_is_not_passed_off_as_the_same() -> None:
     result = unknown()
     verdicts = [replace(v, weaker=(WITH_TWO_NODES,)) if v.property == "uniqueness" else v for v in result.verdicts]
     assert lines_of(replace(result, verdicts=tuple(verdicts)))[2] == "? termination unknown, for the same reason"
+
+
+def test_a_minor_property_is_named_for_what_no_other_line_says() -> None:
+    result = unknown()
+    changes = {"reason": "out of memory", "weaker": (VIOLATED_WITH_TWO,)}
+    verdicts = [replace(v, **changes) if v.property == "validity" else v for v in result.verdicts]
+    last = lines_of(replace(result, verdicts=tuple(verdicts)))[-1]
+    assert last == "? 6 further checks are unknown; validity: out of memory; validity is violated with n=2"
 
 
 def test_live_runs_are_the_evidence_of_a_program() -> None:

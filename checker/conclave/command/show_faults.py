@@ -23,6 +23,7 @@ from conclave.regression.faults.rows import FaultRow, FaultTable
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.election_properties import MAIN_PROPERTIES, election_property_names
 from conclave.semantics.results.outage import AFTER_LAST_FAULT, Failover
+from conclave.semantics.results.reasons import brief_reason
 from conclave.semantics.results.verdict import Outcome
 from conclave.semantics.traces.trace_text import printable
 
@@ -83,7 +84,7 @@ class FaultDisplay:
         vacuous = [name for name in row.vacuous if name in MAIN_PROPERTIES]
         caveat = f" {for_terminal(describe_cutoffs(row.bounded_by))}" if row.bounded_by else ""
         caveat += f"; {', '.join(vacuous)} only vacuously" if vacuous else ""
-        result = printable(for_terminal(row.describe(caveat)))
+        result = printable(brief_reason(row.describe(caveat)))
         if row.outcome is Outcome.HOLDS and not all(name in row.checked for name in MAIN_PROPERTIES):
             result += f" (checked: {printable(row.checked_text)})"
 

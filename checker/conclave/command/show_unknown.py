@@ -52,18 +52,22 @@ def unknown_text(result: Run, verdict: Verdict, above: Sequence[Verdict], verbos
 
 
 def further_unknowns_text(result: Run, further: Sequence[Verdict], above: Sequence[Verdict]) -> str:
-    """Return what follows the number of the minor properties that are unknown. Only a violation is news of them."""
-    for verdict in further:
-        refutations = tuple(answer for answer in verdict.weaker if not answer.holds)
-        if refutations and not any(not answer.holds for one in above for answer in one.weaker):
-            answer = describe_answer(refutations[0], describe_delays(result.model))
-            return f"{unknown_text(result, _with_reason_only(verdict), above)}; {verdict.property} is {answer}"
-    return unknown_text(result, _with_reason_only(further[0]), above)
+    """Return what follows the number of the minor properties that are unknown: only what no line ``above`` says."""
+    stated = {brief_reason(one.reason) for one in above if one.outcome is Outcome.UNKNOWN}
+    reasons = {one.property: brief_reason(one.reason) for one in further}
+    new = [(name, reason) for name, reason in reasons.items() if reason and reason not in stated]
+    text = f"are {colorize('unknown', Outcome.UNKNOWN)}"
+    if not new:
+        text += ", too"
+    else:
+        name, reason = new[0]
+        text += f": {reason}" if len({*reasons.values()}) == 1 else f"; {name}: {reason}"
 
-
-def _with_reason_only(verdict: Verdict) -> Verdict:
-    reason = Text(*(part for part in parts_of(verdict.reason) if not isinstance(part, Preamble)))
-    return replace(verdict, reason=reason, weaker=(), tried=())
+    refutations = [(one, answer) for one in (*above, *further) for answer in one.weaker if not answer.holds]
+    for verdict, answer in refutations[:1]:
+        if verdict.property in reasons:
+            text += f"; {verdict.property} is {describe_answer(answer, describe_delays(result.model))}"
+    return text
 
 
 def _statements(result: Run, verdict: Verdict, verbose: bool) -> tuple[str, str, str]:

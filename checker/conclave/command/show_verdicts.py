@@ -92,7 +92,7 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
         lines.append(wrap_text(status, f"  {mark(Outcome.UNKNOWN)} {name:<{width}}  ", width + 6))
     if open_minor:
         further = [verdict for verdict in verdicts if verdict.property in open_minor]
-        start = f"  {mark(Outcome.UNKNOWN)} {plural(len(further), 'further check')}: "
+        start = f"  {mark(Outcome.UNKNOWN)} {plural(len(further), 'further check')} "
         lines.append(wrap_text(further_unknowns_text(result, further, listed), start, width + 6))
     lines += [warning_text(w) for w in result.warnings if w.kind != EMPTY_MODEL]
     return "\n".join(lines)

@@ -146,7 +146,7 @@ def test_a_shorter_stall_only_accompanies_an_unknown(longest: int, scope: str) -
     assert lines[0].split(maxsplit=2) == ["?", "uniqueness", "unknown: out of memory"]
     assert lines[1].strip() == f"holds {scope.rpartition(', and ')[2]}"
     assert f"holds {scope}" in verdicts_text(result, verbose=True)
-    assert lines[-1] == "  ? 6 further checks: unknown, for the same reason"
+    assert lines[-1] == "  ? 6 further checks are unknown, too"
 
 
 @pytest.mark.parametrize("claim", ["@reachable\n    def two(self): return self.both()", CAN_BE_TWO])

@@ -174,7 +174,7 @@ def _variables_of_author(model: Model) -> Iterator[ShownVariable]:
     budgets = {f"{name}_left" for name in model.parameters}
     for variable in shown_variables(model):
         declaration = model.declared_variables.get(variable.name)
-        position = declaration and declaration.position
+        position = None if declaration is None else declaration.position
         is_declared = position is not None and not Path(position.file).is_relative_to(_LANGUAGE)
         is_timer = variable.label != variable.name
         if is_timer or (is_declared and variable.name not in {*budgets, "alive"}):

@@ -4,13 +4,13 @@ import shlex
 from dataclasses import replace
 
 from conclave.base.deadline import Cause
-from conclave.base.text import Text
+from conclave.base.text import Summarized, Text
 from conclave.checking.adapters.auto.race import Entrant, Race
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.engine_names import EVERY_N, EXPLORER
 from conclave.semantics.results.notes import DetailNote
-from conclave.semantics.results.reasons import detail
+from conclave.semantics.results.reasons import brief_reason, detail
 from conclave.semantics.results.verdict import Run
 
 
@@ -55,7 +55,7 @@ def with_growth_note(result: Run, searched: Run) -> Run:
     growth = next((verdict.reason for verdict in searched.verdicts if verdict.cause is Cause.UNBOUNDED), None)
     if growth is None or result.is_unbounded:
         return result
-    return replace(result, notes=(*result.notes, growth))
+    return replace(result, notes=(*result.notes, Summarized(growth, brief_reason(growth))))
 
 
 def _refuses(entrant: Entrant, model: Model) -> bool:

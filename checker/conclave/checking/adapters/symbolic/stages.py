@@ -162,8 +162,8 @@ def _time_covered(model: Model, depth: int) -> str:
 
 
 def _out_of_time(request: Request, prop: Property | TemporalProperty, depth: int | None) -> Stop:
-    reason = str(OutOfTime.after(request.deadline))
+    reason: str = detail(str(OutOfTime.after(request.deadline)), "out of time")
     if depth is not None:
-        searched = "within" if isinstance(prop, Property) else "by a lasso of up to"
-        reason = Text(reason, ", ", NO_VIOLATION, f" {searched} {plural(depth, 'step')}")
+        searched = "within" if isinstance(prop, Property) else detail("by a lasso of up to", "in a run of up to")
+        reason = Text(reason, ", ", NO_VIOLATION, " ", searched, f" {plural(depth, 'step')}")
     return Stop(Cause.TIME, reason)
