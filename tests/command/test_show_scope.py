@@ -230,7 +230,7 @@ def test_a_lower_bound_is_not_called_the_worst_case():
     failover = Failover(5, explanation=explanation, trace=object())
     for is_exact in (True, False):
         proof = Verdict("recovery", Outcome.HOLDS, "", "explorer", failover=replace(failover, is_exact=is_exact))
-        assert ("worst case" in verdicts_text(Run(MODEL, "m", {}, (proof,)))) == is_exact
+        assert ("worst case" in verdicts_text(Run(MODEL, "m", {}, (proof,)), verbose=True)) == is_exact
 
 
 def test_a_check_shows_neither_lifted_limits_nor_its_own_premises():

@@ -218,8 +218,9 @@ def test_a_stopwatch_agrees_on_client_go(fault_name):
 def test_the_command_prints_it_and_keeps_its_verdict_without_it(conclave, monkeypatch):
     command = "run client-go n=2 party_cuts=1 --property recovery"
     status, output = conclave(f"{command} --all --report report.html")
-    line = "a node is cut off: no working leader for up to 11799 ms"
-    assert status == 0 and output.count(f"while {line}\n") == 2  # with the verdicts, and above its run
+    line = "a node is cut off, longest time without a working leader: 11799 ms"
+    assert status == 0 and "while a node is cut off: no working leader for up to 11799 ms\n" in output
+    assert output.count(f"while {line}\n") == 1  # above its run
     assert line in Path("report.html").read_text()
 
     monkeypatch.setattr(budgets, "ISOLATION_WORK", 0.001)

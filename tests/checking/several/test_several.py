@@ -138,7 +138,7 @@ def test_ctrl_c_keeps_what_is_found(monkeypatch, capsys) -> None:
     assert main(["run", f"{FILE}:Lock", "--counterexamples", "9"]) != 0
     output = capsys.readouterr().out
     assert "2 counterexamples to safe" in output
-    assert output.count("Why:") == 2
+    assert output.count("safe: violated") == 2
     assert "Whether there are more is unknown: the search was interrupted." in output
 
 

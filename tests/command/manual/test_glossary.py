@@ -25,7 +25,7 @@ SELF_EXPLAINING = {"no fault", "no further fault", "leader completeness", "lasti
 COMMANDS = {"run", "new"}
 """Words that ``help`` takes for commands first."""
 
-_VERDICT = re.compile(r"^  [✓◐○✗?!] ([a-z]+(?: [a-z]+)*)  ", re.M)
+_VERDICT = re.compile(r"^  [✓◐○✗?!] ([a-z]+(?: [a-z]+)*)(?:  |, )", re.M)
 _LABEL = re.compile(r"^(?=[a-z ]{9}\S)([a-z]+)(?: {2,}|(?<=^.{8}) )", re.M)
 _ROW_OF_SUITE = re.compile(r"^  (\w+) +.* \d+ (?:state|zone)s? ", re.M)
 
