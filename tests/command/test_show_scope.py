@@ -130,6 +130,8 @@ def test_each_limit_stands_once_and_names_its_verdicts(result, width, verbose):
     assert max(map(len, text.splitlines())) <= width
 
     tokens = {verdict.property: tokens_of(verdict, result, verbose) for verdict in shown}
+    if not verbose and any(verdict.is_proof for verdict in shown):  # an unknown has only its own lines then
+        tokens = {verdict.property: tokens[verdict.property] for verdict in shown if verdict.is_proof}
     environment = {line for line in result.assumptions if "ENVIRONMENT" in line}  # it bears on counterexamples, too
     if not verbose:
         environment = {line.replace(">", "-brief>") for line in environment}
@@ -183,6 +185,17 @@ def test_a_proof_with_drift_names_its_resolution(capsys):
     main(["run", "bully-timed", "n=2", "drift=100", "resolution=100", "--property", "termination"])
     out = " ".join(capsys.readouterr().out.split())
     assert "time passes in steps of 100 ms" in out and "on time" not in out
+
+
+def test_covered_is_one_line_that_names_what_only_some_verdicts_cover():
+    both = ("at most 1 crash", "at most 2 pauses")
+    extents = (Extent(Method.EXHAUSTIVE, setting=Setting(faults=faults)) for faults in (both, (*both, "any losses")))
+    proofs = tuple(
+        Verdict(name, Outcome.HOLDS, "", "explorer", extent=extent)
+        for name, extent in zip(MAJOR[:2], extents, strict=True)
+    )
+    expected = "covered  every order of events, with at most 1 crash and 2 pauses; any losses (termination)"
+    assert scope_text(Run(MODEL, "m", {}, proofs), proofs) == expected
 
 
 def test_an_assumption_needs_a_brief_form():

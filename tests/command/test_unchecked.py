@@ -137,7 +137,7 @@ class Wired(Chair):
         ("chang-roberts", {"n": 2, "wrong_suspicions": 1}, "never asks suspects"),
         (Chair, {"reboots": 1}, "store never crashes"),
         (Wired, {"n": 1, "cut_links": 1}, "only one node"),
-        *(("lease", {"n": 2, name: 1}, "external process") for name in ("partitions", "broken_links", "cut_links")),
+        *(("lease", {"n": 2, name: 1}, "end at a server") for name in ("partitions", "broken_links", "cut_links")),
     ],
 )
 def test_a_parameter_without_effect_gets_a_warning(model: Any, parameters: dict[str, int], reason: str) -> None:

@@ -246,7 +246,7 @@ class Terms(Election):
     )
     off = ("crashes", "partitions", "broken_links", "cut_links", "wrong_suspicions")
     words = ["faults", "./model.py", *(f"{name}=0" for name in off), "--seconds", "inf"]
-    assert main([*words, "--suite", "terms.toml"]) == 0
+    assert main([*words, "--suite", "terms.toml", "--verbose"]) == 0
     output = " ".join(capsys.readouterr().out.split())
     assert "◐ no fault holds while term < 2" in output and "vacuous validity" in output
 

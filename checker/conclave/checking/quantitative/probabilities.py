@@ -152,7 +152,7 @@ def almost_sure_notes(runs: RunGraph, violated: Sequence[tuple[TemporalProperty,
     if runs.exploration.system.ignored:
         raise NoConcreteRun("without its ignored messages, a graph lacks some choices of the scheduler")
 
-    notes = []
+    notes: list[str] = []
     is_agreed = _elects_almost_surely(runs)
     if is_agreed:
         notes.append(_AGREED_ALMOST_SURELY)

@@ -90,6 +90,7 @@ def assumption_on_outages(model: Model, open_names: Collection[str] = ()) -> Ass
     """Return the limit on temporary faults. The text gives a parameter in ``open_names`` by its name."""
     limit = outage_limit(model)
     shown = LONGEST_OUTAGE if LONGEST_OUTAGE in open_names else f"{limit} (see {LONGEST_OUTAGE}=)"
+    assert limit is not None
     length = LONGEST_OUTAGE if LONGEST_OUTAGE in open_names else with_unit(model, limit)
     text = f"a fault that ends with {' or '.join(timing_of(model).outages)} lasts at most {shown}"
     return Assumption(AssumptionKind.LONGEST_OUTAGE, covered=limit, text=text, brief=f"outages last at most {length}")

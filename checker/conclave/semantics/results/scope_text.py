@@ -186,8 +186,8 @@ def _fault_phrases(model: Model) -> list[str]:
         phrases.append(_worded(f"each node starts at any time within {window}", plain))
     lost = [override.name for override in suppressed_steps(type(model)) if not override.is_intentional]
     if lost:
-        steps = " and ".join(lost)
-        phrases.append(_worded(f"without the environment's {steps}", f"the built-in {steps} replaced"))
+        replaced = " and ".join(lost)
+        phrases.append(_worded(f"without the environment's {replaced}", f"the built-in {replaced} replaced"))
     return phrases
 
 
