@@ -17,12 +17,14 @@ if TYPE_CHECKING:
 
 MAX_LINES = 16
 """A run is folded to this many lines, with its heading and its remarks."""
+_MAX_TIMELINE_LINES = 24
+"""A timeline has folded its repetitions already, and most other lines are needed to follow a program."""
 
 
 def format_trace(verdict: Verdict, trace: Trace, everything: bool, diagram: bool) -> str:
     """Format a counterexample as a sequence diagram, a list of steps, or both."""
     if timeline := Narrator.of(trace.model).timeline(trace, everything):
-        return format_timeline(timeline, everything, diagram)
+        return format_timeline(timeline, everything, diagram, is_whole=bool(trace.choice.shown))
 
     from conclave.command.reports.flow import message_flow
     from conclave.command.reports.sequence.text import flow_text
@@ -50,11 +52,14 @@ def format_trace(verdict: Verdict, trace: Trace, everything: bool, diagram: bool
     return "\n\n".join(filter(None, [listed, flow_text(drawn, width, None if is_whole else MAX_LINES)]))
 
 
-def format_timeline(timeline: Timeline, everything: bool, diagram: bool) -> str:
+def format_timeline(timeline: Timeline, everything: bool, diagram: bool, is_whole: bool = False) -> str:
+    """Format the run of a program. If ``is_whole``, only repetitions are folded, however long it is."""
     from conclave.command.reports.timeline.diagram import timeline_diagram
-    from conclave.command.reports.timeline.text import timeline_text
+    from conclave.command.reports.timeline.text import folded_to_fit, timeline_text
 
     width = terminal_width()
+    if not (everything or is_whole):
+        timeline = folded_to_fit(timeline, width, _MAX_TIMELINE_LINES)
     views = [timeline_text(timeline, width, has_steps=everything)]
     if diagram:
         views.append(timeline_diagram(timeline, width))

@@ -8,15 +8,16 @@ import pytest
 from hypothesis import Phase, given, settings
 from hypothesis import strategies as st
 
-from conclave import Election, Map, Network, Param, Range, Var, receive, rule, timeout, when
+from conclave import Election, Instant, Map, Network, Param, Range, Var, check, receive, rule, timeout, when
 from conclave.command.reports.flow import message_flow
 from conclave.command.reports.sequence.text import flow_text
 from conclave.command.reports.short_list import ShortList
-from conclave.command.show_trace import format_trace
+from conclave.command.show_trace import format_timeline, format_trace
 from conclave.language.params import UNLIMITED
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.replay import replay
+from conclave.semantics.traces.timeline import Entry, Timeline
 from tests.command.reports.examples import Hasty, random_run
 
 
@@ -179,3 +180,43 @@ def test_a_fold_is_not_marked_with_a_partition_that_holds_in_a_part_of_it():
     _, drawn = views_of(run_of(Rotation(n=3, partitions=UNLIMITED), ["partition", "heal"] * 50))
     folds = [line for line in drawn.splitlines() if "⋮" in line]
     assert folds and not any("╎" in line for line in folds)
+
+
+def test_a_long_timeline_folds_its_beginning_and_does_not_call_that_a_repetition():
+    entries = [Entry(1000 * k, [k], 0, f"call {k}.", is_fault=k == 7, is_folded=k in (55, 56)) for k in range(60)]
+    timeline = Timeline(["node 0"], entries)
+    text = format_timeline(timeline, everything=False, diagram=False)
+    shown = [int(number) for number in re.findall(r"call (\d+)\.", text)]
+    assert len(text.splitlines()) == 25 and shown[0] == 7 and shown[-1] == 59
+    assert len(shown) + sum(map(int, re.findall(r"⋮  (\d+) line", text))) == 60
+    assert "like those above" not in text
+    assert "2 lines like those above" in format_timeline(Timeline(["node 0"], entries[50:]), False, False)
+
+
+class Leased(Election):
+    until = Map(Election.Node, Instant)
+
+    @timeout(i=Election.Node, after=lambda m, i: 1000 + 6000 * i)
+    def take(self, i):
+        when(self.until[i] == 0)
+        self.until[i] = self.now(i) + 5000
+
+    def is_leader(self, i):
+        return self.now(i) < self.until[i]
+
+
+def test_a_wait_has_a_row_if_a_lease_ends_in_it():
+    trace = check(Leased, n=2, properties="recovery").violated["recovery"].trace
+    listed, drawn = views_of(trace)
+    times = r"(?m)^ *(\d+) +\d+  .*"
+    assert (
+        re.findall(f"{times}stops leading", drawn) == re.findall(f"{times}stops leading", listed) == ["6000", "12000"]
+    )
+    assert re.findall(f"{times}★ take", drawn) == ["1000", "7000"] and "time passes" not in drawn
+
+
+def test_faults_read_as_plain_words():
+    model = Impatient(n=2, early_timeouts=1, period=50, patience=500)
+    trace = run_of(model, ["beat_early", "slow_link(source=0, target=1"])
+    for text in views_of(trace):
+        assert "beat too early" in text and "link from 0 stalls" in text and "slow_link" not in text

@@ -60,8 +60,10 @@ class Margin:
     def _visible_steps(self) -> set[int]:
         flow = self._flow
         numbers = {len(flow.trace)}
-        for span in (*flow.leading, *flow.down, *flow.paused, *flow.partitions):
+        for span in (*flow.leading, *flow.down, *flow.paused):
             numbers |= {span.first, span.last + 1}
+        for partition in flow.partitions:
+            numbers |= {partition.first, partition.last + 1}
         for arrow in flow.arrows:
             numbers |= {arrow.sent, arrow.end or 0}
         for column in flow.values.values():

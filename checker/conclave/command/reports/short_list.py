@@ -1,4 +1,8 @@
-"""Lists a run in a few lines: each step beside what it sends and changes, with the time as a margin."""
+"""Lists a run in a few lines: each step beside what it sends and changes, with the time as a margin.
+
+The full list of ``text.py`` takes a line for each change. Here the changes of a step share its line, and ``folding.py``
+chooses the steps that fit.
+"""
 
 import textwrap
 from collections.abc import Iterator, Sequence
@@ -97,12 +101,14 @@ class ShortList:
 
     def _name(self, step: TraceStep) -> str:
         model = self._trace.model
-        text = plain_words(model, step)
-        if text and step_subject(step) is not None:
-            text = f"{node_name(model, step_subject(step))}: {text}"
-        text = "time passes" if self._margin.is_wait(step) else text or format_step(model, step)
-        if step.is_fault_of_environment:
-            text = f"fault: {text}"
+        words = plain_words(model, step)
+        subject = step_subject(step) if words else None
+        text = "time passes" if self._margin.is_wait(step) else words or format_step(model, step)
+        context = ["fault"] if step.is_fault_of_environment else []
+        if subject is not None:
+            context.append(node_name(model, subject))
+        if context:
+            text = f"{' at '.join(context)}: {text}"
         return f"({text})" if step.number in self._trace.aside else text
 
     def _step_lines(self, number: int) -> list[str]:
@@ -116,7 +122,10 @@ class ShortList:
 
     def _effects(self, step: TraceStep) -> Iterator[str]:
         model = self._trace.model
-        yield from change_lines(self._trace, step)
+        yield from change_lines(self._trace, step, has_waiting_times=False)
+        for span in self._flow.leading if self._margin.is_wait(step) and step.state is not None else ():
+            if step.number in (span.first, span.last + 1):
+                yield f"{self._flow.lane_names[span.lane]} {'leads' if step.number == span.first else 'stops leading'}"
 
         targets_of: dict[tuple[str, bool], list[str]] = {}
         for message in step.sent:

@@ -22,6 +22,9 @@ _WORDS = {
     "_step_party_clock": "clock jumps to {offset} ahead",
     "crash": "crash",
     "restart": "restart",
+    "pause": "pause",
+    "resume": "resume",
+    "hang": "hang",
 }
 """By the name of the rule's function. The words go with the name of the node that the step affects."""
 

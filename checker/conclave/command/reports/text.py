@@ -122,9 +122,10 @@ def _step_lines(trace: Trace, step: TraceStep, margin: int, axis: TimeAxis) -> I
         yield f"{'':{indent}}    {line}", indent + 6
 
 
-def change_lines(trace: Trace, step: TraceStep) -> Iterator[str]:
+def change_lines(trace: Trace, step: TraceStep, has_waiting_times: bool = True) -> Iterator[str]:
     """Yield text such as ``leader[0]: none → 0`` for each change that the reader wants to see."""
-    hidden = (budget_names(trace.model) - hidden_names(trace.model)) | partition_variables(trace.model)
+    waiting_times = hidden_names(trace.model) if has_waiting_times else frozenset()
+    hidden = (budget_names(trace.model) - waiting_times) | partition_variables(trace.model)
     is_tick = step.rule.timing is Pace.TICK
     for change in step.changes:
         is_routine = change.variable in hidden or (is_tick and change.after != "0")  # a timer matters when it expires

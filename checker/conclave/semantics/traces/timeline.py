@@ -83,16 +83,17 @@ class Entry:
 
 
 class Fold(NamedTuple):
-    """Consecutive entries that repeat earlier ones."""
+    """Consecutive entries that are left out. ``is_repetition`` says whether they repeat entries that are shown."""
 
     entries: Sequence[Entry]
+    is_repetition: bool = True
 
     @property
     def text(self) -> str:
         first = self.entries[0].time
         last = self.entries[-1].time
         interval = f"at {first}" if first == last else f"from {first} to {last}"
-        return f"{plural(len(self.entries), 'line')} like those above, {interval}"
+        return f"{plural(len(self.entries), 'line')}{' like those above' if self.is_repetition else ''}, {interval}"
 
 
 @dataclass(frozen=True)
@@ -102,6 +103,7 @@ class Timeline:
     names: Sequence[str]
     entries: Sequence[Entry]
     ending: str = ""
+    folds_only_repetitions: bool = True
 
     def name_of(self, entry: Entry) -> str:
         if entry.is_clock:
@@ -111,7 +113,7 @@ class Timeline:
     def rows(self) -> Iterator[Entry | Fold]:
         for is_folded, entries in groupby(self.entries, key=lambda entry: entry.is_folded):
             if is_folded:
-                yield Fold(list(entries))
+                yield Fold(list(entries), self.folds_only_repetitions)
             else:
                 yield from entries
 

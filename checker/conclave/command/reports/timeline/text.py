@@ -1,7 +1,9 @@
 """A timeline as columns of text: the time, who acts, the line of the source, what happens, and who leads."""
 
 import textwrap
+from bisect import bisect_left
 from collections.abc import Iterator
+from dataclasses import replace
 
 from rich.cells import cell_len
 
@@ -9,12 +11,35 @@ from conclave.semantics.traces.timeline import LOOP_HEADING, Entry, Fold, Timeli
 
 _MIN_TEXT_WIDTH = 24
 _GAP = "  "
+_LAST_ENTRIES = 4
+"""So many entries stay before the end, and before the loop."""
 
 
 def timeline_text(timeline: Timeline, width: int | None = None, has_steps: bool = False) -> str:
     """Format a timeline, wrapped at ``width`` columns unless that is None. ``has_steps`` adds the numbers of steps."""
     lines = list(_Table(timeline, width, has_steps).lines())
     return "\n".join(line.rstrip() for line in lines) or "nothing has happened yet"
+
+
+def folded_to_fit(timeline: Timeline, width: int, max_lines: int) -> Timeline:
+    """Fold the beginning of a timeline, and then its loop, until the text has ``max_lines`` lines.
+
+    Faults, changes in the election, the last entries and the first one of the loop stay, even if they need more.
+    """
+    shown = [entry for entry in timeline.entries if not entry.is_folded]
+    prefix = [entry for entry in shown if not entry.is_in_loop]
+    kept = {*prefix[-_LAST_ENTRIES:], *shown[-_LAST_ENTRIES:], timeline.loop_entry}
+    spare = [entry for entry in shown if not (entry in kept or entry.is_fault or entry.is_error or entry.outcome)]
+
+    def without_first(count: int) -> Timeline:
+        hidden = set(spare[:count])
+        entries = [replace(entry, is_folded=True) if entry in hidden else entry for entry in timeline.entries]
+        return replace(timeline, entries=entries, folds_only_repetitions=not hidden)
+
+    def fits(count: int) -> bool:
+        return timeline_text(without_first(count), width).count("\n") < max_lines
+
+    return timeline if fits(0) else without_first(bisect_left(range(len(spare)), True, key=fits))
 
 
 class _Table:
