@@ -41,11 +41,11 @@ CASES = [
         bugs.Drawn,
         "ordered",
         {},
-        ["order[0] = 1 and order[1] = 0, and does not fail with order[0] = 0 and order[1] = 1"],
+        ["order[0] = 1 and order[1] = 0, and does not fail with order[0] = 0"],
     ),
     (bugs.Lockstep, "termination", TWO, ["needs the initial choice wait[0] = 100 and wait[1] = 100"]),
     (bugs.Watch, "notices", {}, ['gone = ("delete",)', "gone = ('delete',)"]),
-    (bugs.TwoVotes, "uniqueness", {}, ["voted[2] = none since step", "voted[2] becomes none in step", "on append"]),
+    (bugs.TwoVotes, "uniqueness", {}, ["voted[2] = none since step", "voted[2] becomes none in step", "on Message(kind=append"]),
     (bugs.Waits, "termination", {"n": 2, "crashes": 1, "slow_links": 0}, ['self.status[i] == "follows"']),
 ]
 

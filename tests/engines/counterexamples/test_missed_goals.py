@@ -261,8 +261,8 @@ CASES = {
     "chain": (LEFTOVER, "termination", ["but does not set is_locked to False", "is_online = False since step 1"]),
     "guard": (SHORTCUT, "handover", ["resign(i=0) could set leads[0] to False, but is disabled", "is_busy = True"]),
     "brief leader": (BRIEF, "termination", ["stand(i=0) could set leads[0] to True, but is dis", "has_failed = True"]),
-    "flag": (STARVED_FLAG, "termination", ["is_due[0] = False", "only to 20 of 60: poll restarts it", "likewise"]),
-    "two leaders": (RIVALS, "recovery", ["without effect", "leads[0] = True"]),
+    "flag": (STARVED_FLAG, "termination", ["is_due[0] = False", "nodes 0, 1  restarted after 20 of 60, by poll"]),
+    "two leaders": (RIVALS, "recovery", ["if not self.leads[i]  → false", "leads[0] = True"]),
     "stale follower": (STALE, "recovery", ["could change leader[1], but node 1 gets no", "skips line"]),
     "setback": (DEPOSED, "recovery", ["leads[0] becomes False", "does not restart give_up(i=0)"]),
     "time limit": (SLOW, "leader within", ["stand(i=0) could set leads[0] to True, but its timer", "of 700"]),
@@ -282,7 +282,7 @@ def test_the_line_of_the_mistake_is_named(body: str, name: str, phrases: list[st
     marked = {number for number, text in enumerate(source.splitlines(), 1) if text.endswith(" here")}
     verdict = check(define(source)["M"], properties=name).verdict(name)
     text = "\n".join(outputs(verdict))
-    shown = {int(number) for number in re.findall(r"\.py:(\d+)", text)}
+    shown = {int(number) for number in re.findall(r">:(\d+)", text)}
     assert marked <= shown, text
     assert all(phrase in text for phrase in phrases), text
     assert "because" not in text

@@ -131,7 +131,7 @@ class ReturnInElif(LateWatch):
 def obstacle_to_event(model):
     rows = within_two_questions(model, "recovery", n=2, crashes=1).splitlines()
     heading = next(k for k, row in enumerate(rows) if "delete() runs" in row)
-    return " ".join(rows[heading + 1 : heading + 3])
+    return " ".join(rows[heading + 1 : heading + 5])
 
 
 @pytest.mark.parametrize("model", [LateWatch, InHelper, WithContinue, WithWhile, InStoredOrder])
@@ -322,7 +322,7 @@ class Heartbeats(Election):
 
 def test_the_sender_of_a_missing_heartbeat_is_shown_as_of_the_takeover():
     text = within_two_questions(Heartbeats, "uniqueness", n=2, boots_after=10)
-    assert "beat(i=0) could send to node 1 before step 2, but is disabled then" in text
+    assert "beat(i=0) could send to node 1, but is disabled" in text
 
 
 def test_a_broadcast_that_leaves_a_node_out_is_reached():

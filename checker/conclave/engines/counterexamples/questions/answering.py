@@ -4,6 +4,7 @@ import linecache
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property
+from itertools import zip_longest
 from typing import Any
 
 from conclave.base.numerals import plural
@@ -65,11 +66,12 @@ class Answers:
         if question.step is not None and question.step > steps:
             return Answer(question.text, f"there is no step {question.step}: the run has {plural(steps, 'step')}")
         answer = self._answer(question, steps if question.step is None else question.step)
+        answer = replace(answer, sections=tuple(map(_with_values_once, answer.sections)))
         further = self._further(answer)
         if self._target is not None and self._violation.questions[:1] == [question.text]:
-            further[1:1] = self._violation.questions[1:2]  # such as the other leader
-            further += self._violation.questions[2:]
-        return replace(answer, further=tuple(dict.fromkeys(further))[:_MAX_FURTHER])
+            further = _in_turns(further, self._violation.questions[1:])
+        further = [text for text in dict.fromkeys(further) if text != question.text]
+        return replace(answer, further=tuple(further[:_MAX_FURTHER]))
 
     def of_property(self, question: str) -> Answer:
         """Return the rows of *Why*, and the questions about the values that the property reads."""
@@ -172,8 +174,9 @@ class Answers:
             yield Section("the other values", tuple(Finding(str(self._wording.cell(cell, at))) for cell in rest))
 
     def _further(self, answer: Answer) -> list[str]:
-        """Return a question for each cell that a line has read. Those that a step had written come first."""
+        """Return a question for each cell that a line has read. The last written comes first."""
         end = min(answer.step or 0, len(self._trace.states) - 1)
+        is_goal_missed = isinstance(self._violation, MissedGoal)
         titles = [section.title for section in answer.sections]
         facts = without_details([fact for section in answer.sections for fact in section.facts])
         questions: dict[tuple[Cell, int], str] = {}
@@ -183,12 +186,13 @@ class Answers:
                 cell = cell_named(self._model, reading.name) if reading.origin else None
                 if cell is None or (written := self._wording.writer(cell, at).number) != (reading.step or 0):
                     continue  # It was read in another state, or after a write of the same step.
-                is_explained = any(title.endswith(f" {reading.name}") for title in titles)
-                if not (is_explained and written == self._wording.writer(cell, end).number):
-                    questions.setdefault((cell, written), f"{reading.name}@{at}")
-        written = [question for (_, number), question in questions.items() if number]
-        initial = [question for (_, number), question in questions.items() if not number]
-        return [*self._expiries(answer), *written, *initial]
+                is_current = written == self._wording.writer(cell, end).number
+                if is_current and any(title.endswith(f" {reading.name}") for title in titles):
+                    continue
+                asked = end if is_current and is_goal_missed else at  # Then all that fails to change it counts.
+                step = "" if asked == len(self._trace) else f"@{asked}"
+                questions.setdefault((cell, written), reading.name + step)
+        return [*self._expiries(answer), *(questions[key] for key in sorted(questions, key=lambda key: -key[1]))]
 
     def _expiries(self, answer: Answer) -> Iterator[str]:
         """Yield a question for the first timeout that has expired in the first section, if a line could restart it."""
@@ -199,6 +203,30 @@ class Answers:
             if timer is not None and not is_asked and self._values.obstacles.can_restart(timer):
                 yield f"{Step(timer.timeout.rule.method, timer.arguments)}@{number}"
                 return
+
+
+def _in_turns(first: Sequence[str], second: Sequence[str]) -> list[str]:
+    """Merge two lists, with two of the first for each of the second."""
+    pairs = zip_longest(first[::2], first[1::2], second)
+    return [text for texts in pairs for text in texts if text is not None]
+
+
+def _with_values_once(section: Section) -> Section:
+    """Make a detail of each value of the state that an earlier line of a section shows."""
+    shown: set[tuple[str, str, int | None]] = set()
+
+    def once(line: DecidingLine, reading: Reading) -> Reading:
+        version = reading.name, reading.value, reading.step
+        is_repeated = version in shown
+        if reading.origin and not line.is_detail and not reading.is_detail:
+            shown.add(version)
+        return replace(reading, is_detail=reading.is_detail or is_repeated)
+
+    facts = []
+    for fact in section.facts:
+        lines = [replace(line, readings=tuple(once(line, one) for one in line.readings)) for line in fact.lines]
+        facts.append(fact if fact.is_detail else replace(fact, lines=tuple(lines)))
+    return replace(section, facts=tuple(facts))
 
 
 def _short_line(line: DecidingLine) -> DecidingLine:

@@ -5,6 +5,8 @@ The *period* is the part of the run that lacks the goal: the loop, the last stat
 
 from collections.abc import Callable, Iterator
 from functools import cached_property
+from itertools import groupby
+from operator import itemgetter
 from typing import Any, NamedTuple
 
 from conclave.engines.counterexamples.confirm import Observer
@@ -13,6 +15,7 @@ from conclave.engines.counterexamples.questions.listing import Listing
 from conclave.engines.counterexamples.questions.reads import cells_behind, questions_about
 from conclave.engines.counterexamples.questions.rule_table import RuleTable
 from conclave.engines.counterexamples.slicing.events import Cell, cells_read
+from conclave.engines.counterexamples.slicing.obstacles import is_own_rule
 from conclave.language.data.types import Plain
 from conclave.language.election import Election
 from conclave.language.formulas.formula import (
@@ -68,16 +71,25 @@ class MissedGoal:
 
     @cached_property
     def questions(self) -> list[str]:
-        """The values that keep the goal away, in the last state that lacks it; without any, the last step."""
+        """The values that keep the goal away, in the last state that lacks it; then the rules that run last."""
         questions = []
-        for goal, at in self._missed_goals():
-            cells = [cell for need in self._needs(goal, self._trace.states[at]) for cell in self._cells(need, at)]
-            questions += questions_about(self._wording, cells, at)
+        for at, goals in groupby(self._missed_goals(), itemgetter(1)):
+            needs = dict.fromkeys(need for goal, _ in goals for need in self._needs(goal, self._trace.states[at]))
+            questions += questions_about(self._wording, (cell for need in needs for cell in self._cells(need, at)), at)
         if not isinstance(self._target, Property):
             rules = {rule.method for rule in self._wording.model.rules if rule.position and rule.is_fair}
             questions += sorted(step for step in steps_of(self._target) if step.partition("(")[0] in rules)
-        last_step = [f"@{len(self._trace)}"] if len(self._trace) else []
-        return list(dict.fromkeys(questions)) or last_step
+        return list(dict.fromkeys([*questions, *self._last_rules()]))
+
+    def _last_rules(self) -> list[str]:
+        """Return the author's rules that run in the period, or else last at each live node; the latest first."""
+        recorder = self._wording.history.recorder
+        own = [step for step in self._trace if is_own_rule(step.rule) or step.rule.expiry is not None]
+        own = [step for step in own if step.rule.function is not None and recorder.records(step.rule.function)]
+        live = [step for step in own if not self._wording.events.is_down(self._trace.states[-1], step.actor)]
+        last = [step for step in own if step.number > self._period.start]
+        last = last or list({step.actor: step for step in live}.values())
+        return [step.rule.method for step in sorted(last, key=lambda step: -step.number)]
 
     def _cells(self, need: _Need, at: int) -> list[Cell]:
         recording = self._wording.history.recorder.call(need.function, self._trace.states[at], *need.arguments)

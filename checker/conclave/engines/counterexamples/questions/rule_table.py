@@ -4,6 +4,7 @@ The rules keep the order of the model, and nodes with the same status share a ro
 keeps it from a message, and a rule without fairness only if it is enabled.
 """
 
+import ast
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import groupby, islice
@@ -196,7 +197,9 @@ def _row(rule: Rule, nodes: str, status: str, lines: Sequence[DecidingLine]) -> 
 
 def _false_part(guard: Branch) -> str:
     part = guard.operands[0] if len(guard.operands) == 1 else guard
-    return f"{part.site.text} is {str(part.result).lower()}"
+    is_negation = part is not guard and isinstance(part.site.node, ast.UnaryOp) and part.site.text.startswith("not ")
+    text = part.site.text.removeprefix("not ") if is_negation else part.site.text
+    return f"{text} is {str(part.result != is_negation).lower()}"
 
 
 def _place(position: Position | None) -> str:

@@ -153,7 +153,7 @@ def _is_hypothetical(obstacle: Obstacle) -> bool:
 
 
 def _is_executed_in(obstacle: Obstacle, numbers: Container[int]) -> bool:
-    return any(line.step in numbers for line in obstacle.lines[-1:])
+    return obstacle.is_taken and obstacle.step in numbers
 
 
 def _distinct(obstacles: Iterable[Obstacle], by_node: bool) -> list[Finding]:

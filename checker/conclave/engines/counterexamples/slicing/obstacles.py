@@ -62,6 +62,7 @@ class Obstacle:
     """A fact of the run, with its lines.
 
     step: the step that the text names, or 0.
+    is_taken: whether it is about what that step has done.
     awaited: the missing send, if the fact is only that a handler gets no message.
     """
 
@@ -69,6 +70,7 @@ class Obstacle:
     lines: list[DecidingLine] = field(default_factory=list)
     node: Plain = None
     step: int = 0
+    is_taken: bool = False
     awaited: Aim | None = None
 
 
@@ -166,7 +168,7 @@ class Obstacles:
                 omission = _omission(aim, line, recording)
                 text = f"{event} without effect, and {omission}" if is_idle(recording) else f"{event}, but {omission}"
                 obstacle = self._stopped(text, branch, number - 1, number)
-                yield replace(obstacle, node=step.actor, step=number)
+                yield replace(obstacle, node=step.actor, step=number, is_taken=True)
         elif aim.cell is not None and isinstance(effects[-1], Write):
             yield from self._of_write(aim, aim.cell, effects[-1], step)
         elif aim.handler is not None and isinstance(send := effects[-1], Send):
@@ -184,7 +186,8 @@ class Obstacles:
             is_kept = self._history.last_change(cell, number).number < number
             change = f"leaves {name} at {value}" if is_kept else f"sets {name} to {value}"
             last = next(filter(aim.is_target_of, reversed(self._history.recording(number).writes)), write)
-            yield Obstacle(f"{self._event(step)}, and {change}", self._lines_of(last, number), step.actor, number)
+            text = f"{self._event(step)}, and {change}"
+            yield Obstacle(text, self._lines_of(last, number), step.actor, number, is_taken=True)
 
     def _event(self, step: TraceStep) -> str:
         action = f"gets {self._events.describe_receipt(step.received)}" if step.received else "runs"
@@ -346,7 +349,7 @@ class Obstacles:
         action = f"send {kind} to {name}" if kind else f"send to {name}"
         send = Aim(EffectKind.SEND, str(line.rule.network), (source, target), action, handler=line)
         origin = "" if source is ANY else f" from {self._events.name(source)}"
-        awaited = f"message {kind}{origin}" if kind else f"message{origin} for line {line.site.line}"
+        awaited = f"message {kind}{origin}" if kind else f"message{origin} that leads to line {line.site.line}"
         since = f" after step {last_receipt}" if last_receipt else ""
         text = f"{line.rule.method} could {aim.action}, but {name} gets no {awaited}{since}"
         lines = [replace(_unexecuted(line), is_detail=True)]
