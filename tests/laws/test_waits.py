@@ -37,12 +37,12 @@ from conclave.checking.timing.sums import Chains, format_sum
 from conclave.engines.counterexamples.counterfactual import Counterfactual, Intervention
 from conclave.engines.counterexamples.questions.answering import Answers
 from conclave.engines.counterexamples.questions.question import parse_question
-from conclave.engines.counterexamples.slicing.safety import slice_safety
 from conclave.language.data.variant import ClockSetting
 from conclave.language.timeouts.timer_clocks import SHARED_CLOCK
 from conclave.language.timeouts.waits import is_wait, ticks_of, wait
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.results.finding_rows import finding_rows
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace, with_waits
@@ -191,13 +191,15 @@ def test_a_split_changes_no_fact_about_a_boundary() -> None:
 
 
 @CLOCKS
-def test_a_gap_in_a_leadership_shows(clock) -> None:
+def test_a_leadership_with_a_gap_is_not_said_to_last(clock) -> None:
     whole = run_of(windows(clock), 31, "take_over")
     for run in (whole, in_ticks(whole)):
         shown = with_waits(run)
         (uniqueness,) = select_properties(shown.model, ["uniqueness"]).states
-        entries = [with_times(entry.text, shown) for entry in slice_safety(shown, uniqueness)]
-        assert any(entry.startswith("node 0 leads since time 17") for entry in entries), entries
+        (section,) = Answers(shown, uniqueness).of_property("uniqueness").sections
+        rows = " ".join(finding_rows(section.facts, 300))
+        assert "not self.has_passed(17))  → true" in rows
+        assert "leads since" not in rows and "leads from" not in rows
 
 
 @CLOCKS

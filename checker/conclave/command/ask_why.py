@@ -146,7 +146,7 @@ def reply_rows(reply: Reply, width: int, verbose: bool = False, replay_arguments
         facts = section.facts if verbose else without_details(section.facts)
         if reply.is_about_property:
             rows += finding_rows(facts, width, verbose)
-        else:
+        elif facts:
             rows += wrapped(f"{section.heading}:", "  ", 4, width)
             rows += (_FACT_INDENT + row for row in finding_rows(facts, width - len(_FACT_INDENT)))
     if answer.further:

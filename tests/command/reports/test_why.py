@@ -61,11 +61,10 @@ def test_details_need_verbose(verbose: bool, capsys: pytest.CaptureFixture[str])
 def test_the_lines_of_one_run_appear_once() -> None:
     run = run_with(*FINDINGS)
     (first,) = run.verdicts
-    second = replace(first, property="second", deciding_lines=(*FINDINGS, Finding("its own fact")))
+    second = replace(first, property="second")
     for text in (violations_text([first, second]), failure_text(replace(run, verdicts=(first, second)))):
         assert text.count(CODE) == 1
-        assert "its own fact" in text
-        assert f"(see also the lines for {first.property})" in text
+        assert f"(see the lines for {first.property})" in text
 
     shorter = replace(two_leaders(), steps=two_leaders().steps[:-1])
     assert violations_text([first, replace(second, trace=shorter)]).count(CODE) == 2

@@ -9,6 +9,7 @@ from conclave import Election, Map, Network, Optional, Param, Var, check, receiv
 from conclave.checking.advice.timing import counterfactual_of
 from conclave.checking.timing.lost_races import lost_race
 from conclave.command.main import main
+from tests.engines.counterexamples.asking import within_two_questions
 from tests.engines.settings.models.patroni import Patroni
 
 Node = Election.Node
@@ -253,8 +254,7 @@ class ShortRound(Election):
 
 @pytest.fixture(scope="module")
 def short_round():
-    findings = check(ShortRound, properties="recovery").verdict("recovery").deciding_lines
-    return "\n".join(finding.text for finding in findings)
+    return within_two_questions(ShortRound, "recovery")
 
 
 def test_a_forwarded_message_keeps_its_kind(short_round):
@@ -311,6 +311,4 @@ def test_the_first_start_of_a_timer_is_no_restart(capsys):
 
 
 def test_a_write_that_a_loop_skips_for_one_key_is_a_refusal():
-    findings = check(SelfDoubt, n=2, properties="recovery").verdict("recovery").deciding_lines
-    brief = [line.source for one in findings if not one.is_detail for line in one.lines if not line.is_detail]
-    assert "if j != i" in brief
+    assert "if j != i" in within_two_questions(SelfDoubt, "recovery", n=2)

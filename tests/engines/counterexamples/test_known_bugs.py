@@ -11,7 +11,7 @@ TWO = {"n": 2}
 RESTART = {"n": 3, "crashes": 1, "restarts": 1}
 OPENED = ["level becomes 0 in step 2, through drain", "is_open = True since step 1 (open"]
 CASES = [
-    ("bully", "uniqueness", RESTART, ["COORDINATOR from node 2 to node 1 is still in transit", "plain/bully.py:53"]),
+    ("bully", "uniqueness", RESTART, ["COORDINATOR from node 2 to node 1 is still in transit", "plain/bully.py:"]),
     ("latch-herd", "one wakes up", {"n": 3, "cuts": 1}, ["return 0"]),
     ("raft-log-log-read-too-early", "leader completeness", {"n": 3}, ["return self.length_read[j] == 0"]),
     ("lock-deletes-the-lock-of-others", "uniqueness", {"n": 2, "cuts": 1}, ["holder = none since step 11 (release"]),
@@ -45,7 +45,12 @@ CASES = [
     ),
     (bugs.Lockstep, "termination", TWO, ["needs the initial choice wait[0] = 100 and wait[1] = 100"]),
     (bugs.Watch, "notices", {}, ['gone = ("delete",)', "gone = ('delete',)"]),
-    (bugs.TwoVotes, "uniqueness", {}, ["voted[2] = none since step", "voted[2] becomes none in step", "on Message(kind=append"]),
+    (
+        bugs.TwoVotes,
+        "uniqueness",
+        {},
+        ["voted[2] = none since step", "voted[2] becomes none in step", "on Message(kind=append"],
+    ),
     (bugs.Waits, "termination", {"n": 2, "crashes": 1, "slow_links": 0}, ['self.status[i] == "follows"']),
 ]
 

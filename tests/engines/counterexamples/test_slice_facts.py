@@ -1,5 +1,6 @@
 """What *Why* says is true however the author spells a write or a call, and whatever delays a timeout."""
 
+import re
 from dataclasses import dataclass
 from typing import Literal
 
@@ -8,8 +9,8 @@ import pytest
 from conclave import Election, Map, Network, Optional, Param, Var, check, receive, rule, timeout, when
 from conclave import restart_timer as postpone
 from conclave import when as require
-from conclave.command.reports.why_text import SliceLayout
 from conclave.engines.counterexamples.slicing.wording import Wording
+from tests.engines.counterexamples.asking import outputs
 from tests.engines.counterexamples.test_recording import Watch, history_of
 
 Node = Election.Node
@@ -18,7 +19,7 @@ GRANT = "grant"
 
 def explanation(model, name: str, **parameters) -> str:
     verdict = check(model, properties=name, engine="explorer", n=2, **parameters).verdict(name)
-    return "\n".join([verdict.why, *SliceLayout(300, verbose=True).rows(verdict)])
+    return "\n".join([verdict.why, *outputs(verdict)])
 
 
 @dataclass
@@ -69,7 +70,9 @@ class RenamedGuard(Fields):
 @pytest.mark.parametrize("model", [Fields, ThroughLocal, ThroughMethod, RenamedGuard])
 def test_a_step_could_set_only_the_entry_and_field_that_it_names(model) -> None:
     rows = explanation(model, "termination").splitlines()[1:]
-    claims = {row.partition(" at the end")[0] for row in rows if " could " in row}
+    claims = {
+        claim[0] for row in rows if (claim := re.search(r"\S+\) could .* disabled", row)) and "prepare" not in row
+    }
     assert claims == {f"win(i={i}) could set peers[{i}].leads to True, but is disabled" for i in (0, 1)}
 
 

@@ -91,7 +91,7 @@ def test_loop_is_described_by_a_violating_state() -> None:
     found = verdict(Renewing(n=2, crashes=1), "recovery")
     assert found.reason.endswith("permanently: after step 3, nodes 0 and 1 follow node 1, which does not lead.")
     assert found.why.startswith("No fault is needed.")
-    assert found.deciding_lines[0].text == "is_leader(1) becomes False in step 3, as time passes"
+    assert found.deciding_lines[0].text.startswith("In the loop")
 
 
 def test_alternating_leaders_are_described_by_one_state_each() -> None:

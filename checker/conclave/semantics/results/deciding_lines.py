@@ -55,6 +55,7 @@ class Finding:
 
     text: has no final punctuation.
     is_detail: whether brief output leaves the finding out.
+    is_heading: whether it only introduces the findings that follow.
     label: for a property's own lines, whose values these are, such as "node 1". Each line is then printed once, with
         a row for each label, and ``text`` is left out.
     columns: for a row in the table of rules, the parts of ``text``: the rule, its nodes, and what it does.
@@ -63,5 +64,6 @@ class Finding:
     text: str
     lines: tuple[DecidingLine, ...] = ()
     is_detail: bool = False
+    is_heading: bool = False
     label: str | None = None
     columns: tuple[str, str, str] | None = None

@@ -95,7 +95,7 @@ def _fact_rows(findings: Sequence[Finding], width: int) -> list[str]:
     place_width = max((len(short_place(line.position)) for one in findings for line in one.lines), default=0)
     rows = []
     for finding in findings:
-        rows += wrapped(finding.text + (":" if finding.lines else ""), "", 4, width)
+        rows += wrapped(finding.text + (":" if finding.lines or finding.is_heading else ""), "", 4, width)
         for line in finding.lines:
             rows += _line_rows(line, place_width, width)
     return rows

@@ -18,16 +18,15 @@ from conclave.engines.counterexamples.questions.question import (
     cell_named,
 )
 from conclave.engines.counterexamples.questions.reads import entries_of
-from conclave.engines.counterexamples.questions.rules import WHAT_IT_DID, RuleAnswers
+from conclave.engines.counterexamples.questions.rules import RuleAnswers
 from conclave.engines.counterexamples.questions.values import ValueAnswers
 from conclave.engines.counterexamples.slicing.cells import show_cell
 from conclave.engines.counterexamples.slicing.events import Cell, Value, cells_read
 from conclave.engines.counterexamples.slicing.history import History
 from conclave.engines.counterexamples.slicing.obstacles import describe_state
-from conclave.engines.counterexamples.slicing.wording import Wording
+from conclave.engines.counterexamples.slicing.wording import Wording, own_names
 from conclave.language.formulas.formula import Formula
 from conclave.language.properties import Property
-from conclave.language.steps import Step
 from conclave.semantics.interpreter.expression_names import SELF, outer_names
 from conclave.semantics.interpreter.shortening import shortened, with_magnitudes
 from conclave.semantics.interpreter.user_expressions import UserExpression
@@ -60,9 +59,9 @@ class Answers:
         self._shown: dict[tuple[UserExpression, int], ShownValue] = {}
 
     def answer(self, question: Question) -> Answer:
-        steps = len(self._trace)
         if isinstance(question.subject, PropertyName):
             return self.of_property(question.text)
+        steps = len(self._trace)
         if question.step is not None and question.step > steps:
             return Answer(question.text, f"there is no step {question.step}: the run has {plural(steps, 'step')}")
         answer = self._answer(question, steps if question.step is None else question.step)
@@ -79,9 +78,17 @@ class Answers:
         further = tuple(self._violation.questions[:_MAX_FURTHER])
         return Answer(question, "this run violates it", len(self._trace), (section,), further)
 
+    @property
+    def _is_goal_missed(self) -> bool:
+        return self._target is not None and misses_goal(self._trace, self._target)
+
+    @property
+    def _is_state_bad(self) -> bool:
+        return self._target is not None and not self._is_goal_missed
+
     @cached_property
     def _violation(self) -> BadState | MissedGoal:
-        if self._target is not None and misses_goal(self._trace, self._target):
+        if self._target is not None and self._is_goal_missed:
             return MissedGoal(self._listing, self._target)
         return BadState(self._listing, self._target)
 
@@ -169,14 +176,17 @@ class Answers:
         entries = dict.fromkeys(entry for cell in cells for entry in entries_of(self._model, cell))
         latest = sorted(entries, key=lambda cell: -self._wording.writer(cell, at).number)
         for cell in latest[:_MAX_CELLS]:
-            yield from self._values.sections(cell, at)
+            yield from self._values.origins(cell, at)
+            # Unless the run is stuck with a value, a step that has just written it leaves no time for a change.
+            is_fresh = 0 < at == self._wording.writer(cell, at).number and self._is_state_bad
+            for section in self._values.missing_changes(cell, at):
+                yield _as_detail(section) if is_fresh else section
         if rest := latest[_MAX_CELLS:]:
             yield Section("the other values", tuple(Finding(str(self._wording.cell(cell, at))) for cell in rest))
 
     def _further(self, answer: Answer) -> list[str]:
-        """Return a question for each cell that a line has read. The last written comes first."""
+        """Return a question for each cell that a line has read: the author's first, and the last written first."""
         end = min(answer.step or 0, len(self._trace.states) - 1)
-        is_goal_missed = isinstance(self._violation, MissedGoal)
         titles = [section.title for section in answer.sections]
         facts = without_details([fact for section in answer.sections for fact in section.facts])
         questions: dict[tuple[Cell, int], str] = {}
@@ -189,20 +199,11 @@ class Answers:
                 is_current = written == self._wording.writer(cell, end).number
                 if is_current and any(title.endswith(f" {reading.name}") for title in titles):
                     continue
-                asked = end if is_current and is_goal_missed else at  # Then all that fails to change it counts.
+                asked = end if is_current and self._is_goal_missed else at  # Then all that fails to change it counts.
                 step = "" if asked == len(self._trace) else f"@{asked}"
                 questions.setdefault((cell, written), reading.name + step)
-        return [*self._expiries(answer), *(questions[key] for key in sorted(questions, key=lambda key: -key[1]))]
-
-    def _expiries(self, answer: Answer) -> Iterator[str]:
-        """Yield a question for the first timeout that has expired in the first section, if a line could restart it."""
-        facts = [fact for section in answer.sections[:1] for fact in section.facts]
-        for number in dict.fromkeys(line.step for fact in facts for line in fact.lines if line.step):
-            timer = self._wording.history.timer_of(self._trace[number - 1].step)
-            is_asked = number == answer.step and answer.sections[0].title == WHAT_IT_DID
-            if timer is not None and not is_asked and self._values.obstacles.can_restart(timer):
-                yield f"{Step(timer.timeout.rule.method, timer.arguments)}@{number}"
-                return
+        own = own_names(self._model)
+        return [questions[key] for key in sorted(questions, key=lambda key: (key[0].variable not in own, -key[1]))]
 
 
 def _in_turns(first: Sequence[str], second: Sequence[str]) -> list[str]:
@@ -211,20 +212,24 @@ def _in_turns(first: Sequence[str], second: Sequence[str]) -> list[str]:
     return [text for texts in pairs for text in texts if text is not None]
 
 
-def _with_values_once(section: Section) -> Section:
-    """Make a detail of each value of the state that an earlier line of a section shows."""
-    shown: set[tuple[str, str, int | None]] = set()
+def _as_detail(section: Section) -> Section:
+    return replace(section, facts=tuple(replace(fact, is_detail=True) for fact in section.facts))
 
-    def once(line: DecidingLine, reading: Reading) -> Reading:
-        version = reading.name, reading.value, reading.step
+
+def _with_values_once(section: Section) -> Section:
+    """Make a detail of each value that an earlier line of its fact shows, or of its section if it is in the state."""
+    shown: set[object] = set()
+
+    def once(fact: Finding, line: DecidingLine, reading: Reading) -> Reading:
+        version = reading.name, reading.value, reading.step if reading.origin else fact.text
         is_repeated = version in shown
-        if reading.origin and not line.is_detail and not reading.is_detail:
+        if not line.is_detail and not reading.is_detail:
             shown.add(version)
         return replace(reading, is_detail=reading.is_detail or is_repeated)
 
     facts = []
     for fact in section.facts:
-        lines = [replace(line, readings=tuple(once(line, one) for one in line.readings)) for line in fact.lines]
+        lines = (replace(line, readings=tuple(once(fact, line, one) for one in line.readings)) for line in fact.lines)
         facts.append(fact if fact.is_detail else replace(fact, lines=tuple(lines)))
     return replace(section, facts=tuple(facts))
 

@@ -97,7 +97,7 @@ class BadState:
         for label, value in calls_by_node(self._wording, recording.values):
             if lines := self._listing.of_values([value], self._at):
                 is_listed = True
-                yield Finding(f"{value.name} = {value.shown}", _with_values_once(lines), label=label)
+                yield Finding(f"{value.name} = {value.shown}", _innermost_values(lines), label=label)
         if not is_listed and call[0] is not Election.term_of:  # as for a lambda, or a method of Conclave
             yield from (Finding(str(self._wording.cell(cell, self._at))) for cell in self._cells(call, recording))
 
@@ -151,7 +151,7 @@ class BadState:
         else:
             return
         lines = [line, *(replace(one, step=number) for one in self._listing.of_values(values, at))]
-        yield Finding(f"step {number} fails, {self._wording.trigger(number)}", _with_values_once(lines), label="")
+        yield Finding(f"step {number} fails, {self._wording.trigger(number)}", _innermost_values(lines), label="")
 
 
 def _rivals(model: Election) -> list[_Call]:
@@ -174,9 +174,10 @@ _VIEWS_AT_FAULT: dict[Callable[..., Any], Callable[[Election], list[_Call]]] = {
 }
 
 
-def _with_values_once(lines: Sequence[DecidingLine]) -> tuple[DecidingLine, ...]:
+def _innermost_values(lines: Sequence[DecidingLine]) -> tuple[DecidingLine, ...]:
     """A caller has the values of its helpers, too. Keep each with the last line that reads it, and drop the notes."""
-    shown = [line for line in lines if not line.is_detail] or list(lines)
+    whole = [line for line in lines if not any(_is_within(line, other) for other in lines)]
+    shown = [line for line in whole if not line.is_detail] or whole
     reader = {reading.name: line for line in shown for reading in line.readings}
 
     def own_readings(line: DecidingLine) -> Iterable[Reading]:
@@ -185,6 +186,12 @@ def _with_values_once(lines: Sequence[DecidingLine]) -> tuple[DecidingLine, ...]
     return tuple(
         replace(line, readings=tuple(own_readings(line)), note="", is_detail=line not in shown) for line in lines
     )
+
+
+def _is_within(part: DecidingLine, line: DecidingLine) -> bool:
+    """Return whether a condition is a part of a statement, as in a comprehension."""
+    is_later = part.position.file == line.position.file and part.position.line >= line.position.line
+    return is_later and part.source != line.source and part.source in line.source
 
 
 def _line_at(position: Position) -> DecidingLine:

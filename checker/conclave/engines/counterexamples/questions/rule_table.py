@@ -59,7 +59,7 @@ class RuleTable:
         if len(self._period) > 1:
             when = "In the loop" if self._period.start == self._trace.loop_start else self._since
         if rows:
-            yield Finding(f"{when}, the timeouts and rules of the live nodes:")
+            yield Finding(f"{when}, the timeouts and rules of the live nodes", is_heading=True)
         yield from rows
 
     @property

@@ -31,9 +31,6 @@ from conclave.semantics.traces.arrows import MessageOutcome
 from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.trace_text import format_step, join_with_and
 
-WHAT_IT_DID = "what it did"
-"""The title of the answer about a step."""
-
 _MAX_INSTANCES = 12
 _MAX_PATHS = 4
 """The ways through a rule that are listed line by line."""
@@ -52,7 +49,7 @@ class RuleAnswers:
 
     def of_step(self, number: int) -> tuple[Section, ...]:
         facts = self._execution([number]), *self._values.trigger(number)
-        return Section(WHAT_IT_DID, facts), *self._values.missing_restarts(number)
+        return Section("what it did", facts), *self._values.missing_restarts(number)
 
     def sections(self, pattern: RulePattern, at: int) -> tuple[Section, ...]:
         """Describe a rule in state ``at``, and its steps up to there. ``at`` may be a last step that fails."""

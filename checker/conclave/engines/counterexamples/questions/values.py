@@ -8,13 +8,16 @@ from operator import ne
 
 from conclave.base.work import RECORDED_STEP, spend
 from conclave.engines.counterexamples.questions.listing import Listing
+from conclave.engines.counterexamples.questions.reads import cells_behind
 from conclave.engines.counterexamples.slicing.aims import Aim, change_of
 from conclave.engines.counterexamples.slicing.cells import cell_name, cell_value, show_cell
 from conclave.engines.counterexamples.slicing.events import Cell, Restart, Write
 from conclave.engines.counterexamples.slicing.obstacles import Obstacle, Obstacles, describe_state
 from conclave.engines.counterexamples.slicing.possible_effects import EffectKind
 from conclave.language.classes.overriding import member_position
+from conclave.language.data.values import to_view
 from conclave.language.diagnostics.source_positions import is_checker_file, is_environment_file
+from conclave.language.rules import Pace
 from conclave.language.steps import Step
 from conclave.semantics.results.answers import Section
 from conclave.semantics.results.deciding_lines import DecidingLine, Finding
@@ -38,9 +41,13 @@ class ValueAnswers:
     def last_write(self, cell: Cell, at: int) -> Section:
         return Section(f"the last write of {cell_name(self._model, cell)}", tuple(self._writes(cell, at)))
 
-    def sections(self, cell: Cell, at: int) -> Iterator[Section]:
+    def origins(self, cell: Cell, at: int) -> Iterator[Section]:
+        """Yield the last write of a cell and, if a timeout has made it, what could have postponed that."""
         yield self.last_write(cell, at)
+        if written := self._wording.writer(cell, at).number:
+            yield from self.missing_restarts(written)
 
+    def missing_changes(self, cell: Cell, at: int) -> Iterator[Section]:
         name = cell_name(self._model, cell)
         written = self._wording.writer(cell, at).number
         renewed = self._history.last_assignment(cell, at).number
@@ -60,7 +67,9 @@ class ValueAnswers:
         aim = Aim(EffectKind.RESTART, name.rule, tuple(key.value for key in timer.arguments), f"restart {name}")
         obstacles = self.obstacles.between(max(start.number, number - 1 - _MAX_STATES), number - 1)
         if direct := [one for one in _to_aim(obstacles, aim) if not _is_executed_in(one, [start.number])]:
-            yield from self._missing("what could have restarted its timer", obstacles, direct, number - 1)
+            yield from self._missing(
+                f"what could have restarted {name} before step {number}", obstacles, direct, number - 1
+            )
 
     def _missing(
         self, title: str, obstacles: Obstacles, direct: list[Obstacle], at: int, others: Iterable[Finding] = ()
@@ -112,8 +121,22 @@ class ValueAnswers:
             yield Finding(f"{name} starts as {value}", tuple(self._declaration(cell)))
             return
         lines = self._listing.of_step(number) if write is None else self._listing.of_effect(write, number)
+        lines = lines or tuple(self._built_in_step(number))
         yield Finding(f"{name} {change.format(value)} in step {number}, {self._wording.trigger(number)}", lines)
         yield from self.trigger(number)
+
+    def _built_in_step(self, number: int) -> Iterator[DecidingLine]:
+        """Yield a rule of Conclave's library, whose lines are not recorded, with the changed values that it reads."""
+        step = self._trace[number - 1]
+        function = step.rule.function
+        is_plain = step.rule.timing is Pace.TICK or self._wording.events.crashed_or_restarted(step) is not None
+        if function is None or step.rule.position is None or is_plain:
+            return
+        arguments = [to_view(argument.type, argument.value) for argument in step.step.arguments]
+        cells = cells_behind(self._wording, number - 1, function, *arguments)
+        readings = [self._wording.cell(cell, number - 1) for cell in cells]
+        if changed := tuple(reading for reading in readings if reading.step):
+            yield DecidingLine(step.rule.position, f"{step.rule.method} is built in", None, changed, number)
 
     def _declaration(self, cell: Cell) -> Iterator[DecidingLine]:
         owner = next((cls for cls in type(self._model).__mro__ if cell.variable in vars(cls)), None)

@@ -301,10 +301,6 @@ class Obstacles:
                 text = f"{progress}: it runs from {oldest.origin}, and stops at time {stop.time}"
             yield Obstacle(text, lines, actor, oldest.number)
 
-    def can_restart(self, timer: RuleTimer) -> bool:
-        """Return whether some line restarts the timers of this timeout."""
-        return any((line.kind, line.name) == (EffectKind.RESTART, timer.timeout.rule.method) for line in self._lines)
-
     def duration(self, timer: RuleTimer, at: int) -> list[DecidingLine]:
         """Return the declaration of a timeout, with the values from which a function computes its duration."""
         position = timer.timeout.rule.position
