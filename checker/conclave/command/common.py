@@ -46,7 +46,7 @@ def add_why(command: argparse.ArgumentParser) -> None:
         action="append",
         default=[],
         metavar="EXPR",
-        help="ask the counterexample about a value or a rule, such as 'term[0]@7' (may be repeated)",
+        help="ask the counterexample about a value, a rule or its property, such as 'term[0]@7' (may be repeated)",
     )
 
 

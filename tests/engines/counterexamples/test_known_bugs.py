@@ -45,12 +45,7 @@ CASES = [
     ),
     (bugs.Lockstep, "termination", TWO, ["needs the initial choice wait[0] = 100 and wait[1] = 100"]),
     (bugs.Watch, "notices", {}, ['gone = ("delete",)', "gone = ('delete',)"]),
-    (
-        bugs.TwoVotes,
-        "uniqueness",
-        {},
-        ["voted[2] = none since step", "voted[2] becomes none in step", "on Message(kind=append"],
-    ),
+    (bugs.TwoVotes, "uniqueness", {}, ["voted[2] becomes none in step 5, on Message(kind=append"]),
     (bugs.Waits, "termination", {"n": 2, "crashes": 1, "slow_links": 0}, ['self.status[i] == "follows"']),
 ]
 

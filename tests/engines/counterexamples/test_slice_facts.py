@@ -70,9 +70,7 @@ class RenamedGuard(Fields):
 @pytest.mark.parametrize("model", [Fields, ThroughLocal, ThroughMethod, RenamedGuard])
 def test_a_step_could_set_only_the_entry_and_field_that_it_names(model) -> None:
     rows = explanation(model, "termination").splitlines()[1:]
-    claims = {
-        claim[0] for row in rows if (claim := re.search(r"\S+\) could .* disabled", row)) and "prepare" not in row
-    }
+    claims = {claim[0] for row in rows if (claim := re.search(r"\S+\) could .* disabled", row))}
     assert claims == {f"win(i={i}) could set peers[{i}].leads to True, but is disabled" for i in (0, 1)}
 
 

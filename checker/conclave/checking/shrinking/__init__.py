@@ -4,6 +4,6 @@
 with lower fault budgets (``fault_counts.py``, ``changes.py``, ``variant_search.py``). ``diagnosis.py`` adds what that
 has shown to the explanation of the violation, and ``timing_trials.py`` a timing with which the property holds.
 ``run_facts.py`` has the facts that are always told.
-``deciding_lines.py`` adds the slice of the run. That comes first in the budget for *Why* (``effort.py``), and the
+``deciding_lines.py`` adds the rows of *Why*. That comes first in the budget for *Why* (``effort.py``), and the
 sentences get the rest.
 """

@@ -8,8 +8,8 @@ engines.
   each node together.
 * What is false? ``false_parts/`` finds the part of a property or assertion that fails, and ``why_temporal.py``
   describes how a run violates a formula.
-* Which lines decide? ``slicing/`` records the run, and follows the values that the property reads back through it.
-* What does the user want to know? ``questions/`` answers ``--why`` from the same recordings.
+* Which lines decide? ``slicing/`` records the run, and from that ``questions/`` makes the rows of *Why* and the
+  answers of ``--why``.
 * Why? Start with ``why_violated.py``. It finds candidate causes with ``causality.py`` and ``blame.py``, and reports
   only those that pass the test in ``counterfactual.py``, on a run that ``rerun.py`` makes and ``continuation.py``
   extends.

@@ -89,7 +89,7 @@ class Answers:
     @cached_property
     def _violation(self) -> BadState | MissedGoal:
         if self._target is not None and self._is_goal_missed:
-            return MissedGoal(self._listing, self._target)
+            return MissedGoal(self._wording, self._target)
         return BadState(self._listing, self._target)
 
     def bare_value(self, question: Question) -> Answer | None:

@@ -11,11 +11,11 @@ from typing import Any, NamedTuple
 
 from conclave.engines.counterexamples.confirm import Observer
 from conclave.engines.counterexamples.continuation import goals_of
-from conclave.engines.counterexamples.questions.listing import Listing
 from conclave.engines.counterexamples.questions.reads import cells_behind, questions_about
 from conclave.engines.counterexamples.questions.rule_table import RuleTable
 from conclave.engines.counterexamples.slicing.events import Cell, cells_read
 from conclave.engines.counterexamples.slicing.obstacles import is_own_rule
+from conclave.engines.counterexamples.slicing.wording import Wording
 from conclave.language.data.types import Plain
 from conclave.language.election import Election
 from conclave.language.formulas.formula import (
@@ -58,16 +58,15 @@ def misses_goal(trace: Trace, target: Property | Formula) -> bool:
 
 
 class MissedGoal:
-    def __init__(self, listing: Listing, target: Property | Formula) -> None:
-        self._listing = listing
-        self._wording = listing.wording
-        self._trace = listing.wording.trace
+    def __init__(self, wording: Wording, target: Property | Formula) -> None:
+        self._wording = wording
+        self._trace = wording.trace
         self._target = target
-        self._observer = Observer(listing.wording.model)
+        self._observer = Observer(wording.model)
         self._period = range(_start_of_period(self._trace, target), len(self._trace.states))
 
     def rows(self) -> Iterator[Finding]:
-        return RuleTable(self._listing, self._period).rows()
+        return RuleTable(self._wording, self._period).rows()
 
     @cached_property
     def questions(self) -> list[str]:

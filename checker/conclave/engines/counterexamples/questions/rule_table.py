@@ -5,19 +5,20 @@ keeps it from a message, and a rule without fairness only if it is enabled.
 """
 
 import ast
+import linecache
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import groupby, islice
 from typing import NamedTuple
 
 from conclave.base.errors import Beyond, Position
+from conclave.base.work import portion
 from conclave.engines.counterexamples.continuation import is_scheduled
-from conclave.engines.counterexamples.questions.listing import Listing
 from conclave.engines.counterexamples.questions.rules import halt_of
 from conclave.engines.counterexamples.slicing.events import Branch, Recording
 from conclave.engines.counterexamples.slicing.history import Point
 from conclave.engines.counterexamples.slicing.obstacles import Obstacles, actor_of, instance_of, is_idle, is_own_rule
-from conclave.engines.counterexamples.slicing.wording import reads_only_arguments
+from conclave.engines.counterexamples.slicing.wording import Wording, reads_only_arguments
 from conclave.language.data.types import Plain
 from conclave.language.model import Rule
 from conclave.language.steps import Step
@@ -28,6 +29,8 @@ from conclave.semantics.traces.trace_text import short_place
 
 _MAX_INSTANCES = 200
 """Of a rule with more steps, a row says how many are left out."""
+_SHARE = 0.5
+"""After this share of the work for a *Why*, a row only names the question about its rule."""
 _MAX_NAMED = 3
 """The instances of one node that a row names."""
 
@@ -41,26 +44,30 @@ class _Status(NamedTuple):
 
 
 class RuleTable:
-    def __init__(self, listing: Listing, period: range) -> None:
+    def __init__(self, wording: Wording, period: range) -> None:
         """``period`` has the numbers of the states."""
-        self._listing = listing
-        self._wording = listing.wording
-        self._events = listing.wording.events
-        self._history = listing.wording.history
-        self._trace = listing.wording.trace
+        self._wording = wording
+        self._events = wording.events
+        self._history = wording.history
+        self._trace = wording.trace
         self._period = period
+        self._is_spent = portion(_SHARE)
         self._steps = self._trace[period.start :]
 
     def rows(self) -> Iterator[Finding]:
         recorder = self._history.recorder
-        rules = [rule for rule in self._trace.model.rules if is_own_rule(rule) and rule.function is not None]
+        rules = [rule for rule in self._trace.model.rules if is_own_rule(rule)]
         rows = [row for rule in rules if rule.function and recorder.records(rule.function) for row in self._rows(rule)]
         when = "At the end"
         if len(self._period) > 1:
-            when = "In the loop" if self._period.start == self._trace.loop_start else self._since
+            when = "In the loop" if self._is_loop else self._since
         if rows:
             yield Finding(f"{when}, the timeouts and rules of the live nodes", is_heading=True)
         yield from rows
+
+    @property
+    def _is_loop(self) -> bool:
+        return len(self._period) > 1 and self._period.start == self._trace.loop_start
 
     @property
     def _since(self) -> str:
@@ -113,6 +120,9 @@ class RuleTable:
         if taken:
             return None if rule.network else self._of_executions(taken)
 
+        if self._is_spent():
+            return None if rule.network else _Status(f"does not run; --why {rule.method} says more")
+
         points = self._history.points(rule, self._period)
         recordings = {point: self._history.recorder.step(point.state, step) for point in points}
         guards = {point: recording.false_guard for point, recording in recordings.items() if recording.false_guard}
@@ -135,8 +145,7 @@ class RuleTable:
         times = {1: "once", 2: "twice"}.get(len(numbers), f"{len(numbers)} times")
         rule = self._trace[numbers[-1] - 1].rule
         is_useless = all(is_idle(self._history.recording(number)) for number in numbers)
-        text = f"runs {times}{', and changes nothing' if is_useless else ''}{_place(rule.position)}"
-        return _Status(text, tuple(replace(line, is_detail=True) for line in self._listing.of_step(numbers[-1])))
+        return _at_declaration(f"runs {times}{', and changes nothing' if is_useless else ''}", rule)
 
     def _of_guards(self, verb: str, guards: dict[Point, Branch]) -> _Status:
         """Name each guard that is false at some point, by the operand that decides it."""
@@ -155,22 +164,22 @@ class RuleTable:
             return status
         if guards and is_scheduled(rule):
             return self._of_guards("stopped at times", guards)
-        place = _place(rule.position)
         if all(map(is_idle, passing.values())):
-            return _Status(f"would change nothing{place}")
+            return _at_declaration("would change nothing", rule)
         if not is_scheduled(rule):
-            return _Status(f"could run, but need not: it has no fairness{place}")
+            return _at_declaration("could run, but need not: it has no fairness", rule)
         is_enabled = any(self._history.recorder.is_enabled(point.state, step) for point in passing)
-        return _Status(f"could run{place}" if is_enabled else f"passes its guards, but is not due{place}")
+        return _at_declaration("could run" if is_enabled else "passes its guards, but is not due", rule)
 
     def _of_timer(
         self, timer: RuleTimer, passing: dict[Point, Recording], guards: dict[Point, Branch]
     ) -> _Status | None:
         """Say how far a timer gets, and which lines restart it or which guard stops it. None if it has no duration."""
-        starts = [start for point in passing if (start := self._history.timer_start_at(timer, point))]
+        starts = {point: start for point in passing if (start := self._history.timer_start_at(timer, point))}
         if not starts:
             return None
-        oldest = max(starts, key=lambda start: start.waited)
+        furthest = max(starts, key=lambda point: starts[point].waited)
+        oldest = starts[furthest]
         progress = f"{oldest.waited} of {oldest.duration}"
 
         restarts = {}
@@ -181,11 +190,11 @@ class RuleTable:
                     line = self._wording.effect(restart, step.number)
                     restarts[f"{step.rule.method}{_place(restart.site.position)}"] = line
                     waits.add(start.waited)
-        if restarts and (not guards or oldest.waited in waits):
+        if restarts and (oldest.waited in waits or (self._is_loop and not guards)):
             bound = "" if waits == {oldest.waited} else "at most "
             return _Status(f"restarted after {bound}{progress}, by {' and '.join(restarts)}", tuple(restarts.values()))
-        if guards and max(point.at for point in guards) >= oldest.number:
-            return self._of_guards(f"stopped after {progress}", guards)
+        if stops := {point: guard for point, guard in guards.items() if self._is_loop or _is_after(point, furthest)}:
+            return self._of_guards(f"stopped after {progress}", stops)
         lines = tuple(Obstacles(self._wording).duration(timer, oldest.number))
         return _Status(f"has waited {progress}{_place(timer.timeout.rule.position)}", lines)
 
@@ -193,6 +202,17 @@ class RuleTable:
 def _row(rule: Rule, nodes: str, status: str, lines: Sequence[DecidingLine]) -> Finding:
     text = f"{rule.method}{f' of {nodes}' if nodes else ''}: {status}"
     return Finding(text, tuple(dict.fromkeys(lines)), columns=(rule.method, nodes, status))
+
+
+def _at_declaration(text: str, rule: Rule) -> _Status:
+    if rule.position is None:
+        return _Status(text)
+    source = linecache.getline(rule.position.file, rule.position.line).strip()
+    return _Status(text + _place(rule.position), (DecidingLine(rule.position, source),))
+
+
+def _is_after(point: Point, other: Point) -> bool:
+    return (point.at, point.time) > (other.at, other.time)
 
 
 def _false_part(guard: Branch) -> str:

@@ -67,9 +67,8 @@ class ValueAnswers:
         aim = Aim(EffectKind.RESTART, name.rule, tuple(key.value for key in timer.arguments), f"restart {name}")
         obstacles = self.obstacles.between(max(start.number, number - 1 - _MAX_STATES), number - 1)
         if direct := [one for one in _to_aim(obstacles, aim) if not _is_executed_in(one, [start.number])]:
-            yield from self._missing(
-                f"what could have restarted {name} before step {number}", obstacles, direct, number - 1
-            )
+            title = f"what could have restarted {name} before step {number}"
+            yield from self._missing(title, obstacles, direct, number - 1)
 
     def _missing(
         self, title: str, obstacles: Obstacles, direct: list[Obstacle], at: int, others: Iterable[Finding] = ()
