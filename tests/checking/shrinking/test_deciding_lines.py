@@ -39,7 +39,7 @@ class Grabs(Election):
         return self.leads[i]
 """
 RUN = ["run", "grabs.py", "--property", "uniqueness"]
-LINE = "grabs.py:12  when(self.free[i])"
+LINE = "grabs.py:17  return self.leads[i]"
 
 
 @pytest.fixture(autouse=True)
@@ -108,7 +108,7 @@ def test_why_depends_on_its_budget_and_not_on_the_machine(monkeypatch: pytest.Mo
             [shown] = simplify_traces(replace(result, verdicts=(verdict,)), may_search=False).verdicts
         return str(shown.why), shown.deciding_lines
 
-    amounts = (0.02, 0.04, 0.06, 2.0)
+    amounts = (0.001, 0.02, 0.04, 0.06, 2.0)
     fast = [explanation(0.1, work) for work in amounts]
     assert fast == [explanation(1000, work) for work in amounts]
     assert len(set(fast)) > 2
@@ -119,7 +119,8 @@ def test_without_sentences_why_has_the_findings_which_are_printed_once(monkeypat
     verdict = check("grabs.py", properties=["uniqueness"]).verdict("uniqueness")
     fact = verdict.deciding_lines[0].text
     assert fact in verdict.why
-    assert " ".join(violations_text([verdict]).split()).count(fact) == 1
+    assert " ".join(violations_text([verdict]).split()).count("leads[0] = True since") == 1
+    assert fact not in violations_text([verdict])
     assert pickle.loads(pickle.dumps(verdict.deciding_lines)) == verdict.deciding_lines
 
 

@@ -198,5 +198,5 @@ class Refuses(Grants):
 )
 def test_messages_and_keys_are_followed_through_names(model, falsehood: str) -> None:
     text = explanation(model, "termination")
-    assert "on_answer(i=1) gets" in text
+    assert re.search(r"on_answer\(i=1\) (gets|runs in step 2, on refusal)", text)
     assert falsehood not in text

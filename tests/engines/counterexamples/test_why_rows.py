@@ -19,7 +19,7 @@ Node = Election.Node
 
 def rows(model, prop, **parameters) -> list[str]:
     """Return the rows without places, and with single spaces."""
-    text = re.sub(r" ?\(\w+\.py:\d+\)|\w+\.py:\d+|, line \d+", "", rows_of(violation(model, prop, **parameters)))
+    text = re.sub(r" ?\(\w+\.py:\d+\)|(, )?\w+\.py:\d+|, line \d+", "", rows_of(violation(model, prop, **parameters)))
     return [" ".join(row.split()) for row in text.splitlines()]
 
 

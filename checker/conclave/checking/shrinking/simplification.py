@@ -268,8 +268,8 @@ class _Presentation:
 
 def _rows_in_words(verdict: Verdict, trace: Trace) -> list[Statement]:
     """State the facts of the slice, for a caller who reads only ``why``."""
-    facts = [finding.text for finding in verdict.deciding_lines if not finding.is_detail]
-    text = "".join(f"{fact} " if fact.endswith(":") else f"{fact}; " for fact in facts).rstrip(":; ")
+    findings = (finding for finding in verdict.deciding_lines if not finding.is_detail)
+    text = "".join(finding.text + (": " if finding.is_heading else "; ") for finding in findings).rstrip(":; ")
     return [Fact.of(trace, FactForm.EVENT, repeats_rows=True, event=text)] if text else []
 
 

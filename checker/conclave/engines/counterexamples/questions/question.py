@@ -13,7 +13,7 @@ from conclave.language.diagnostics.mistakes import did_you_mean
 from conclave.language.model import Model, Rule
 from conclave.language.steps import Message, Step
 from conclave.semantics.interpreter.user_expressions import UserExpression, parse_expression
-from conclave.semantics.requests.property_selection import existing_properties
+from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.trace_text import join_with_or
 
@@ -102,7 +102,13 @@ def _subject(topic: str, model: Model) -> Cell | UserExpression | RulePattern | 
 
 
 def _property_named(model: Model, topic: str) -> str | None:
-    return next(iter(existing_properties(model, [topic])), None) if _WORDS.fullmatch(topic) else None
+    if not _WORDS.fullmatch(topic):
+        return None
+    try:
+        selection = select_properties(model, [topic])
+    except UsageError:
+        return None
+    return next(iter([*selection.names, *selection.left_out]), None)
 
 
 def cell_named(model: Model, name: str) -> Cell | None:
