@@ -50,7 +50,7 @@ ERRORS = {LimitKind.CAPACITY, LimitKind.OPEN_SIZE, LimitKind.MODEL_ERRORS}
 # Each value has a token in angle brackets, by which the output is searched.
 LIMITS = [Limit(kind, f"<{kind.name}>") for kind in LimitKind if kind is not LimitKind.TIMING]
 ASSUMPTIONS = [
-    Assumption(kind, **{form: f"<{kind.name}-{form}>"}, brief=f"<{kind.name}-{form}-brief>")
+    Assumption(kind, **{form: f"<{kind.name}-{form}>"}, brief=f"<{kind.name}-{form[:4].upper()}>")
     for kind in AssumptionKind
     for form in ("text", "condition")
 ]
@@ -134,7 +134,7 @@ def test_each_limit_stands_once_and_names_its_verdicts(result, width, verbose):
         tokens = {verdict.property: tokens[verdict.property] for verdict in shown if verdict.is_proof}
     environment = {line for line in result.assumptions if "ENVIRONMENT" in line}  # it bears on counterexamples, too
     if not verbose:
-        environment = {line.replace(">", "-brief>") for line in environment}
+        environment = {line.upper() for line in environment}
     assert sorted(re.findall("<.*?>", text)) == sorted(environment.union(*tokens.values()))
     if not verbose:
         return
