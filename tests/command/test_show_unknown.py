@@ -18,6 +18,7 @@ from conclave.semantics.results.reasons import (
     ON_DISK,
     SEARCH_ON,
     WIDER,
+    HowToBound,
     Preamble,
     Rerun,
     brief_reason,
@@ -137,6 +138,11 @@ def test_a_remedy_that_the_user_has_tried_is_no_command() -> None:
     result = unknown(inconclusive(SEARCH_ON))
     assert command_after("--exhaustive", result) == "for what to change: conclave run bully --exhaustive --verbose"
     assert command_after("--exhaustive --verbose", result) == "conclave help unknown.md"
+
+
+def test_more_time_is_no_remedy_for_what_keeps_growing() -> None:
+    result = unknown(Stop(Cause.TIME, Text("term keeps growing", HowToBound(". Bound it"))))
+    assert command_after("", result) == "for how to bound it: conclave run bully --verbose"
 
 
 def test_a_reason_keeps_its_parts_on_the_way_from_a_worker() -> None:

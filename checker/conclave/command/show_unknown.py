@@ -18,7 +18,7 @@ from conclave.command.terminal import colorize, for_terminal
 from conclave.semantics.requests.memory_limit import default_memory, free_address_space, memory_remedy, parse_memory
 from conclave.semantics.requests.widening import FACTORS, MAX_WIDER
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER
-from conclave.semantics.results.reasons import WIDER, Preamble, Remedies, Rerun, brief_reason, reruns_in
+from conclave.semantics.results.reasons import WIDER, HowToBound, Preamble, Remedies, Rerun, brief_reason, reruns_in
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.results.weaker import (
     describe_answer,
@@ -161,6 +161,10 @@ def _next_steps(args: argparse.Namespace, unknown: Sequence[Verdict]) -> Iterato
 
 
 def _remedies(args: argparse.Namespace, command: _Command, verdict: Verdict) -> Iterator[str]:
+    if any(isinstance(part, HowToBound) for part in parts_of(verdict.reason)):
+        if not (args.verbose or args.all):
+            yield f"for how to bound it: {command.with_option('--verbose')}"
+        return
     if verdict.cause is Cause.MEMORY and free_address_space() is not None:
         yield f"{memory_remedy()}, then: {command}"
     if verdict.cause is Cause.MEMORY and args.memory and parse_memory(args.memory) < default_memory():

@@ -26,7 +26,7 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.number_slots import number_slots
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.advisor import Advisor
-from conclave.semantics.results.reasons import Remedies, detail, with_remedies
+from conclave.semantics.results.reasons import HowToBound, detail, with_remedies
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.traces.pumping import Pump
 from conclave.semantics.traces.shown_variables import ShownVariable, shown_variables
@@ -75,7 +75,7 @@ def describe_growth(pump: Pump, model: Model) -> str:
         prefix = f"{prefix or 'a loop '}of "
     rules = join_with_and(list(dict.fromkeys(step.rule for step in pump.loop)))
     loop = detail(f": {prefix}{_format_steps(pump.loop)} can be repeated forever", f", in a loop of {rules}")
-    return Text(f"{place} grows without bound", loop, detail(". "), Remedies(remedy))
+    return Text(f"{place} grows without bound", loop, detail(". "), HowToBound(remedy))
 
 
 def _link_remedy(model: Model, network: str, pump: Pump) -> str:

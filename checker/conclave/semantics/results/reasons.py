@@ -46,6 +46,10 @@ class Remedies(Phrase):
         return remedies
 
 
+class HowToBound(Remedies):
+    """The remedy for what keeps growing, against which more time or memory is of no use."""
+
+
 class Preamble(Phrase):
     """What live runs have shown, before the reason why there is no proof."""
 

@@ -40,6 +40,7 @@ from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR, SIMULATE
 from conclave.semantics.results.notes import DetailNote
+from conclave.semantics.results.reasons import detail
 from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 from conclave.semantics.traces.trace import Trace
@@ -307,7 +308,9 @@ def explain_growth(result: Run, deadline: Deadline) -> Run:
     def explained(verdict: Verdict) -> Verdict:
         if verdict.cause is None or verdict.cause not in causes:
             return verdict
-        return replace(verdict, reason=Text(verdict.preamble, f"out of {verdict.cause.value}: ", growth))
+        return replace(
+            verdict, reason=Text(verdict.preamble, f"out of {verdict.cause.value}", detail(": ", "; "), growth)
+        )
 
     return replace(result, verdicts=tuple(map(explained, result.verdicts)))
 

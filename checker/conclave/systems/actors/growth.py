@@ -12,7 +12,7 @@ from typing import Any
 from conclave.base.deadline import Deadline, check_interrupt
 from conclave.base.text import Text
 from conclave.language.tables import ROW_LOCK
-from conclave.semantics.results.reasons import Remedies, detail
+from conclave.semantics.results.reasons import HowToBound, detail
 from conclave.systems.actors.actor import overrides
 from conclave.systems.actors.formatting import format_value, has_type, user_attributes
 from conclave.systems.actors.local import Behavior, LocalState
@@ -121,7 +121,7 @@ def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = Tr
         if config.is_widened:
             remedy = "--wider drops is_within; raise its limit yourself, as in"
     owner = f"in {cls.__name__}, " if local.me >= config.n else ""
-    return Text(owner, problem, detail(". "), Remedies(f"{remedy} {bound}"))
+    return Text(owner, problem, detail(". "), HowToBound(f"{remedy} {bound}"))
 
 
 def _series_in_history(behavior: Behavior, local: LocalState) -> dict[str, list[int]]:
