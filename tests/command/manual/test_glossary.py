@@ -89,7 +89,8 @@ def test_what_a_check_prints_has_an_entry(
 
 
 def test_what_the_source_can_print_has_an_entry(capsys: Capture) -> None:
-    drawings = [COMMAND / "reports" / file for file in ("text.py", "sequence/text.py", "timeline/diagram.py")]
+    files = "text.py", "short_list.py", "sequence/text.py", "sequence/text_lanes.py", "timeline/diagram.py"
+    drawings = [COMMAND / "reports" / file for file in files]
     marks = marks_in("".join(file.read_text() for file in drawings)) - {"≈"}
     sources = "".join(file.read_text() for file in COMMAND.glob("*.py"))
     labels = set(re.findall(r'\blabeled\(\s*"(\w+)"', sources))

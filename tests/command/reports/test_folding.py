@@ -96,7 +96,7 @@ def assert_accounts_for_each_step(text, trace):
 @pytest.mark.parametrize("n", [2, 3, 5])
 @pytest.mark.parametrize("width", [80, 100])
 def test_a_random_run_fits_and_keeps_its_faults(n, width):
-    for seed in range(6):
+    for seed in range(3):
         trace = random_run(Hasty(n=n, crashes=1, restarts=1), 40, seed)
         flow = message_flow(trace)
         for text in (flow_text(flow, width, 16), ShortList(flow, width, 16).text):

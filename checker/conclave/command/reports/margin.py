@@ -28,9 +28,12 @@ class Margin:
     def __init__(self, flow: MessageFlow) -> None:
         self._flow = flow
         self.times = flow.axis.times or tuple(accumulate(map(_ticks_in, flow.trace), initial=0))
-        unit = (time_unit_of(type(flow.trace.model)) or "time") if flow.axis.times else "tick"
-        self.heading = unit if self.times[-1] else ""
-        self.width = max(len(unit), *(len(f"{time}") for time in self.times)) + 1 if self.heading else 0
+        unit = time_unit_of(type(flow.trace.model))
+        name = "tick"
+        if flow.axis.times:
+            name = f"time ({unit})" if unit else "time"
+        self.heading = name if self.times[-1] else ""
+        self.width = max(len(name), *(len(f"{time}") for time in self.times)) + 1 if self.heading else 0
 
     @cached_property
     def rows(self) -> list[int]:
