@@ -79,7 +79,7 @@ def write_lease(keywords=""):
 
 
 def proposed(output):
-    return re.search(r"(?:to check that|was tried):\s+(conclave .*)", output)[1]
+    return re.search(r"(?s:to check that|\nnext .*?):\s+(conclave .*)", output)[1]
 
 
 @pytest.mark.parametrize(
