@@ -119,7 +119,7 @@ def test_a_lasso_is_shown_with_its_reason(capsys: pytest.CaptureFixture[str]) ->
     assert main(["run", f"{RUNS}:Ties", "--property", "decided"]) == 1
     out = capsys.readouterr().out
     assert "decided  violated: nobody wins" in out
-    assert "Nodes 0 and 1 choose the same value, 0, infinitely often" in out
+    assert "Nodes 0 and 1 choose the same value, 0, infinitely often" in " ".join(out.split())
     assert "loop:" in out
 
 

@@ -1,4 +1,9 @@
-"""``conclave replay [FILE] [MODEL] [name=value ...]``: is a saved run, or the last one, still a counterexample?"""
+"""``conclave replay [FILE] [MODEL] [name=value ...]``: is a saved run, or the last one, still a counterexample?
+
+Start with ``_replay``. It reads the run from a file or from ``checking/saved/last_run.py``, binds the model with the
+saved parameters and the user's changes, and has ``checking/saved/replaying.py`` take the steps. These keep their order,
+so that a question with a step's number means what the user has seen. There is no search.
+"""
 
 from __future__ import annotations
 

@@ -199,7 +199,7 @@ def violation_text(verdict: Verdict, everything: bool, diagram: bool, verbose: b
     """Format one counterexample under the line of its verdict."""
     if everything or verbose or verdict.outcome is not Outcome.VIOLATED:
         return violations_text([verdict], everything, diagram, verbose)
-    start = f"{mark(verdict.outcome)} {verdict.property}: {colorize(verdict.outcome.value, verdict.outcome)}"
+    start = f"{mark(verdict.outcome)} {verdict.property}  {colorize(verdict.outcome.value, verdict.outcome)}"
     return PARAGRAPH.join([wrap_text(finding_text(verdict), start), counterexample_text(verdict, diagram)])
 
 

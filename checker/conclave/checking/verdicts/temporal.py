@@ -452,5 +452,6 @@ def _headline(trace: Trace, prop: TemporalProperty) -> str:
             absolute.model.load(state)
             beliefs.add(render(who_follows_whom(cast(Election, absolute.model)), Context.HEADLINE))
         if len(beliefs) == 1:
-            return f"{beliefs.pop()}, forever"
+            (lasting,) = beliefs
+            return f"{lasting}; all this lasts forever" if ";" in lasting else f"{lasting}, forever"
     return prop.hints.problem(trace.model)
