@@ -255,7 +255,7 @@ def test_the_unsafe_timeouts_give_two_leaders(model: str, change: str, capsys: p
     parameters = dict(word.split("=") for word in [*given.split(), change])
     words = [f"{name}={value}" for name, value in parameters.items()]
     assert main(["run", model, *words, "--property", "uniqueness"]) == EXIT_FAILED
-    assert "✗ uniqueness   violated" in capsys.readouterr().out
+    assert "✗ uniqueness  violated" in capsys.readouterr().out
 
 
 def test_as_many_published_models_as_the_readme_says() -> None:

@@ -75,7 +75,7 @@ def test_a_property_that_is_named_and_left_out_fails(tmp_path: Path, capsys: pyt
     seat = written(tmp_path, SEAT.format(claims=""))
     assert main(["run", seat]) == 0
     assert main(["run", seat, "--property", "uniqueness", "--property", "agreement"]) == 1
-    assert "? agreement    not checked: the model has no leader_of" in capsys.readouterr().out
+    assert "? agreement   not checked: the model has no leader_of" in capsys.readouterr().out
 
     assert main(["run", "bully", "n=2", "--property", "no dead leader", "--json"]) == 1
     assert [*json.loads(capsys.readouterr().out)["not_checked"]] == ["no dead leader"]
