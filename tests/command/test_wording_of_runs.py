@@ -43,4 +43,4 @@ def test_a_message_without_content_is_not_none(tmp_path: Path) -> None:
 def test_a_sentence_keeps_the_spelling_of_a_message(tmp_path: Path) -> None:
     carries = "Literal['ask', 'grant']"
     output = run(tmp_path, "losses=1", "--property", "arrives", carries=carries, content="'ask'", guard="i == 0")
-    assert "\nask from node 0 to node 1 is lost" in output
+    assert ". ask from node 0 to node 1 is lost" in output
