@@ -25,12 +25,13 @@ from conclave.semantics.results.election_properties import MAIN_PROPERTIES, elec
 from conclave.semantics.results.outage import AFTER_LAST_FAULT, Failover
 from conclave.semantics.results.reasons import brief_reason
 from conclave.semantics.results.verdict import Outcome
-from conclave.semantics.traces.trace_text import printable
+from conclave.semantics.traces.trace_text import join_with_or, printable
 
 _MIN_RESULT_WIDTH = 32
 """With less room beside the names, the result of a row goes below them."""
 _INDENT = 6
 _OUTAGE = "without leader"
+_FOOTNOTE = "*"
 _PLAIN_NAMES = {"cut from a party": "cut from a server"}
 """Suites, ``--json`` and ``FaultTable.row`` know a fault by the first name."""
 
@@ -75,22 +76,19 @@ class FaultDisplay:
 
     def _row_text(self, row: FaultRow) -> str:
         if isinstance(row.outage, Failover):
-            time = row.outage.length_in(row.time_unit)
-            without_ties = row.outage.caveat
+            time = row.outage.length_in(row.time_unit) + (_FOOTNOTE if row.outage.caveat else "")
         else:
             time = str(row.outage or "")
-            without_ties = ""
         names = self._columns(_plain(row.fault), row.switch_text, time)
         vacuous = [name for name in row.vacuous if name in MAIN_PROPERTIES]
         caveat = f" {for_terminal(describe_cutoffs(row.bounded_by))}" if row.bounded_by else ""
-        caveat += f"; {', '.join(vacuous)} only vacuously" if vacuous else ""
+        caveat += f"; nothing puts {join_with_or(vacuous)} to the test" if vacuous else ""
         result = printable(brief_reason(row.describe(caveat)))
         if row.outcome is Outcome.HOLDS and not all(name in row.checked for name in MAIN_PROPERTIES):
             result += f" (checked: {printable(row.checked_text)})"
 
         sign = colorize(row.sign, row.outcome)
         if self._has_columns():
-            result += f"; the time applies{for_terminal(without_ties)}" if without_ties else ""
             text = wrap_text(result, f"  {sign} {names}", len(names) + 4)
         else:
             names = _plain(row.fault) + (f" ({row.switch_text})" if row.switches else "")
@@ -101,8 +99,14 @@ class FaultDisplay:
             text += f"\n{' ' * _INDENT}{printable(row.command)}"
         return text
 
+    def _footnotes(self, table: FaultTable) -> Iterator[str]:
+        if self._has_columns():
+            caveats = dict.fromkeys(row.outage.caveat for row in table.rows if isinstance(row.outage, Failover))
+            yield from (f"    {_FOOTNOTE} this time applies{for_terminal(caveat)}" for caveat in caveats if caveat)
+
     def show_end(self, table: FaultTable, requires_proof: bool = False, verbose: bool = False) -> None:
-        lines = [wrap_text(_plain(for_terminal(line)), "    ", _INDENT) for line in table.isolated_failovers]
+        lines = [*self._footnotes(table)]
+        lines += [wrap_text(_plain(for_terminal(line)), "    ", _INDENT) for line in table.isolated_failovers]
         lines += [warning_text(warning) for warning in table.warnings]
         lines.append(f"\n{table.summary}, {table.seconds:.1f} s")
 

@@ -245,7 +245,7 @@ class RowCheck:
             self._runs = progress.runs
             self._covered = f"{plural(progress.runs, 'random run')} of {plural(progress.transitions, 'step')} in all"
         elif progress.states and not progress.has_all_states:
-            self._covered = plural(progress.states, progress.unit)
+            self._covered = plural(progress.states, "timed state" if progress.unit == "zone" else progress.unit)
             if progress.depth >= self._next_depth:
                 self._next_depth = 2 * progress.depth
                 self._channel.send(Report(growth=progress.describe_growth()))

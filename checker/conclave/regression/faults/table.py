@@ -6,6 +6,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from conclave.base.deadline import Deadline
+from conclave.base.numerals import plural
+from conclave.base.text import Summarized
 from conclave.checking.faults import faults
 from conclave.checking.faults.faults import NO_FURTHER_FAULT
 from conclave.language.diagnostics.warnings import sorted_warnings
@@ -73,7 +75,8 @@ def _notes_on_timing(plan: FaultPlan) -> Iterator[str]:
     again = [trial for trial in plan.trials if trial.is_final and not trial.is_listed]
     for outcome, words in ((Outcome.HOLDS, "no violation"), (Outcome.UNKNOWN, "not decided")):
         if names := [trial.awaited[0].fault.name for trial in again if trial.row.outcome is outcome]:
-            yield f"{words} with the faults of timing that conclave run adds: {', '.join(names)}"
+            note = f"{words} with the faults of timing that conclave run adds: {', '.join(names)}"
+            yield Summarized(note, f"with slow links or early timeouts added, {words} in {plural(len(names), 'row')}")
     for name, value in rival_timing(plan.model).items():
         setting = f"{name}={plan.model.declared_parameters[name].show(value)}"
         yield f"conclave run also lets candidates compete; for that in every row, add {setting}"
