@@ -189,7 +189,7 @@ def elected(m: Election) -> bool:
 
 
 @temporal(
-    otherwise=with_headline("no live node leads", "no leader is ever elected"), told_by=lambda m: who_follows_whom(m)
+    otherwise=with_headline("no live node leads", "a run never elects a leader"), told_by=lambda m: who_follows_whom(m)
 )
 def termination(m: Election) -> Formula | LeftOut:
     """Every fair run in which faults stop eventually has a live leader, unless electing one becomes permanently

@@ -73,7 +73,7 @@ def models(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         ("bully n=2 crashes=2", "✓ termination holds: a leader is elected, if enough nodes are available"),
         ("bully n=2 wrong_suspicions=1", "✗ validity violated: node 0 leads, but may not"),
         ("lease n=2", "✓ recovery holds: a leader again after the last fault, not always the same"),
-        ("chang-roberts n=2 crashes=1", "✗ termination violated: no leader is ever elected"),
+        ("chang-roberts n=2 crashes=1", "✗ termination violated: a run never elects a leader"),
         ("chang-roberts n=2 crashes=1", "✗ agreement, no stuck state, no dead end: violated, too"),
         ("./own.py:Terms n=3", "✗ uniqueness violated: nodes 0 and 2 both lead in one term"),
         ("./own.py:Once n=1", "✗ recovery violated: node 0 does not lead, forever"),
