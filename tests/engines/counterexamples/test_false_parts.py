@@ -214,7 +214,12 @@ def test_every_report_has_the_part(tmp_path: Path, capsys: pytest.CaptureFixture
         assert_holds(file)
     assert line in str(failure.value)
 
-    main(["run", file, "--report", str(tmp_path / "report.html")])
+    main(["run", file])
+    brief = capsys.readouterr().out
+    assert "x[2] = 3 since step 1 (grow" in brief
+    assert line not in brief
+
+    main(["run", file, "--verbose", "--report", str(tmp_path / "report.html")])
     assert line in capsys.readouterr().out
     assert "<strong>self.x[i] &lt; 3</strong>" in (tmp_path / "report.html").read_text()
 
@@ -260,7 +265,7 @@ def test_actors_and_programs(tmp_path: Path, kind: str, capsys: pytest.CaptureFi
     members = "@invariant\ndef p(self):\n    until = self.until\n    return self.count < 2 or until is None"
     file = write(tmp_path, members, ACTOR if kind == "actor" else PROGRAM)
     assert main(["run", file, "n=2", "--engine", "explorer", "--show", "count"]) == 1
-    _, _, heading, steps, *_ = capsys.readouterr().out.split("\n\n")
+    *_, steps, heading, _ = capsys.readouterr().out.split("\n\n")
     assert "self.count < 2 is false for self = node 1" in heading
     assert f"where until = {4 if kind == 'actor' else '<4 s>'}" in heading
     assert ("count: 0 → 2" if kind == "actor" else "count = 2") in steps

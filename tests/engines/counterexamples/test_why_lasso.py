@@ -83,7 +83,8 @@ class Seesaw(Election):
 def test_a_run_that_ends() -> None:
     found = verdict(Waiting(n=2))
     assert found.reason == ("After step 1 no step is enabled, and no live node leads: nodes 0 and 1 know of no leader.")
-    assert found.why == "", "no node could lead if ask were enabled"
+    assert "ask of node 0: stopped: self.asked[i] is true" in found.why
+    assert "could lead" not in found.why, "no node could lead if ask were enabled"
 
 
 def test_loop_is_described_by_a_violating_state() -> None:

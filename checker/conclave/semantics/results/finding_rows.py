@@ -55,7 +55,7 @@ def _value_rows(findings: Sequence[Finding], width: int) -> list[str]:
             if facts := tuple(map(printable, facts_of(line))):
                 labels_by_facts.setdefault(facts, []).append(finding.label or "")
 
-    rows = []
+    rows: list[str] = []
     for code, labels_by_facts in labels.items():
         rows += (row.replace("→_", "→ ") for row in wrapped(code.replace("→ ", "→_"), "", 6, width))
         names = {facts: join_labels(same) for facts, same in labels_by_facts.items()}

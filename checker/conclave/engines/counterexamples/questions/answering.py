@@ -1,4 +1,8 @@
-"""Answers the questions about one run. An expression is explained by the cells that it reads."""
+"""Answers the questions about one run. An expression is explained by the cells that it reads.
+
+An answer ends with further questions: one for each value that its lines have read. The answer to the ready question of
+a violation also proposes the other questions about its property.
+"""
 
 import linecache
 from collections.abc import Callable, Iterable, Iterator, Sequence

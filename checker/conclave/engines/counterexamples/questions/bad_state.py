@@ -1,4 +1,8 @@
-"""The rows for a bad state, a forbidden step or a model error: the lines that fail, with the values that they read."""
+"""The rows for a bad state, a forbidden step or a model error: the lines that fail, with the values that they read.
+
+A standard property is Conclave's code, so its rows are those of the views that it calls, such as ``is_leader``.
+For ``uniqueness`` and ``validity``, only the nodes that break the property get rows.
+"""
 
 import linecache
 from collections.abc import Callable, Iterable, Iterator, Sequence

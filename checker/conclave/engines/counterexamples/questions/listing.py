@@ -1,6 +1,7 @@
 """Lists the author's lines that a step has executed, each with the assignments and helpers behind its values."""
 
 import ast
+import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
@@ -24,6 +25,8 @@ from conclave.engines.counterexamples.slicing.wording import (
     reads_state,
 )
 from conclave.semantics.results.deciding_lines import DecidingLine, Reading
+
+_HANDOVER = re.compile(r"(return )?(super\(\)\.\w+|self\.__\w+__)\([\w, ]*\)")
 
 
 class Listing:
@@ -86,9 +89,11 @@ class Listing:
         return replace(self.wording.condition(branch, at, number), is_detail=self._is_detail(branch))
 
     def _is_detail(self, branch: Branch) -> bool:
-        """A bound that is kept is a detail, as are the ``j != i`` of a loop and a test for another kind of message."""
+        """Details are a bound that is kept, a fixed loop with its ``j != i``, and a test for another message."""
         if branch.kind is BranchKind.BOUND:
             return branch.result
+        if branch.kind is BranchKind.LOOP and branch.result and not branch.values:
+            return True
         if branch.kind is BranchKind.IF and branch.loops and reads_only_arguments(branch):
             return is_trivial(branch)
         return not branch.result and not reads_state(branch) and self._addressing.is_dispatch(branch.site.node)
@@ -108,7 +113,8 @@ class Listing:
                 yield self._test(test, at, number)
             if is_from_helper(value):
                 yield from self.wording.assignments(value.sources, at, number)
-                yield self.wording.returned(value, at, number)
+                assert value.site is not None
+                yield replace(self.wording.returned(value, at, number), is_detail=_hands_over(value.site))
 
     def _outcome(self, effect: Effect) -> str:
         if isinstance(effect, Send):
@@ -122,7 +128,12 @@ class Listing:
 
 
 def _calls(callers: Iterable[Site], number: int | None) -> Iterator[DecidingLine]:
-    return (DecidingLine(call.position, call.text, step=number) for call in callers)
+    return (DecidingLine(call.position, call.text, step=number, is_detail=_hands_over(call)) for call in callers)
+
+
+def _hands_over(site: Site) -> bool:
+    """Return whether a line only passes its arguments to another version of its method."""
+    return _HANDOVER.fullmatch(site.text) is not None
 
 
 def _skipped(branch: Branch) -> str:

@@ -1,4 +1,8 @@
-"""What a recording holds: the conditions that the author's code tests, the values that it reads, and its effects."""
+"""What a recording holds: the conditions that the author's code tests, the values that it reads, and its effects.
+
+A ``Value`` knows the values that it is computed from, and a ``Branch`` or an ``Effect`` the branches that have led to
+it. ``inputs_of`` follows these links back to the cells of the state.
+"""
 
 from __future__ import annotations
 
