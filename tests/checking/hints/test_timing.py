@@ -5,6 +5,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave import check
+from conclave.checking.advice.terms import declare_term
 from tests.language.snippets import load_class
 from tests.random_cases import cases
 
@@ -170,6 +171,7 @@ def test_term_of_is_proposed_for_a_term_and_not_for_a_logical_clock(name, start,
     if not is_clock:
         on_number = f"self.leads[i] &= number < self.{name}[i]; self.{name}[i] = max(self.{name}[i], number)"
     run = check(load_class(CLOCKS.format(name=name, start=start, on_number=on_number)))
-    proposals = [note for note in run.notes if "term_of" in note]
-    assert "uniqueness" in run.violated and len(proposals) == (not is_clock)
-    assert all("accepts this run" in note for note in proposals)
+    verdict = run.violated["uniqueness"]
+    proposals = [suggestion.label for suggestion in declare_term(run, verdict, verdict.trace)]
+    assert len(proposals) == (not is_clock)
+    assert all("allows one leader in each term" in label for label in proposals)

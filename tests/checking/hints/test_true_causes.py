@@ -71,15 +71,16 @@ BLOCKS = """
 
 
 @pytest.mark.parametrize("can_win", [True, False])
-@pytest.mark.parametrize(
-    ("body", "blame"),
-    [(RESTARTS, "hurry restarts it"), (BLOCKS, "other random durations of stand")],
-    ids=["restart", "draw"],
-)
-def test_timers_are_blamed_only_if_a_node_can_win(body, blame, can_win):
-    run = check(load_class(HEAD + body.format(can_win=can_win)), engine="explorer", properties="termination")
-    texts = [run.violated["termination"].why, *run.notes]
-    assert any(blame in text for text in texts) == can_win
+def test_durations_are_blamed_only_if_a_node_can_win(can_win):
+    run = check(load_class(HEAD + BLOCKS.format(can_win=can_win)), engine="explorer", properties="termination")
+    assert ("other random durations of stand" in run.violated["termination"].why) == can_win
+
+
+@pytest.mark.parametrize("can_win", [True, False])
+def test_a_restart_is_told_as_a_fact_and_not_as_a_cause(can_win):
+    run = check(load_class(HEAD + RESTARTS.format(can_win=can_win)), engine="explorer", properties="termination")
+    why = run.violated["termination"].why
+    assert "restarted after 1 of 2, by hurry" in why and "could" not in why
 
 
 STANDBY = """

@@ -177,10 +177,10 @@ class RandomClaim(Claim):
         super().claim(i)
 
 
-def test_fixed_timeouts_may_tie_forever():
+def test_fixed_timeouts_may_tie_forever(trials):
     run = check(Claim, early_timeouts=0)
     assert {"termination", "decides"} <= run.violated.keys()
-    assert any("give claim random=True" in note for note in run.notes)
+    assert any("@timeout(random=True) for claim" in note for note in run.notes)
 
 
 @pytest.mark.parametrize("budget", [0, "unlimited"])

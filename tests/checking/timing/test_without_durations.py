@@ -57,7 +57,7 @@ class Rivals(Election):
 
 @settings(max_examples=cases(8), derandomize=True)
 @given(st.booleans(), st.booleans(), st.booleans())
-def test_a_verdict_on_ties_is_that_of_real_timers_or_names_the_difference(are_nodes, first, second):
+def test_a_verdict_on_ties_is_that_of_real_timers_or_names_the_difference(trials, are_nodes, first, second):
     processes = "Election.Node" if are_nodes else 'Party("rival", count=2)'
     run = explore(RIVALS.format(processes=processes, first=first, second=second), early_timeouts=0)
     really_ends = first or second
@@ -65,7 +65,7 @@ def test_a_verdict_on_ties_is_that_of_real_timers_or_names_the_difference(are_no
         assert ("only nodes join a tie" in assumed(run, "termination")) == (not are_nodes)
         assert really_ends or not are_nodes
     else:
-        assert any("If chance ends that" in note and "random=True" in note for note in run.notes)
+        assert any("@timeout(random=True) for" in note for note in run.notes)
 
 
 OUTAGE = """
@@ -134,16 +134,16 @@ class Watchdog(Election):
 
 @settings(max_examples=cases(12), derandomize=True)
 @given(st.integers(1, 3), st.booleans(), st.sampled_from([0, 1, "auto", "any"]))
-def test_a_violation_by_unordered_timeouts_proposes_durations(patience, random, budget):
+def test_a_violation_by_unordered_timeouts_says_so(patience, random, budget):
     run = explore(WATCHDOG.format(patience=patience, random=random), early_timeouts=budget, properties="uniqueness")
-    assert any("watch expires while beat is still waiting" in note and "after=" in note for note in run.notes)
+    assert "watch expires while beat is still waiting; timeouts without after=" in run.verdict("uniqueness").why
 
 
 @pytest.mark.parametrize("pauses", [0, 1])
-def test_an_early_timeout_is_not_blamed_alone_if_a_pause_could_stand_for_it(pauses):
+def test_an_early_timeout_is_not_blamed_if_no_node_leads_without_it(pauses):
     source = OUTAGE.replace("not self.leads)", "self.is_out)").replace("return i == 0 and", "return")
     why = explore(source, early_timeouts=1, pauses=pauses, properties="uniqueness").violated["uniqueness"].why
-    assert "With early_timeouts=0, uniqueness holds" in why
+    assert "stand expires early" in why and "holds" not in why
 
 
 QUEUE = """
@@ -161,7 +161,7 @@ class Queue(Model):
 """
 
 
-def test_growth_by_unordered_timeouts_proposes_durations():
+def test_growth_by_unordered_timeouts_says_so():
     reason = explore(QUEUE, early_timeouts=0).verdicts[0].reason
     assert "jobs grows" in reason and "give each @timeout its after=" in reason
 
