@@ -21,7 +21,7 @@ from conclave import (
     when,
 )
 from conclave.command.main import main
-from tests.engines.counterexamples.test_liveness_slice import brief_slice
+from tests.engines.counterexamples.asking import outputs
 from tests.random_cases import cases
 
 Node = Election.Node
@@ -166,7 +166,9 @@ class Quitter(Standby):
 
 @pytest.mark.parametrize("enough", [1, 3])
 def test_the_value_that_blocks_a_takeover_is_named(enough: int) -> None:
-    why = brief_slice(check(Quitter, crashes=1, silence=3, enough=enough, properties=["recovery"]).verdict("recovery"))
+    why = "\n".join(
+        outputs(check(Quitter, crashes=1, silence=3, enough=enough, properties=["recovery"]).verdict("recovery"))
+    )
     assert re.search(r"rise\(i=1\) could .* is disabled", why) and f"heard[1] = {enough} since step" in why
 
 

@@ -12,7 +12,7 @@ from conclave.engines.counterexamples.counterfactual import Counterfactual, Inte
 from conclave.language.properties import Property, Scope
 from conclave.semantics.traces.arrows import MessageOutcome
 from tests.command.reports.examples import run
-from tests.engines.counterexamples.test_liveness_slice import brief_slice
+from tests.engines.counterexamples.asking import outputs
 
 
 class Stuck(Election):
@@ -73,7 +73,7 @@ class TokenRing(Election):
 def test_step_needed_for_quiescence_is_relevant(name: str) -> None:
     found = check(Stuck, n=2).verdict(name)
     assert found.trace is not None and not found.trace.aside
-    assert re.search(r"elect\(\) could .* is disabled at the end:\n.*written = True", brief_slice(found))
+    assert re.search(r"elect\(\) could .* is disabled at the end:\n.*written = True", "\n".join(outputs(found)))
     assert found.why.endswith("The fault step_down() happens in step 2. A replay without that avoids the violation.")
 
 

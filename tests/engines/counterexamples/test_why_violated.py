@@ -16,7 +16,7 @@ from conclave.language.properties import Property, Scope
 from conclave.semantics.results.statements import in_words
 from conclave.semantics.traces.trace import Trace
 from tests.command.reports.examples import Hasty, run
-from tests.engines.counterexamples.test_liveness_slice import brief_slice
+from tests.engines.counterexamples.asking import outputs
 from tests.random_cases import large
 
 AVOIDED = "A replay without that avoids the violation."
@@ -114,7 +114,7 @@ def test_the_causes_of_real_mistakes(name: str, words: str) -> None:
 def test_the_slice_shows_a_mistaken_reset(name: str, words: str) -> None:
     mistake: Any = find_model(name)
     (verdict,) = check(name, properties=mistake.shows, **mistake.where).violated.values()
-    assert words in brief_slice(verdict)
+    assert words in "\n".join(outputs(verdict))
 
 
 def test_lost_message_explains_missing_progress() -> None:
@@ -216,13 +216,13 @@ def test_no_single_event_is_to_blame(name: str, asked: str, parameters: dict[str
 @pytest.mark.parametrize(
     ("name", "asked", "parameters", "pattern"),
     [
-        ("paxos", "decision", {"n": 2}, r"(?s)if self.is_above.*sets round\[1\] to 2; likewise node 0 \(step 4\)"),
+        ("paxos", "decision", {"n": 2}, r"(?s)if self.is_above.*round\[0\] becomes 2 in step 4"),
         ("lamport-literal", "agreement", {"n": 2, "duplicates": 1}, r"stand\(i=0\) could .* is disabled"),
     ],
 )
 def test_what_keeps_a_run_from_its_goal(name: str, asked: str, parameters: dict[str, Any], pattern: str) -> None:
     assert re.search(
-        pattern, brief_slice(check(name, properties=asked, engine="explorer", **parameters).verdict(asked))
+        pattern, "\n".join(outputs(check(name, properties=asked, engine="explorer", **parameters).verdict(asked)))
     )
 
 

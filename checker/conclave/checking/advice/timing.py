@@ -50,10 +50,10 @@ def break_ties(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggesti
             yield Suggestion(change, edits)
         return
 
-    ties = [step for step in loop if step.rule.expiry is Expiry.TOGETHER]
-    if any(step.rule.expiry and not is_heartbeat(model, step) for step in loop):  # that is the likelier cause
-        ties = [step for step in ties if not is_heartbeat(model, step)]
-    if names := sorted({step.rule.method for step in ties}):
+    expiries = [step for step in loop if step.rule.expiry]
+    expiries = [step for step in expiries if not is_heartbeat(model, step)] or expiries  # those are the likelier cause
+    if any(step.rule.expiry is Expiry.TOGETHER for step in expiries):
+        names = sorted({step.rule.method for step in expiries})
         change = redecorated(model, {name: {"is_random": True} for name in names})
         yield Suggestion(change, f"@timeout(random=True) for {join_with_and(names)}")
 
