@@ -104,8 +104,8 @@ def test_mistakes(words: list[str], message: str, capsys: pytest.CaptureFixture[
     ("words", "name"),
     [
         (["kubernetes", "n=2", "--property", "uniqueness"], "uniqueness"),
-        (["chang-roberts", "n=2"], "termination"),
-        (["chang-roberts", "n=2", "--verbose"], "agreement"),
+        (["chang-roberts", "n=2", "--property", "termination"], "termination"),
+        (["chang-roberts", "n=2"], "agreement"),
         (["chang-roberts", "n=2", "crashes=1"], None),
     ],
 )

@@ -410,13 +410,8 @@ def _suggest_every_n(args: argparse.Namespace, request: Request, result: Run) ->
         if marked_names(type(request.model), MEASURE):
             names += [p.name for p, formula in request.selection.temporal if p.name in may_hold and is_ltl(formula)]
 
-    if names and not args.json:
-        from conclave.command.show_verdicts import shown_verdicts
-
-        shown = {verdict.property for verdict in shown_verdicts(result, args.property, args.verbose or args.all)}
-        names = [name for name in names if name in shown]
-
-    if not names or start_window(request.model) or has_drifting_timers(request.model):
+    is_printed = args.verbose or args.all or args.json or args.report
+    if not names or not is_printed or start_window(request.model) or has_drifting_timers(request.model):
         return result
 
     # Translating takes a second or two, and every shipped model that has lemmas passes.
