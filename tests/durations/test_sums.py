@@ -145,8 +145,13 @@ def test_an_unbounded_failover_names_the_step_without_a_deadline() -> None:
 
 
 def test_the_command_explains_the_failover_of_a_correct_model(capsys) -> None:
-    assert main(["run", f"{__file__}:Standby", "crashes=1", "silence=3", "latency=1", "--property", "recovery"]) == 0
-    assert ": latency 1 + rise 3; --all" in capsys.readouterr().out
+    assert (
+        main(
+            ["run", f"{__file__}:Standby", "crashes=1", "silence=3", "latency=1", "--property", "recovery", "--verbose"]
+        )
+        == 0
+    )
+    assert "latency 1 + rise 3" in capsys.readouterr().out
 
 
 class Quitter(Standby):

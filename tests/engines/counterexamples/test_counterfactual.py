@@ -73,7 +73,7 @@ class TokenRing(Election):
 def test_step_needed_for_quiescence_is_relevant(name: str) -> None:
     found = check(Stuck, n=2).verdict(name)
     assert found.trace is not None and not found.trace.aside
-    assert re.search(r"elect\(\) could .* is disabled at the end:\n.*written = True", "\n".join(outputs(found)))
+    assert re.search(r"elect  stopped: self.written is true", "\n".join(outputs(found)))
     assert found.why.endswith("The fault step_down() happens in step 2. A replay without that avoids the violation.")
 
 
