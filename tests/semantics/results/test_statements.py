@@ -6,7 +6,8 @@ import pytest
 
 from conclave import Election, Map, Param, check, rule, when
 from conclave.command.reports.why_text import sentences_of
-from conclave.semantics.results.statements import Fact, FactForm, ReplayForm, Statement, TrialResult, in_words
+from conclave.semantics.results.statements import Fact, FactForm, ReplayForm, Statement, in_words
+from conclave.semantics.results.trial_results import TrialResult
 from conclave.semantics.results.verdict import Outcome
 
 

@@ -23,7 +23,7 @@ from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of, has_uns
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.cutoffs import CutoffKind, describe_cutoffs
-from conclave.semantics.results.statements import TrialResult
+from conclave.semantics.results.trial_results import TrialResult
 from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.trace_text import join_with_and
 

@@ -10,7 +10,8 @@ from conclave.language.model import Model
 from conclave.language.partitions import Partitions
 from conclave.language.timeouts.budget import AnyTiming, budget_of
 from conclave.language.timeouts.rates import drift_rate_of
-from conclave.semantics.results.statements import Fact, FactForm, ReplayForm, Statement, TrialResult
+from conclave.semantics.results.statements import Fact, FactForm, ReplayForm, Statement
+from conclave.semantics.results.trial_results import TrialResult
 from conclave.semantics.traces.trace import Trace
 
 

@@ -29,6 +29,7 @@ from conclave.language.properties import Property, Scope, TemporalProperty
 from conclave.language.timeouts.rates import drift_rate_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.deciding_lines import Finding
 from conclave.semantics.results.engine_names import REPLAY
 from conclave.semantics.results.notes import DetailNote
@@ -233,7 +234,7 @@ class _Presentation:
 
         with effort.on("the sentences", expected=(ModelFault, ReplayError)):
             if trials.is_invariant and isinstance(target, Property) and verdict.trace.fault is None:
-                own = Narrator.of(verdict.trace.model).explain_invariant(verdict.trace, target)
+                own = Advisor.of(verdict.trace.model).explain_invariant(verdict.trace, target)
                 if own is not None:
                     return verdict.with_statements([*own, *timers])
 

@@ -27,7 +27,7 @@ from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.semantics.interpreter.growth import loop_key
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
-from conclave.semantics.results.statements import TrialResult
+from conclave.semantics.results.trial_results import TrialResult
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.trace import Trace

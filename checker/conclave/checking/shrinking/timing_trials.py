@@ -11,7 +11,7 @@ from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.rates import DRIFT_RATE, drift_rate_of
 from conclave.language.timeouts.timing import timing_of
-from conclave.semantics.results.statements import TrialResult
+from conclave.semantics.results.trial_results import TrialResult
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.trace import Trace
 

@@ -25,7 +25,8 @@ from conclave.language.timeouts.waits import has_waits, wait
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.election_properties import MAY_BE_ALMOST_SURE
 from conclave.semantics.results.outage import TIME_LIMIT
-from conclave.semantics.results.statements import Fact, FactForm, ReplayForm, Statement, TrialResult
+from conclave.semantics.results.statements import Fact, FactForm, ReplayForm, Statement
+from conclave.semantics.results.trial_results import TrialResult
 from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.random_loops import random_rules_in_loop
 from conclave.semantics.traces.replay import ReplayError

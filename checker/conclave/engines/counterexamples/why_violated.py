@@ -25,7 +25,8 @@ from conclave.language.rules import Pace
 from conclave.language.timeouts.expansion import slow_link
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.advisor import Advisor
-from conclave.semantics.results.statements import Fact, FactForm, ReplayForm, Statement, TrialResult
+from conclave.semantics.results.statements import Fact, FactForm, ReplayForm, Statement
+from conclave.semantics.results.trial_results import TrialResult
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.trace import Trace, TraceStep
 

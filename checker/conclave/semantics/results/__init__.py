@@ -11,6 +11,7 @@ Start with ``verdict.py``: a ``Run`` is the answer to a request, and has a ``Ver
 * Parts of a result: ``condition.py``, ``coverage.py``, ``deciding_lines.py``, ``example.py``, ``failed_proof.py``,
   ``notes.py``, ``outage.py`` and ``probabilistic_results.py``.
 * An *unknown*: ``reasons.py`` has the parts of its reason, and ``weaker.py`` its answers in easier scopes.
-* ``statements.py`` has the only sentences that may stand beside a verdict: facts of its run, and results of trials.
+* ``statements.py`` has the only sentences that may stand beside a verdict: facts of its run, and results of trials
+  (``trial_results.py``).
 * ``advisor.py`` is the facet of a subject (see ``interpreter/subject.py``) that words reasons and remedies.
 """

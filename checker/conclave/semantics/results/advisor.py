@@ -5,8 +5,10 @@ from typing import ClassVar, NamedTuple
 from conclave.base.errors import Position
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.election import Election
+from conclave.language.properties import Property
 from conclave.semantics.interpreter.subject import Facet
-from conclave.semantics.traces.trace import TraceStep
+from conclave.semantics.results.statements import Statement
+from conclave.semantics.traces.trace import Trace, TraceStep
 
 
 class Advice(NamedTuple):
@@ -31,6 +33,10 @@ class Advisor(Facet):
     def picks_random_number(self, taken: TraceStep) -> bool:
         """Return whether the scheduler picks a number in this step that the author's code takes to be random."""
         return False
+
+    def explain_invariant(self, trace: Trace, prop: Property) -> list[Statement] | None:
+        """Return the sentences on a run that violates an invariant; None if steps and variables describe it."""
+        return None
 
     def majority_declaration(self) -> str:
         """Return the line by which the author declares that an election needs a majority; empty if there is none."""

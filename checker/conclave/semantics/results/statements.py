@@ -1,21 +1,17 @@
 """The sentences beside a verdict. Each is a ``Fact`` of its run, or the ``TrialResult`` of a trial that has ended.
 
-The wordings are all here, and ``in_words`` accepts nothing else. So a cause or a remedy has no way into a result, other
-than as the outcome of a check or a replay.
+``in_words`` accepts nothing else, and only ``trial_results.py`` makes the second kind. So a cause or a remedy gets into
+a result only as the outcome of a check or a replay.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import Enum
-from typing import TYPE_CHECKING, Self
+from typing import Self
 
 from conclave.semantics.traces.trace import Trace
-from conclave.semantics.traces.trace_text import join_with_and
-
-if TYPE_CHECKING:
-    from conclave.semantics.results.verdict import Verdict
 
 
 class FactForm(Enum):
@@ -68,50 +64,21 @@ class Fact(Statement):
         """Fill in a form with the parts of a run."""
         if not isinstance(trace, Trace) or not isinstance(form, FactForm):
             raise TypeError("a fact needs a run and a form")
-        return cls._made(_sentence(form.value.format(**parts)), form, repeats_rows)
-
-
-class TrialResult(Statement):
-    """Both constructors return a list, which is empty if the trial has no result."""
-
-    @classmethod
-    def of_check(cls, change: str, verdicts: Sequence[Verdict], scope: str = "", sums: str = "") -> list[TrialResult]:
-        """State the verdicts on a changed model. A vacuous proof has tested nothing, so it is no result.
-
-        change: such as "with ttl=31".
-        scope: the limits of the proofs, such as " up to term 12".
-        sums: the race from which the change was computed. Only a proof confirms it.
-        """
-        holding = [verdict.property for verdict in verdicts if verdict.is_proof and not verdict.vacuous]
-        if holding:
-            result = _sentence(f"{change}, {join_with_and(holding)} {'hold' if holding[1:] else 'holds'}{scope}")
-            return [cls._made(f"{_sentence(sums)} {result}" if sums else result, None)]
-
-        from conclave.semantics.results.verdict import Outcome
-
-        failing = [verdict for verdict in verdicts if verdict.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR)]
-        return [cls._made(_sentence(f"{change}, {verdict.property} fails, too"), None) for verdict in failing]
-
-    @classmethod
-    def of_replay(cls, form: ReplayForm, replay: Callable[[], bool | None], **parts: object) -> list[TrialResult]:
-        """Run a replay, and state its result if it ends as ``form`` says."""
-        if not isinstance(form, ReplayForm):
-            raise TypeError("the result of a replay needs a form")
-        return [cls._made(_sentence(form.value.format(**parts)), form)] if replay() is True else []
+        return cls._made(as_sentence(form.value.format(**parts)), form, repeats_rows)
 
 
 def in_words(statements: Iterable[Statement], beside_rows: bool = False) -> str:
     """Return the text of some statements, each once."""
     texts = []
     for statement in statements:
-        if not isinstance(statement, Fact | TrialResult):
+        if not isinstance(statement, Statement):
             raise TypeError(f"neither a fact nor the result of a trial: {statement!r}")
         if not (beside_rows and statement.repeats_rows):
             texts.append(statement.text)
     return " ".join(dict.fromkeys(texts))
 
 
-def _sentence(clause: str) -> str:
+def as_sentence(clause: str) -> str:
     first, _, rest = clause.partition(" ")
     is_name_in_code = not first.isalpha() or rest.startswith(("from ", "(", "expires ", "becomes "))
     if first == "counted" or not is_name_in_code:

@@ -12,9 +12,7 @@ from conclave.semantics.traces.step_wording import BY_NUMBER, StepWording
 
 if TYPE_CHECKING:
     from conclave.language.model import Rule
-    from conclave.language.properties import Property
     from conclave.language.steps import Step
-    from conclave.semantics.results.statements import Statement
     from conclave.semantics.traces.timeline import Timeline
     from conclave.semantics.traces.trace import Trace
 
@@ -29,10 +27,6 @@ class Narrator(Facet):
 
     def describe_step(self, rule: Rule, step: Step) -> tuple[str, str] | None:
         """Return who takes a step and what it does, in the words of a timeline, but without its message."""
-        return None
-
-    def explain_invariant(self, trace: Trace, prop: Property) -> list[Statement] | None:
-        """Return the facts and the results of replays for a run that violates an invariant."""
         return None
 
     def step_wording(self, trace: Trace) -> StepWording:

@@ -317,15 +317,15 @@ class ProgramNarrator(Narrator):
             return "clock" if rule.name == "tick" else "network", clause.text
         return self.model._tables.behavior.config.names[clause.process], clause.text
 
-    def explain_invariant(self, trace: Trace, prop: Property) -> list[Statement]:
-        return explain_invariant(trace, prop)
-
     def step_wording(self, trace: Trace) -> TimeWording:
         return TimeWording(trace)
 
 
 class ProgramAdvisor(ActorAdvisor):
     model: ProgramSystem
+
+    def explain_invariant(self, trace: Trace, prop: Property) -> list[Statement]:
+        return explain_invariant(trace, prop)
 
     def left_out_by_default(self) -> dict[str, str]:
         reasons = super().left_out_by_default()

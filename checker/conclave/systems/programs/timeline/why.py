@@ -12,7 +12,8 @@ from conclave.language.properties import Property
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Argument, Step
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.results.statements import Fact, FactForm, ReplayForm, Statement, TrialResult
+from conclave.semantics.results.statements import Fact, FactForm, ReplayForm, Statement
+from conclave.semantics.results.trial_results import TrialResult
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.step_wording import StepWording
