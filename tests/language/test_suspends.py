@@ -130,7 +130,7 @@ def test_wider_limits_try_shorter_suspends_and_their_runs_replay(tmp_path, capsy
     run = str(tmp_path / "run.json")
     assert main(["run", model, "suspends=1", "--wider", "2", "--property", "never between", "--save", run]) == 1
     capsys.readouterr()
-    assert main(["replay", run, "--all"]) == 1
+    assert main(["replay", run, "--all", "--why", "is_between"]) == 1
     output = capsys.readouterr().out
     assert "suspend for 80" in output
     assert "timer ran 80 from the start" in output
