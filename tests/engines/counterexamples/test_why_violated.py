@@ -108,7 +108,7 @@ def test_the_causes_of_real_mistakes(name: str, words: str) -> None:
     ("name", "words"),
     [
         large("raft-vote-forgotten", "voted_for[2] = none since step 5 (on_leader"),
-        ("lock-deletes-the-lock-of-others", "through release(i=0):\n  mistakes/lock.py:19  return True"),
+        ("lock-deletes-the-lock-of-others", "holder = none since step 11 (release"),
     ],
 )
 def test_the_slice_shows_a_mistaken_reset(name: str, words: str) -> None:
