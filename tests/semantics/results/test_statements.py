@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from conclave import Election, Map, Param, check, rule, when
+from conclave.checking.shrinking.simplification import sliced
 from conclave.command.reports.why_text import sentences_of
 from conclave.semantics.results.statements import Fact, FactForm, ReplayForm, Statement, in_words
 from conclave.semantics.results.trial_results import TrialResult
@@ -79,3 +80,9 @@ def test_a_missing_majority_is_told_with_a_declaration_that_works(violation):
 def test_a_majority_that_is_up_is_not_missed():
     verdict = termination(Quorum, n=3, needed=3)
     assert verdict.outcome is Outcome.VIOLATED and "majority" not in verdict.why
+
+
+def test_a_run_without_an_explanation_still_tells_of_the_majority():
+    run = check(Quorum, crashes=1, properties="termination", engine="explorer")
+    bare = run.verdict("termination").with_statements([])
+    assert "no majority is up" in sentences_of(sliced(run, bare))

@@ -35,7 +35,7 @@ from conclave.semantics.results.engine_names import REPLAY
 from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.refutation import describe_violation as why_refuted
 from conclave.semantics.results.refutation import holds_at_end
-from conclave.semantics.results.statements import Fact, FactForm, Statement, in_words
+from conclave.semantics.results.statements import Fact, FactForm, Statement
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.narrator import Narrator
@@ -94,7 +94,7 @@ def _simplify_traces(result: Run, explain: Collection[str] | None, deadline: Dea
 def sliced(result: Run, verdict: Verdict) -> Verdict:
     """Return a verdict of ``result`` with its deciding lines, or else with a finding on what has failed.
 
-    Its trace stays as it is.
+    It also gets the facts that are always told. Its trace stays as it is.
     """
     if verdict.trace is None:
         return verdict
@@ -102,7 +102,11 @@ def sliced(result: Run, verdict: Verdict) -> Verdict:
     alone = replace(result, model=model, verdicts=(verdict,))
     effort = Effort(model, verdict.property)
     verdict = _Presentation(alone, {}, None, None).sliced(verdict, effort)
-    return replace(verdict, deciding_lines=(*verdict.deciding_lines, *map(Finding, effort.failures)))
+    verdict = replace(verdict, deciding_lines=(*verdict.deciding_lines, *map(Finding, effort.failures)))
+
+    from conclave.checking.shrinking.run_facts import with_run_facts
+
+    return with_run_facts(verdict, verdict.statements)
 
 
 class _Presentation:
@@ -257,14 +261,12 @@ class _Presentation:
         trace = verdict.trace
         if trace is None or verdict.outcome not in (Outcome.VIOLATED, Outcome.MODEL_ERROR):
             return verdict
-        from conclave.checking.shrinking.run_facts import missing_majority, stopped_clocks
+        from conclave.checking.shrinking.run_facts import with_run_facts
 
         statements = list(verdict.statements or _rows_in_words(verdict, trace))
         if diagnosis := self._diagnoses.get(verdict.property):
             statements = diagnosis.complete(trace, statements)
-        told = in_words(statements).lower()
-        suspends = [fact for fact in stopped_clocks(trace) if fact.text.lower().removesuffix(".") not in told]
-        return verdict.with_statements([*suspends, *statements, *missing_majority(trace, verdict.property)])
+        return with_run_facts(verdict, statements)
 
 
 def _rows_in_words(verdict: Verdict, trace: Trace) -> list[Statement]:
