@@ -52,7 +52,8 @@ def assumed_in_box(parametric: ParametricAutomaton, proved: Run) -> Iterator[str
         elif assumption.kind is AssumptionKind.LONGEST_OUTAGE:
             yield assumption_on_outages(proved.model, names).phrase
         elif assumption.kind in _ABOUT_DELAYS and assumption.names and assumption.names[0] in names:
-            setting, name = assumption.subject, assumption.names[0]
+            setting = assumption.subject
+            name = assumption.names[0]
             yield Summarized(assumption.text.replace(setting, name), assumption.brief.replace(setting, name))
         elif assumption.phrase:
             yield in_plain_words(assumption)

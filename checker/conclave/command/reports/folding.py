@@ -165,7 +165,9 @@ def describe_fold(trace: Trace, margin: Margin, fold: Fold, width: int, has_hint
     steps = sorted((trace[number - 1] for number in fold), key=lambda step: not step.is_fault_of_environment)
     counts = [name if count == 1 else f"{count} × {name}" for name, count in Counter(map(name_of, steps)).items()]
     numbers = f"steps {fold[0]} to {fold[-1]}" if fold[1:] else f"step {fold[0]}"
-    hint = (_HINT if fold[1:] else _HINT.replace("them", "it")) if has_hint else ""
+    hint = _HINT if has_hint else ""
+    if not fold[1:]:
+        hint = hint.replace("them", "it")
     for kept in range(len(counts), 0, -1):
         text = f"{numbers}: {', '.join(counts[:kept])}{', …' if counts[kept:] else ''}{hint}"
         if len(text) <= width:

@@ -216,7 +216,8 @@ class TextLanes:
         groups: dict[tuple[int, int, str], list[Arrow]] = {}
         copies = Counter[tuple[int, int, str]]()
         for arrow in arrows:
-            source, target = self.flow.lane(arrow.message.source), self.flow.lane(arrow.message.target)
+            source = self.flow.lane(arrow.message.source)
+            target = self.flow.lane(arrow.message.target)
             label = message_label(self.flow.trace, arrow)
             copies[source, target, label] += 1
             copy = copies[source, target, label]

@@ -99,7 +99,8 @@ class Obstacles:
 
     @property
     def _during(self) -> str:
-        first, last = self._period[0], self._period[-1]
+        first = self._period[0]
+        last = self._period[-1]
         if first == last:
             return describe_state(last)
         return f"after steps {first} to {last}" if first else f"from the start to step {last}"
