@@ -31,13 +31,12 @@ from conclave import (
     when,
     with_probability_1,
 )
-from conclave.checking.drift.searches import with_clocks
 from conclave.checking.saved.judging import Undecided, judge
 from conclave.checking.timing.sums import Chains, format_sum
 from conclave.engines.counterexamples.counterfactual import Counterfactual, Intervention
 from conclave.engines.counterexamples.questions.answering import Answers
 from conclave.engines.counterexamples.questions.question import parse_question
-from conclave.language.data.variant import ClockSetting
+from conclave.language.data.variant import ClockSetting, with_clocks
 from conclave.language.timeouts.timer_clocks import SHARED_CLOCK
 from conclave.language.timeouts.waits import is_wait, ticks_of, wait
 from conclave.semantics.interpreter.interpreter import Interpreter

@@ -31,6 +31,8 @@ AREAS = {
             "checking/drift/budget.py",
             "checking/drift/rate.py",
             "checking/drift/searches.py",
+            "checking/time_method.py::_can_widen",
+            "checking/time_method.py::_may_flood",
             "engines/zones/instant_clocks.py",
             "language/timeouts/stretching.py",
         ),

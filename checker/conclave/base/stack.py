@@ -6,6 +6,7 @@ from contextlib import contextmanager
 from typing import TypeVar
 
 T = TypeVar("T")
+F = TypeVar("F", bound=Callable[..., object])
 
 _TEMPORARY_LIMIT = 7_000
 _PERMANENT_LIMIT = 8_000
@@ -17,16 +18,19 @@ def raise_recursion_limit() -> None:
     sys.setrecursionlimit(max(sys.getrecursionlimit(), _PERMANENT_LIMIT))
 
 
-def call_on_large_stack(work: Callable[[], T]) -> T:
-    """Call ``work`` with all its frames in one chunk of memory.
+def on_large_stack(function: F) -> F:
+    """Make ``function`` run with all the frames below it in one chunk of memory.
 
     CPython stores frames in 16 kB chunks, and allocates and frees one whenever calls cross a chunk boundary, which the
-    compiler does constantly. This function's huge frame gets a chunk with as much space again after it.
+    compiler does constantly. The function's huge frame gets a chunk with as much space again after it.
     """
+    function.__code__ = function.__code__.replace(co_stacksize=1 << 16)
+    return function
+
+
+@on_large_stack
+def call_on_large_stack(work: Callable[[], T]) -> T:
     return work()
-
-
-call_on_large_stack.__code__ = call_on_large_stack.__code__.replace(co_stacksize=1 << 16)
 
 
 @contextmanager

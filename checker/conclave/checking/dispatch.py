@@ -1,30 +1,38 @@
 """Puts one question to one engine, with larger sizes after each overflow. Its answer is no final verdict."""
 
+from functools import partial
+
 from conclave.checking.asking.log import call_engine
 from conclave.checking.engine import engines
 from conclave.language.data.sizes import open_sizes
-from conclave.semantics.requests.checker import Checker
+from conclave.semantics.requests.checker import Checker, CodeChecker
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO
 from conclave.semantics.results.verdict import Run
 
 
 def dispatch(request: Request, name: str) -> Run:
-    """Let the subject have an engine answer the request."""
+    """Have an engine answer the request, through the subject if that is real code."""
     _ = request.selection  # a model that is refined brings its sizes along
     if not request.tactics.finds_sizes:
         return call_engine(request, name)
-    return Checker.of(request.model).check(request, name, check_with_open_sizes)
+    checker = Checker.of(request.model)
+    if isinstance(checker, CodeChecker):
+        return checker.check(request, name, check_with_open_sizes)
+    return check_with_open_sizes(request, name)
 
 
 def check_with_open_sizes(request: Request, name: str) -> Run:
     """The ``EngineCall`` that subjects get."""
+    engine = engines()[name]
     if name == AUTO:  # each of its engines finds sizes for itself
-        return engines()[name].check(request)
-    return engines()[name].answer(request, lambda question: _sized_check(question, name))
+        return engine.check(request)
+    answer = engine.answer_by_itself(request, partial(search_with_sizes, name=name))
+    return search_with_sizes(request, name) if answer is None else answer
 
 
-def _sized_check(request: Request, name: str) -> Run:
+def search_with_sizes(request: Request, name: str) -> Run:
+    """Repeat an engine's ``check`` until the open sizes suffice."""
     if not open_sizes(request.model):
         return call_engine(request, name)
     from conclave.checking.sizes.sizing import check_with_sizing

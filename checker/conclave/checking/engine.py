@@ -62,9 +62,12 @@ class Engine(ABC):
         chosen = request.selection
         return chosen.names - {prop.name for prop, formula in chosen.temporal if not self.supports(formula)}
 
-    def answer(self, request: Request, sized_check: Callable[[Request], Run]) -> Run:
-        """Answer a request whose sizes may be open. ``sized_check`` repeats ``check`` until they suffice."""
-        return sized_check(request)
+    def answer_by_itself(self, request: Request, sized_check: Callable[[Request], Run]) -> Run | None:
+        """Return the answer if the engine finds the sizes for this request by its own means.
+
+        After None, ``check`` is repeated until the open sizes suffice, which is also what ``sized_check`` does.
+        """
+        return None
 
     def stages_of_races(self, request: Request) -> Iterator[tuple[int, Run]]:
         """Yield results for the runs with ever more races, each with their number. Only zones have such stages."""

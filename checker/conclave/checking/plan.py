@@ -14,7 +14,9 @@ from typing import NamedTuple
 
 from conclave.base.deadline import ENDINGS
 from conclave.base.stopwatch import activity
+from conclave.base.work import recording_backstops
 from conclave.checking.asking.background import Background
+from conclave.checking.asking.backstops import with_notes_on
 from conclave.checking.asking.findings import cut_short, report_finding, unless_ended
 from conclave.checking.asking.follow_up import Ask
 from conclave.checking.asking.log import asking
@@ -108,33 +110,38 @@ def _near_ties(check: Check) -> Iterator[Evidence]:
         yield from near_ties(check)
 
 
-@activity("between searches")
 def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask, folded: FoldedSearch | None = None) -> Run:
     """``ask`` answers one question. ``run_check`` takes another configuration to its final verdicts."""
-    background = Background.of(request)
-    check = Check(request, engine, ask, background, folded or FoldedSearch())
-    with background, reusing_systems(), watching_compiler(request.model) as compiled:
-        _start_at_once(check)
-        as_given = check.result = _as_given(check)
-        if request.policy.races is not None:
-            from conclave.checking.race_limit import without_needless_bound
+    # A side search has its own process, and so takes its own notes on backstops.
+    with recording_backstops() as overdue, activity("between searches"):
+        background = Background.of(request)
+        check = Check(request, engine, ask, background, folded or FoldedSearch())
+        with background, reusing_systems(), watching_compiler(request.model) as compiled:
+            _start_at_once(check)
+            as_given = check.result = _as_given(check)
+            _ask_further_questions(check, as_given)
+            check.result = with_cutoffs(decide(check.result, remarks(check, compiled)))
+            if request.question.wider > 1:
+                _widen(check, run_check)
+            try:
+                _ask_optional_questions(check, run_check)
+            except ENDINGS as ending:
+                check.result = cut_short(request, check.result, ending)
+        result = _with_valid_certificates(as_given, check.result)
+    return with_notes_on(overdue, result)
 
-            check.request = without_needless_bound(request, as_given)
-        for question in plan_of(check):
-            with asking(question.name):
-                check.result = _with_valid_certificates(as_given, _decided(check, question.evidence(check)))
-        check.result = _decided(check, shared_counterexamples(check))
-        if (races := check.request.policy.races) is not None:  # any verdict may rest on a question that kept to it
-            check.result = decide(check.result, [limit_of_races(races)])
-        check.result = with_cutoffs(decide(check.result, remarks(check, compiled)))
 
-        if request.question.wider > 1:
-            _widen(check, run_check)
-        try:
-            _ask_optional_questions(check, run_check)
-        except ENDINGS as ending:
-            check.result = cut_short(request, check.result, ending)
-    return _with_valid_certificates(as_given, check.result)
+def _ask_further_questions(check: Check, as_given: Run) -> None:
+    if check.request.policy.races is not None:
+        from conclave.checking.race_limit import without_needless_bound
+
+        check.request = without_needless_bound(check.request, as_given)
+    for question in plan_of(check):
+        with asking(question.name):
+            check.result = _with_valid_certificates(as_given, _decided(check, question.evidence(check)))
+    check.result = _decided(check, shared_counterexamples(check))
+    if (races := check.request.policy.races) is not None:  # any verdict may rest on a question that kept to it
+        check.result = decide(check.result, [limit_of_races(races)])
 
 
 def _ask_optional_questions(check: Check, run_check: Ask) -> None:

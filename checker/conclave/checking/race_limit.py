@@ -2,7 +2,7 @@
 
 from conclave.base.errors import UsageError
 from conclave.checking.evidence import Carries, Relation, StandIn
-from conclave.checking.time_method import Drift, time_method
+from conclave.checking.time_method import method_on_one_machine
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
@@ -46,8 +46,8 @@ def with_zones_for_races(request: Request, engine: str) -> Request:
     if request.options.get("checkpoint"):
         raise UsageError("--races does not work with --checkpoint: leave out one of them")
     request = request.with_policy(prefers_zones=True)
-    method = time_method(request.with_options({**request.options, "cluster": ""}))  # it leaves zones on one machine
-    if method.is_by_zones or method.drift is Drift.BUDGET:
+    method = method_on_one_machine(request)
+    if method.accepts_races:
         return request
     if method.obstacles:
         cause, way_round = method.obstacles[0]

@@ -1,12 +1,14 @@
-"""The entry point to all engines: takes a request to its final verdicts. ``plan.py`` says how."""
+"""The entry point to all engines: takes a request to its final verdicts. Start with ``_check_in_steps``."""
 
 from dataclasses import replace
 from functools import partial
 
+from conclave.base.deadline import ENDINGS
 from conclave.base.errors import UsageError
-from conclave.base.stack import call_on_large_stack
-from conclave.checking.asking.backstops import with_backstop_notes
-from conclave.checking.asking.findings import keeping_findings
+from conclave.base.stack import on_large_stack
+from conclave.base.work import recording_backstops
+from conclave.checking.asking.backstops import with_notes_on
+from conclave.checking.asking.findings import Findings
 from conclave.checking.asking.follow_up import Ask
 from conclave.checking.asking.search import FoldedSearch
 from conclave.checking.asking.supervisor import Supervisor
@@ -41,69 +43,75 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
         request = with_zones_for_races(request, name)
     request = _with_reductions(request, name)
     if not request.options.get("checkpoint"):
-        return _supervised(request, name)
+        return _check(request, name)
     from conclave.checking.zone_checkpoint import check_with_checkpoint
 
-    return check_with_checkpoint(request, name, partial(_supervised, name=name))
+    return check_with_checkpoint(request, name, _check)
 
 
-def _supervised(request: Request, name: str) -> Run:
+@on_large_stack
+def _check(request: Request, name: str) -> Run:
+    """Find the verdicts, and keep the findings however that ends."""
+    findings = Findings(request)
     with Supervisor.of(request).supervising() as supervisor:
-        return keeping_findings(partial(_check, name=name, supervisor=supervisor), request, name)
+        try:
+            with recording_backstops() as overdue:
+                if request.options.get("cluster"):
+                    result = _check_on_cluster(findings.request, name, supervisor)
+                else:
+                    result = _check_all_clocks(findings.request, name, supervisor)
+            result = with_notes_on(overdue, result)
+            result = _with_warnings(result, findings.request)
+            return findings.added_to(result)
+        except ENDINGS as ending:
+            return findings.after(ending, name)
 
 
-def _check(request: Request, name: str, supervisor: Supervisor) -> Run:
-    """Find the verdicts, and add what the user should know about the search and the model."""
-    check = partial(_check_on_machines, request, name, supervisor)
-    result = with_backstop_notes(partial(call_on_large_stack, check))
-    return _with_warnings(result, request)
-
-
-def _check_on_machines(request: Request, name: str, supervisor: Supervisor) -> Run:
-    check = partial(_check_all_clocks, name=name, supervisor=supervisor)
-    if not request.options.get("cluster"):
-        return check(request)
+def _check_on_cluster(request: Request, name: str, supervisor: Supervisor) -> Run:
     from conclave.checking.timed_cluster import check_with_cluster
 
-    return check_with_cluster(request, check, supervisor)
+    return check_with_cluster(request, partial(_check_all_clocks, name=name, supervisor=supervisor), supervisor)
 
 
 def _check_all_clocks(request: Request, name: str, supervisor: Supervisor) -> Run:
     """Check the model itself, or let ``drift/`` check copies of it if its clocks drift."""
     _require_zones_for_instants(request, name)
-    check = partial(_check_one_model, supervisor=supervisor)
+    check_copy = partial(_check_in_steps, supervisor=supervisor)
     match time_method(request, name).drift:
-        case Drift.AS_MODELED:
-            return check(request, name)
+        case Drift.AS_MODELED | Drift.STEPS:
+            return _check_in_steps(request, name, supervisor)
         case Drift.RATE:
             from conclave.checking.drift.rate import check_with_rate
 
-            return check_with_rate(request, name, check)
+            return check_with_rate(request, name, check_copy)
         case Drift.BUDGET:
-            from conclave.checking.drift.budget import can_widen, check_with_budget
+            from conclave.checking.drift.budget import check_with_budget
 
-            return check_with_budget(request, name, check) if can_widen(request, name) else check(request, name)
-
-
-def _check_one_model(request: Request, name: str, supervisor: Supervisor) -> Run:
-    """Check a model with the clocks that it has, and say why a verdict is missing."""
-    result = _check_scopes(request, name, supervisor)
-    result = _with_reasons_for_ticks(result, request, name)
-    return with_true_ending(result, request.deadline)
+            return check_with_budget(request, name, check_copy)
 
 
-def _check_scopes(request: Request, name: str, supervisor: Supervisor) -> Run:
-    """Follow the plan for the request, and for other scopes beside it."""
-    plan = partial(_follow_plan, name)
+def _check_in_steps(request: Request, name: str, supervisor: Supervisor) -> Run:
+    """Check a model with the clocks that it has."""
     if not request.question.is_single:  # a suite or a table gets exactly its question
-        return plan(request, dispatch)
+        return _with_reasons(follow_plan(request, name, dispatch, run_engine), request, name)
+
+    # Prepare.
     request = request.with_resources(memory=supervisor.search_memory)
-    return SideSearches(request, name, plan, dispatch, supervisor).check()
+    beside = SideSearches(request, name, partial(_check_scope, name), dispatch, supervisor)
+
+    # Search.
+    with beside.running():
+        found = follow_plan(beside.request, name, beside.ask, run_engine, beside.folded)
+        beside.go_on_after(found)
+
+    # Decide.
+    result = beside.conclude()
+    return _with_reasons(result, request, name)
 
 
-def _follow_plan(name: str, scope: Request, ask: Ask, folded: FoldedSearch | None = None) -> Run:
-    # A side search has its own process, and so takes its own notes.
-    return with_backstop_notes(partial(follow_plan, scope, name, ask, run_engine, folded))
+def _check_scope(name: str, scope: Request, ask: Ask, folded: FoldedSearch) -> Run:
+    """Follow the plan for a side search."""
+    return follow_plan(scope, name, ask, run_engine, folded)
 
 
 # Before the search.
@@ -151,6 +159,12 @@ def _require_zones_for_instants(request: Request, name: str) -> None:
 
 
 # After the search.
+
+
+def _with_reasons(result: Run, request: Request, name: str) -> Run:
+    """Say why a verdict is missing."""
+    result = _with_reasons_for_ticks(result, request, name)
+    return with_true_ending(result, request.deadline)
 
 
 def _with_reasons_for_ticks(result: Run, request: Request, name: str) -> Run:

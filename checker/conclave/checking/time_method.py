@@ -8,19 +8,26 @@ from enum import Enum, auto
 from typing import TYPE_CHECKING
 
 from conclave.engines.smt.effort import BOUNDED, METHODS
-from conclave.language.data.variant import variant_of
-from conclave.language.faults.clocks import has_drift_steps
+from conclave.language.classes.referenced_names import is_mentioned, names_in_user_code
+from conclave.language.data.variant import DRIFT_RULES, ClockSetting, variant_of, with_clocks
+from conclave.language.faults.clocks import Clocks, has_drift_steps
 from conclave.language.model import Model
 from conclave.language.timeouts.rates import drift_rate_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers, has_fine_ticks, has_phases, has_waits
-from conclave.language.timers import has_instants
+from conclave.language.timers import bound_timers, has_instants
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.engine_names import AUTO, EXPLORER
 
 if TYPE_CHECKING:
     from conclave.checking.tick_features import TickFeature
+
+
+WIDENED_BY_DRIFT = ClockSetting(replaces_drift=True)
+"""The clocks of the copy that zones search for ``Drift.BUDGET``."""
+
+_OF_DRIFT = (*DRIFT_RULES, "spend_drift", "drifted", "drift_left")
 
 
 class Primary(Enum):
@@ -52,7 +59,9 @@ class Drift(Enum):
     RATE = auto()
     """Copies with widened durations and with fixed rates stand for ``drift_rate=``."""
     BUDGET = auto()
-    """Widened durations stand for the steps of ``drift=``, if ``can_widen`` finds that sound."""
+    """Widened durations stand for the steps of ``drift=``."""
+    STEPS = auto()
+    """Zones are wanted, but widened durations cannot stand for these steps, so ticks search them."""
 
 
 @dataclass(frozen=True)
@@ -61,6 +70,7 @@ class TimeMethod:
 
     obstacles: all that rules out zones and delays, whether or not they are wanted.
     are_ticks_fine: whether a duration has so many ticks that a search of ticks is slow.
+    has_durations: whether timeouts have durations, and so the model has a clock.
     """
 
     primary: Primary = Primary.TICKS
@@ -68,6 +78,7 @@ class TimeMethod:
     obstacles: "tuple[TickFeature, ...]" = ()
     drift: Drift = Drift.AS_MODELED
     are_ticks_fine: bool = False
+    has_durations: bool = False
 
     @property
     def is_by_zones(self) -> bool:
@@ -80,6 +91,17 @@ class TimeMethod:
     @property
     def has_fallback(self) -> bool:
         return self.fallback is Fallback.TICKS
+
+    @property
+    def involves_zones(self) -> bool:
+        """Whether zones get the model, or else the copies that stand for its drift."""
+        has_copies = self.drift is Drift.BUDGET or (self.drift is Drift.RATE and not self.obstacles)
+        return self.is_by_zones or has_copies
+
+    @property
+    def accepts_races(self) -> bool:
+        """Whether a check may have a bound on races. Ticks that stand in for zones search all races."""
+        return self.is_by_zones or self.drift in (Drift.BUDGET, Drift.STEPS)
 
 
 def time_method(request: Request, engine: str = EXPLORER) -> TimeMethod:
@@ -96,17 +118,29 @@ def method_of_timed_runs(request: Request) -> TimeMethod:
     return time_method(request.with_options({}))
 
 
+def method_on_one_machine(request: Request, engine: str = EXPLORER) -> TimeMethod:
+    """Return the method with which a check begins in spite of ``--cluster``, which takes only its side searches."""
+    options = {name: value for name, value in request.options.items() if name != "cluster"}
+    return time_method(request.with_options(options), engine)
+
+
+def allows_zones(request: Request) -> bool:
+    """Return whether the explorer would search zones if the request preferred them."""
+    return time_method(request.with_policy(prefers_zones=True)).is_by_zones
+
+
 def _decide(request: Request, engine: str) -> TimeMethod:
     model = request.model
     is_fine = has_fine_ticks(model)
-    if not (is_fine or timing_of(model).has_durations or has_phases(model) or drift_rate_of(model)):
+    has_durations = timing_of(model).has_durations
+    if not (is_fine or has_durations or has_phases(model) or drift_rate_of(model)):
         return TimeMethod()
     from conclave.checking.tick_features import tick_features
 
     obstacles = tuple(tick_features(request, engine))
     can_skip_ticks = not obstacles and _has_automaton(request, engine)
     primary = _preferred(request, engine, is_fine) if can_skip_ticks else Primary.TICKS
-    return TimeMethod(primary, _fallback(model), obstacles, _drift(request, is_fine), is_fine)
+    return TimeMethod(primary, _fallback(model), obstacles, _drift(request, engine, is_fine), is_fine, has_durations)
 
 
 def _has_automaton(request: Request, engine: str) -> bool:
@@ -136,11 +170,35 @@ def _fallback(model: Model) -> Fallback:
     return Fallback.NONE_FOR_DRIFTING_TIMERS if has_drifting_timers(model) else Fallback.TICKS
 
 
-def _drift(request: Request, is_fine: bool) -> Drift:
+def _drift(request: Request, engine: str, is_fine: bool) -> Drift:
     model = request.model
     if variant_of(model).clocks is not None:
         return Drift.AS_MODELED
     if drift_rate_of(model):
         return Drift.RATE
     wants_zones = timing_of(model).has_durations and (request.policy.prefers_zones or is_fine)
-    return Drift.BUDGET if wants_zones and has_drift_steps(model) else Drift.AS_MODELED
+    if not wants_zones or not has_drift_steps(model):
+        return Drift.AS_MODELED
+    return Drift.BUDGET if _can_widen(request, engine) else Drift.STEPS
+
+
+def _can_widen(request: Request, engine: str) -> bool:
+    """Return whether zones with widened durations can stand for the steps that gain and miss ticks."""
+    model = request.model
+    cls = type(model)
+    if engine not in (AUTO, EXPLORER) or not isinstance(model, Clocks) or model.drift <= 0:
+        return False
+    is_changed = any(getattr(cls, name) is not getattr(Clocks, name) for name in (*DRIFT_RULES, "spend_drift"))
+    is_observed = any(name in names_in_user_code(cls) or is_mentioned(cls, name) for name in _OF_DRIFT)
+    is_named = any(name in str(formula) for _, formula in request.selection.temporal for name in DRIFT_RULES)
+    has_timer = any(timer.variable not in timing_of(model).variables for timer in bound_timers(model))
+    if is_changed or is_observed or is_named or has_timer or _may_flood(model):
+        return False
+    return time_method(request.about(with_clocks(model, WIDENED_BY_DRIFT))).is_by_zones
+
+
+def _may_flood(model: Clocks) -> bool:
+    """Return whether a timeout would be widened to an instant, so that it might send without end."""
+    timing = timing_of(model)
+    durations = (timer.duration for timer in timing.timers.values() if timer.node is not None and timer.duration)
+    return bool(timing.links) and any(0 < shortest * timing.resolution <= model.drift for shortest, _ in durations)

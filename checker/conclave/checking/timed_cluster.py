@@ -14,7 +14,6 @@ from conclave.checking.asking.supervisor import Supervisor
 from conclave.checking.asking.unknown import ran_out_of_memory
 from conclave.checking.decision import decide
 from conclave.checking.time_method import time_method
-from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
@@ -47,7 +46,7 @@ def _begins_here(request: Request) -> bool:
     method = time_method(request)
     if method.is_by_zones:
         return True
-    is_timed = method.are_ticks_fine or timing_of(request.model).has_durations
+    is_timed = method.are_ticks_fine or method.has_durations
     has_files = request.options.get("disk") or request.options.get("checkpoint")  # memory would never run out
     return is_timed and not has_files and Traits.of(request.model).has_editable_rules
 

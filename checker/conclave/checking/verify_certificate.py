@@ -20,7 +20,6 @@ from conclave.checking.adapters.symbolic.lemma_verdicts import check_lemma_certi
 from conclave.checking.adapters.symbolic.zone_proofs import check_zone_certificate
 from conclave.checking.asking.unknown import starved
 from conclave.checking.dispatch import dispatch
-from conclave.checking.drift.searches import with_clocks
 from conclave.checking.further.starvation import (
     NONE_STARVES,
     is_unfinished,
@@ -47,7 +46,7 @@ from conclave.engines.smt.script import CertificateCheck
 from conclave.engines.smt.solvers import session
 from conclave.engines.timed_smt.certificate import TITLE as ZONES
 from conclave.language.data.sizes import open_sizes, resized
-from conclave.language.data.variant import ClockSetting
+from conclave.language.data.variant import ClockSetting, with_clocks
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parse_parameters

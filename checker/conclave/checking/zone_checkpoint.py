@@ -6,7 +6,7 @@ begins anew, and each search that finds its snapshot continues from there (``ada
 
 import os
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from contextvars import ContextVar
 from dataclasses import replace
 from pathlib import Path
@@ -16,9 +16,10 @@ import numpy as np
 
 from conclave.base.deadline import Cause, Deadline, uninterrupted
 from conclave.checking.asking.attempt import Attempt
+from conclave.checking.asking.follow_up import Ask
 from conclave.checking.engine import engines
 from conclave.checking.tick_features import CHECKPOINT_OPTIONS, TickFeature, with_tick_features
-from conclave.checking.time_method import Drift, time_method
+from conclave.checking.time_method import method_on_one_machine
 from conclave.engines.liveness.graph.csr import Int64Array
 from conclave.engines.search.disk.checkpoint import HAS_ZONES, Checkpoint, Identity, read_identity
 from conclave.engines.search.disk.files import RowFile
@@ -40,42 +41,31 @@ _SEARCH_PER_SAVE = 9
 _active: ContextVar["ZoneCheckpoint | None"] = ContextVar("checkpoint of zones", default=None)
 
 
-def check_with_checkpoint(request: Request, engine: str, check: Callable[[Request], Run]) -> Run:
+def check_with_checkpoint(request: Request, engine: str, check: Ask) -> Run:
     """Run ``check`` with a checkpoint of zones. A search of single states gets the options, and saves itself."""
     declared = {option.name: option for option in engines()[engine].options}
     directory, every = (request.option(declared[name]) for name in CHECKPOINT_OPTIONS)
     options = {name: value for name, value in request.options.items() if name not in CHECKPOINT_OPTIONS}
     plain = request.with_options(options)
     stored = read_identity(directory)
-    if (stored and HAS_ZONES not in stored) or not _uses_zones(plain, engine):
-        return check(request)
+    if (stored and HAS_ZONES not in stored) or not method_on_one_machine(plain, engine).involves_zones:
+        return check(request, engine)
 
     checkpoint = ZoneCheckpoint(plain, directory, CHECKPOINT_SECONDS if every is None else every)
     token = _active.set(checkpoint)
     try:
         with checkpoint.attempt:
-            return checkpoint.conclude(check(plain))
+            return checkpoint.conclude(check(plain, engine))
     finally:
         _active.reset(token)
         checkpoint.close()
-    return with_tick_features(check(request), checkpoint.obstacles)
+    return with_tick_features(check(request, engine), checkpoint.obstacles)
 
 
 def active_checkpoint() -> "ZoneCheckpoint | None":
     """Return the checkpoint of the current check. A forked process has none, since a manifest has one writer."""
     checkpoint = _active.get()
     return checkpoint if checkpoint is not None and checkpoint.process == os.getpid() else None
-
-
-def _uses_zones(request: Request, engine: str) -> bool:
-    # A cluster only takes the side searches of zones.
-    request = request.with_options({name: value for name, value in request.options.items() if name != "cluster"})
-    method = time_method(request, engine)
-    if method.drift is Drift.BUDGET:
-        from conclave.checking.drift.budget import can_widen
-
-        return can_widen(request, engine)
-    return method.is_by_zones or (method.drift is Drift.RATE and not method.obstacles)
 
 
 def _identity(request: Request) -> Identity:

@@ -65,7 +65,9 @@ def check(monkeypatch, refuted):
         supervisor = SteppedSupervisor(request, lambda: now)
         searches = beside.SideSearches(request, engine, lambda scope, ask, _: ask(scope, engine), search, supervisor)
         with supervisor.supervising():
-            return searches.check(), now
+            with searches.running():
+                searches.go_on_after(searches.ask(searches.request, engine))
+            return searches.conclude(), now
 
     return check
 

@@ -21,9 +21,9 @@ from conclave import (
     timeout,
     when,
 )
-from conclave.checking.drift.budget import can_widen
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
+from conclave.checking.time_method import Drift, time_method
 from conclave.command.main import main
 from conclave.errors import UsageError
 from conclave.language.data.variant import ClockSetting, Variant, copy_model
@@ -266,8 +266,8 @@ def test_nothing_ignores_the_rate_of_a_timer() -> None:
 
 
 def test_no_timeout_is_widened_to_an_instant() -> None:
-    assert can_widen(Request(Handover(drift=999)), "explorer")
-    assert not can_widen(Request(Handover(drift=1000), prefers_zones=True), "explorer")
+    assert time_method(Request(Handover(drift=999))).drift is Drift.BUDGET
+    assert time_method(Request(Handover(drift=1000), prefers_zones=True)).drift is Drift.STEPS
 
 
 def test_the_border_with_reordering() -> None:
@@ -433,7 +433,7 @@ def compare_budget(seed, folder):
     request = Request(model, properties=["uniqueness"], threads=1, max_states=300_000, widening_seconds=0)
     by_zones = request.with_policy(prefers_zones=True)
     expected = run_engine(request.with_policy(prefers_zones=False)).verdict("uniqueness")
-    if not expected.is_final or not can_widen(by_zones, "explorer"):
+    if not expected.is_final or time_method(by_zones).drift is not Drift.BUDGET:
         return Counter()
     found = run_engine(by_zones).verdict("uniqueness")
     assert found.outcome is expected.outcome, f"seed {seed}"

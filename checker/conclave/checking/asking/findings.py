@@ -41,18 +41,14 @@ class Findings:
             return result
         return decide(result, [Answer(verdict, Carries.RUNS) for verdict in self.verdicts.values()])
 
-
-def keeping_findings(check: Callable[[Request], Run], request: Request, engine: str) -> Run:
-    """Return ``check(request)`` with all its findings. An ending before the deadline is raised if there are none."""
-    findings = Findings(request)
-    try:
-        return findings.added_to(check(findings.request))
-    except ENDINGS as ending:
+    def after(self, ending: BaseException, engine: str) -> Run:
+        """Return the result of work that has ended so. An ending before the deadline is raised if nothing is found."""
+        request = self._asked
         is_late = isinstance(ending, GaveUp) and request.deadline.is_over
-        if not findings.verdicts and not is_late:
-            raise
+        if not self.verdicts and not is_late:
+            raise ending
         unknown = all_unknown(request, engine, stop_for_ending(ending, request.deadline))
-        return findings.added_to(cut_short(request, unknown, ending))
+        return self.added_to(cut_short(request, unknown, ending))
 
 
 def unless_ended(improve: Callable[[Run], Run], request: Request, result: Run) -> Run:

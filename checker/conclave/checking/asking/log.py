@@ -98,18 +98,26 @@ def note_abandoned(reason: str) -> None:
 
 
 def call_engine(request: Request, engine: str) -> Run:
-    return logged_search(engine, engines()[engine].check, request)
+    with logged(engine, request.model) as entry:
+        result = engines()[engine].check(request)
+    _enter(result, entry)
+    return result
 
 
 def logged_search(engine: str, search: Callable[[Request], Run], request: Request) -> Run:
     with logged(engine, request.model) as entry:
         result = search(request)
-    if not entry.answer:  # else it was abandoned, and the result is that of a later entry
-        if result.figures is not None:
-            entry.states = result.figures.states
-            entry.unit = result.figures.unit
-        entry.answer = _summary(result)
+    _enter(result, entry)
     return result
+
+
+def _enter(result: Run, entry: Entry) -> None:
+    if entry.answer:  # it was abandoned, and the result is that of a later entry
+        return
+    if result.figures is not None:
+        entry.states = result.figures.states
+        entry.unit = result.figures.unit
+    entry.answer = _summary(result)
 
 
 def _summary(result: Run) -> str:

@@ -14,27 +14,22 @@ from conclave.checking.asking.follow_up import Ask
 from conclave.checking.asking.ladder import Rung, is_open, seems_vacuous
 from conclave.checking.drift.candidates import lateness
 from conclave.checking.drift.retiming import with_drift_steps
-from conclave.checking.drift.searches import DriftSearches, with_clocks
+from conclave.checking.drift.searches import DriftSearches
 from conclave.checking.evidence import Relation, StandIn
-from conclave.checking.time_method import time_method
-from conclave.language.classes.referenced_names import is_mentioned, names_in_user_code
-from conclave.language.data.variant import DRIFT_RULES, ClockSetting
-from conclave.language.faults.clocks import Clocks
+from conclave.checking.time_method import WIDENED_BY_DRIFT
+from conclave.language.data.variant import ClockSetting, with_clocks
 from conclave.language.model import Model
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timers import bound_timers
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import AUTO, EXPLORER
+from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.verdict import Run, Stop
 from conclave.semantics.traces.trace import Trace
 
 _TICKS = StandIn(Relation.SAME_RUNS)
-_WIDENED = ClockSetting(replaces_drift=True)
 _HALVED = ClockSetting(replaces_drift=True, halves_drift=True)
 _EXACT = ClockSetting(rates=(), replaces_drift=True)
-_OF_DRIFT = (*DRIFT_RULES, "spend_drift", "drifted", "drift_left")
 _MAX_CANDIDATES = 8
 """Each costs a compilation. So many cover exact clocks, and a fast and a slow one for the three longest timeouts."""
 _FEW_TICKS = 200
@@ -51,30 +46,8 @@ _BORDER = Stop(
 )
 
 
-def can_widen(request: Request, engine: str) -> bool:
-    """Return whether zones with widened durations can stand for the steps that gain and miss ticks."""
-    model = request.model
-    cls = type(model)
-    if engine not in (AUTO, EXPLORER) or not isinstance(model, Clocks) or model.drift <= 0:
-        return False
-    is_changed = any(getattr(cls, name) is not getattr(Clocks, name) for name in (*DRIFT_RULES, "spend_drift"))
-    is_observed = any(name in names_in_user_code(cls) or is_mentioned(cls, name) for name in _OF_DRIFT)
-    is_named = any(name in str(formula) for _, formula in request.selection.temporal for name in DRIFT_RULES)
-    has_timer = any(timer.variable not in timing_of(model).variables for timer in bound_timers(model))
-    if is_changed or is_observed or is_named or has_timer or _may_flood(model):
-        return False
-    return time_method(request.about(with_clocks(model, _WIDENED))).is_by_zones
-
-
-def _may_flood(model: Clocks) -> bool:
-    """Return whether a timeout would be widened to an instant, so that it might send without end."""
-    timing = timing_of(model)
-    durations = (timer.duration for timer in timing.timers.values() if timer.node is not None and timer.duration)
-    return bool(timing.links) and any(0 < shortest * timing.resolution <= model.drift for shortest, _ in durations)
-
-
 def check_with_budget(request: Request, engine: str, check: Ask) -> Run:
-    """Return the verdicts of a model that ``can_widen``. ``check`` takes a copy to its final verdicts."""
+    """Return the verdicts of a model with ``Drift.BUDGET``. ``check`` takes a copy to its final verdicts."""
     model = request.model
     if max(timing_of(model).waits.values()) <= threshold(_FEW_TICKS, low=0) and not request.policy.prefers_zones:
         by_ticks = check(_limited(request, budgets.DRIFT_TICKS_STATES), EXPLORER)
@@ -88,7 +61,7 @@ def check_with_budget(request: Request, engine: str, check: Ask) -> Run:
 def _rungs(request: Request, searches: DriftSearches, engine: str, check: Ask) -> Iterator[Rung]:
     model = request.model
     retime = partial(with_drift_steps, model)
-    yield searches.widened(with_clocks(model, _WIDENED), _BORDER, retime)
+    yield searches.widened(with_clocks(model, WIDENED_BY_DRIFT), _BORDER, retime)
 
     if searches.suspects:
         invariants = {prop.name for prop in request.selection.states} - {TIME_LIMIT}

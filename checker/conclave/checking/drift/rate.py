@@ -9,12 +9,12 @@ from conclave.base.exact import as_fraction
 from conclave.checking.asking.follow_up import Ask, follow_up
 from conclave.checking.asking.ladder import Rung
 from conclave.checking.drift.candidates import EXACT, RateChoice, Rates, slow_sets
-from conclave.checking.drift.searches import DriftSearches, with_clocks
+from conclave.checking.drift.searches import DriftSearches
 from conclave.checking.tick_features import ENGINES_WITH_DELAYS
 from conclave.checking.time_method import time_method
 from conclave.checking.timing.real_runs import is_due_to_rounding
 from conclave.engines.smt.effort import BOUNDED
-from conclave.language.data.variant import ClockSetting, copy_model
+from conclave.language.data.variant import ClockSetting, copy_model, with_clocks
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import RESOLUTION
 from conclave.language.timeouts.rates import DRIFT_RATE, drift_rate_of, refuse_drift_rate, show_rate

@@ -20,7 +20,7 @@ from conclave.checking.decision import decide, has_run
 from conclave.checking.dispatch import dispatch
 from conclave.checking.evidence import Carries, Doubt, Relation, StandIn
 from conclave.language.data.sizes import size_overrides
-from conclave.language.data.variant import ClockSetting, copy_model, variant_of
+from conclave.language.data.variant import copy_model, variant_of, with_clocks
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.timeouts.parameters import SLOW_LINKS
@@ -63,11 +63,6 @@ _TOO_MANY_STATES = Stop(
     ),
 )
 _SHORT_SEARCH, _ = budgets.FIXED_RATES_STATES
-
-
-def with_clocks(model: Model, clocks: ClockSetting | None) -> Model:
-    """Return a copy with this setting of its clocks."""
-    return copy_model(model, variant=replace(variant_of(model), clocks=clocks))
 
 
 class DriftSearches:

@@ -22,7 +22,7 @@ from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Figure,
 from conclave.checking.further.tied_outages import known_figure
 from conclave.checking.questions import FIRST_BUDGET, with_finer_tick
 from conclave.checking.saved.replaying import replay_of_copy
-from conclave.checking.time_method import time_method
+from conclave.checking.time_method import allows_zones
 from conclave.language.barring import TIE
 from conclave.language.data.lifted_bounds import replaces_bounds
 from conclave.language.data.variant import copy_model, variant_of
@@ -185,7 +185,7 @@ def _parts_for_ticks(model: Model) -> int:
 
 
 def _allows_zones(check: Check, model: Model, names: list[str]) -> bool:
-    return time_method(follow_up(check.request.with_policy(prefers_zones=True), model, names)).is_by_zones
+    return allows_zones(follow_up(check.request, model, names))
 
 
 def _explore(check: Check, model: Model, names: list[str], has_zones: bool) -> Run:

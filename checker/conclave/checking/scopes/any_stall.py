@@ -14,7 +14,7 @@ from conclave.checking.asking.search import FoldedSearch, search
 from conclave.checking.engine import engines
 from conclave.checking.evidence import CutShort, Evidence, Ran, Relation, StandIn, Widened
 from conclave.checking.questions import asks_about_rivals, starves_as_given
-from conclave.checking.time_method import time_method
+from conclave.checking.time_method import allows_zones
 from conclave.checking.timing.assumptions import assumptions_on_links
 from conclave.language.data.lifted_bounds import is_saturated
 from conclave.language.data.variant import copy_model, variant_of
@@ -84,7 +84,7 @@ def _may_fold(request: Request, result: Run) -> bool:
     has_one_question = starves_as_given(request) and not asks_about_rivals(request)
     has_numbers = is_saturated(model) or model.counting or result.counted is not None
     is_simple = model.parameters[SLOW_LINKS] == 1 and not timing.pauses and not timing.random_timeouts(model.rules)
-    has_zones = Traits.of(model).has_editable_rules and time_method(request.with_policy(prefers_zones=True)).is_by_zones
+    has_zones = Traits.of(model).has_editable_rules and allows_zones(request)
     return may_widen and has_one_question and is_simple and has_zones and not has_numbers and not has_phases(model)
 
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -90,10 +91,12 @@ class SideSearches:
         self._all = side_searches(request)
         self._searches = [search for search in self._all if applies and search.applies(request)]
 
+        self.request = request.with_listener(on_verdict=self._keep)
+        self.folded = FoldedSearch()
+        self._result: Run | None = None
         self._tasks: dict[SideSearch, Task] = {}
         self._cluster: ClusterTasks | None = None
         self._found = Answers()
-        self._folded = FoldedSearch()
         self._shown_lines: set[str] = set()
         self._replayed: set[bytes] = set()
         self._side_runs: list[Answer] = []
@@ -107,16 +110,32 @@ class SideSearches:
         self._searching_at = 0.0
         """The last time at which the user's question did not have all its states."""
 
-    def check(self) -> Run:
+    @contextmanager
+    def running(self) -> Iterator[None]:
+        """Run the searches beside a block that follows the plan for ``request``, and ends with ``go_on_after``.
+
+        The block is left as soon as their answers are enough.
+        """
         try:
-            result = self._search()
+            with self._attempt:
+                yield
+                return
+            assert self._stop is not None
+            stop = self._stop
         except ENDINGS as ending:
             if not any(self._values()):
                 raise
-            result = all_unknown(self._request, self._engine, stop_for_ending(ending, self._request.deadline))
+            stop = stop_for_ending(ending, self._request.deadline)
+        self._result = all_unknown(self._request, self._engine, stop)
 
+    def go_on_after(self, result: Run) -> None:
+        self._result = self._go_on(result)
+
+    def conclude(self) -> Run:
+        """Return the result of the block in ``running``, with the answers of the searches."""
+        assert self._result is not None
         with deferring_first_ctrl_c():
-            result = self._with_simplest_runs(self._with_side_answers(result))
+            result = self._with_simplest_runs(self._with_side_answers(self._result))
             result = self._with_next_step(self._with_goals(result))
             for verdict in result.verdicts:
                 report_finding(self._request, verdict)
@@ -156,13 +175,6 @@ class SideSearches:
         for report in reversed(self._reports().values()):
             self._found.include(self._read(report.answers))
 
-    def _search(self) -> Run:
-        with self._attempt:
-            result = self._plan(self._request.with_listener(on_verdict=self._keep), self._watched, self._folded)
-            return self._go_on(result)
-        assert self._stop is not None
-        return all_unknown(self._request, self._engine, self._stop)
-
     # Beside the user's question.
 
     def _keep(self, verdict: Verdict) -> None:
@@ -171,7 +183,8 @@ class SideSearches:
         if is_finding(self._request, verdict):
             self._found.add_run(verdict)
 
-    def _watched(self, request: Request, engine: str) -> Run:
+    def ask(self, request: Request, engine: str) -> Run:
+        """Put a question of the plan to an engine. The searches run only beside the user's own question."""
         if request.question.is_follow_up:
             return self._ask(request, engine)
         with self._supervisor.listening(self._on_poll):
@@ -187,8 +200,8 @@ class SideSearches:
             if self._cluster is not None:
                 self._cluster.stop()
             for report in self._reports().values():
-                if self._folded.result is None:
-                    self._folded.result = self._read(report.folded)
+                if self.folded.result is None:
+                    self.folded.result = self._read(report.folded)
         return found
 
     def _on_progress(self, progress: Progress) -> None:

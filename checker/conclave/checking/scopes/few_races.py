@@ -22,7 +22,7 @@ from conclave.checking.scopes.answers import Answers
 from conclave.checking.scopes.easier import SHORTER_STALLS
 from conclave.checking.scopes.sequence import EasierScope
 from conclave.checking.scopes.side_search import CheckScope, Need, Report, SideSearch, Situation
-from conclave.checking.time_method import time_method
+from conclave.checking.time_method import allows_zones, time_method
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
@@ -35,7 +35,7 @@ _WITHOUT_STALLS = EasierScope({SLOW_LINKS: 0})
 
 
 def _applies(request: Request) -> bool:
-    return bool(timing_of(request.model).links) and time_method(request.with_policy(prefers_zones=True)).is_by_zones
+    return bool(timing_of(request.model).links) and allows_zones(request)
 
 
 def _need(situation: Situation) -> Need:

@@ -182,3 +182,8 @@ def copy_model(
     arguments[SIZES] = {**kept_sizes, **(sizes or {})}
     arguments[VARIANT] = variant or variant_of(model)
     return (cls or type(model))(**arguments)
+
+
+def with_clocks(model: M, clocks: ClockSetting | None) -> M:
+    """Return a copy with this setting of its clocks."""
+    return copy_model(model, variant=replace(variant_of(model), clocks=clocks))

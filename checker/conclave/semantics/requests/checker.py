@@ -3,6 +3,7 @@
 A model of rules needs nothing: the engines audit its compiled steps and replay its traces themselves.
 """
 
+from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Sequence
 
 from conclave.base.deadline import Deadline
@@ -20,13 +21,6 @@ EngineCall = Callable[[Request, str], Run]
 
 
 class Checker(Facet):
-    def check(self, request: Request, engine: str, call: EngineCall) -> Run:
-        """Have an engine answer a request, then confirm its traces and audit its proofs.
-
-        Raise ``UsageError`` if the engine does not apply to this subject.
-        """
-        return call(request, engine)
-
     def cutoffs(self, proof: Verdict) -> Iterator[Cutoff]:
         """Yield the limits of a proof that only this subject can name: its horizon, and those of its environment."""
         ceilings = join_with_and(f"{slot} {limit}" for slot, limit in ceilings_by_slot(self.model).items())
@@ -54,3 +48,14 @@ class Checker(Facet):
     def for_page(self, properties: Sequence[str], call: EngineCall) -> Model:
         """Return the model in a form whose steps and ``properties`` a page can compute without Python."""
         return self.model
+
+
+class CodeChecker(Checker, ABC):
+    """That of real code, whose answers an engine cannot confirm."""
+
+    @abstractmethod
+    def check(self, request: Request, engine: str, call: EngineCall) -> Run:
+        """Have an engine answer a request, then confirm its traces and audit its proofs.
+
+        Raise ``UsageError`` if the engine does not apply to this subject.
+        """

@@ -20,7 +20,7 @@ from conclave.language.model import Model, State
 from conclave.language.tables import ROW_LOCK
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.interpreter.subject import Facet, Traits
-from conclave.semantics.requests.checker import Checker, EngineCall
+from conclave.semantics.requests.checker import CodeChecker, EngineCall
 from conclave.semantics.results.advisor import Advice, Advisor
 from conclave.semantics.results.election_properties import election_property_names, unclaimed_properties
 from conclave.semantics.results.last_tick import ends_at_last_tick
@@ -66,7 +66,7 @@ class ActorTraits(Traits):
         return 1
 
 
-class ActorChecker(Checker):
+class ActorChecker(CodeChecker):
     model: ActorSystem
 
     def check(self, request: Request, engine: str, call: EngineCall) -> Run:

@@ -8,6 +8,7 @@ each engine that declares a ``PortfolioRole``: see ``portfolio.py``.
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import partial
 
 from conclave.base.deadline import Cause, Deadline
 from conclave.checking.adapters.auto.portfolio import Portfolio, has_endless_states
@@ -17,13 +18,12 @@ from conclave.checking.asking.search import answer
 from conclave.checking.asking.supervisor import stated_memory
 from conclave.checking.asking.unknown import all_unknown, memory_note, with_skipped_properties
 from conclave.checking.beyond.revision import revise_beyond_horizon
-from conclave.checking.dispatch import check_with_open_sizes
+from conclave.checking.dispatch import check_with_open_sizes, search_with_sizes
 from conclave.checking.engine import Engine
 from conclave.checking.time_method import time_method
 from conclave.engines.smt.effort import BOUNDED, INDUCTION
 from conclave.language.timeouts.expansion import active_repairs
 from conclave.language.timeouts.parameters import SLOW_LINKS
-from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.size_limits import TOO_MANY_INITIAL, too_many_initial
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
@@ -47,7 +47,7 @@ class AutoEngine(Engine):
 
     def check(self, request: Request) -> Run:
         if request.options or request.resources.has_company:
-            return check_with_open_sizes(request, EXPLORER)
+            return search_with_sizes(request, EXPLORER)
         if too_many_initial(request.model):
             return _check_with_solvers(request)
         if request.threads == 1 or time_method(request).is_by_zones:  # the other engines need ticks
@@ -58,20 +58,25 @@ class AutoEngine(Engine):
 
 
 def _search(request: Request) -> Run:
-    model = request.model
-    # Counters rarely get to their spread unless a node is cut off for a while.
-    counts_in_zones = model.counting and time_method(request).is_by_zones
-    drifts_apart = counts_in_zones and (active_repairs(model) or model.parameters.get(SLOW_LINKS))
-    has_unbounded_copy = False
-    if timing_of(model).has_durations:
-        from conclave.semantics.traces.widened_model import has_within
-
-        has_unbounded_copy = bool(drifts_apart or has_within(model))
-    if not request.question.is_single or request.policy.is_bounded or not has_unbounded_copy:
-        return check_with_open_sizes(request, EXPLORER)
+    if not _has_unbounded_copy(request):
+        return search_with_sizes(request, EXPLORER)
     from conclave.checking.adapters.auto.unbounded_first import UnboundedFirst
 
-    return UnboundedFirst(request, lambda question: check_with_open_sizes(question, EXPLORER)).check()
+    return UnboundedFirst(request, partial(search_with_sizes, name=EXPLORER)).check()
+
+
+def _has_unbounded_copy(request: Request) -> bool:
+    """Return whether a copy without bounds may answer in place of the model."""
+    model = request.model
+    method = time_method(request)
+    if not method.has_durations or not request.question.is_single or request.policy.is_bounded:
+        return False
+    from conclave.semantics.traces.widened_model import has_within
+
+    # Counters rarely get to their spread unless a node is cut off for a while.
+    counts_in_zones = model.counting and method.is_by_zones
+    drifts_apart = counts_in_zones and (active_repairs(model) or model.parameters.get(SLOW_LINKS))
+    return bool(drifts_apart or has_within(model))
 
 
 def _search_alone(request: Request) -> Run:

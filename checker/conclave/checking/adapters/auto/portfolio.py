@@ -27,7 +27,7 @@ from conclave.checking.adapters.auto.stopping import StopPolicy
 from conclave.checking.asking.log import new_entry, record
 from conclave.checking.asking.unknown import all_unknown, out_of_time, ran_out_of_memory
 from conclave.checking.engine import engines
-from conclave.language.timeouts.timing import timing_of
+from conclave.checking.time_method import time_method
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -68,7 +68,7 @@ class Portfolio:
             is_needless=self._is_search_needless,
             run_scheduler=self._run_scheduler,
         )
-        has_durations = timing_of(request.model).has_durations
+        has_durations = time_method(request).has_durations
         self._race = Race(request.selection.names, (), request.deadline.seconds, has_durations)
         self._scheduler = Scheduler(request.threads or usable_cores())
         started = time.thread_time()

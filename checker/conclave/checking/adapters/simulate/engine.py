@@ -32,14 +32,14 @@ class SimulateEngine(Engine):
     def supports(self, formula: Formula | None) -> bool:
         return formula is None or not is_ctl(formula)
 
-    def answer(self, request: Request, sized_check: Callable[[Request], Run]) -> Run:
+    def answer_by_itself(self, request: Request, sized_check: Callable[[Request], Run]) -> Run | None:
         # A further question of a check can afford only a brief sample.
         is_sample = request.question.is_follow_up or request.tactics.max_states is not None
         if is_sample or not Traits.of(request.model).has_editable_rules:
-            return sized_check(request)
+            return None
         method = method_of_timed_runs(request)
         if not method.is_by_zones:
-            return sized_check(request)
+            return None
         from conclave.checking.adapters.simulate.timed import simulate_with_durations
         from conclave.engines.zones.undecided import UnsupportedTime
 
@@ -49,7 +49,7 @@ class SimulateEngine(Engine):
         except UnsupportedTime as use:
             if method.fallback is Fallback.NONE_FOR_INSTANTS:
                 return all_unknown(request, SIMULATE, Stop(Cause.UNSUPPORTED, use.without_ticks()))
-            return sized_check(request)
+            return None
 
     def check(self, request: Request) -> Run:
         from conclave.checking.adapters.simulate.simulation import Simulation

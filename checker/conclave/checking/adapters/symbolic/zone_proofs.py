@@ -21,7 +21,7 @@ from conclave.checking.cutoffs import stall_cutoffs
 from conclave.checking.engine import timed_run
 from conclave.checking.offsets import describe_offsets
 from conclave.checking.suspend_lengths import length_cutoffs
-from conclave.checking.time_method import time_method
+from conclave.checking.time_method import allows_zones
 from conclave.checking.verdicts.certificates import save_certificate, subject_with_sizes
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.smt.limits import Limits
@@ -182,7 +182,7 @@ class _Confirmation:
 
 def check_zone_certificate(text: str, request: Request, limits: Limits) -> CertificateCheck:
     """Verify a certificate of zones for the one property of a request."""
-    if not time_method(request.with_policy(prefers_zones=True)).is_by_zones:
+    if not allows_zones(request):
         return CertificateCheck(False, "it is about zones, which do not apply to this model and property")
     states = request.selection.states
     with session():
