@@ -46,12 +46,12 @@ from conclave.command.write_reports import (
 )
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.formulas.formula import is_ltl
-from conclave.language.isolation import isolating_faults
 from conclave.language.lemmas import has_dedicated_lemma, lemmas_for
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters, typed_title
 from conclave.language.properties import Scope
 from conclave.language.timeouts.parameters import start_window
+from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers
 from conclave.semantics.interpreter.expression_limits import ExpressionLimits, expression_limits, limiting_expressions
 from conclave.semantics.requests.request import Option, Request
@@ -313,7 +313,11 @@ def _with_hints(args: argparse.Namespace, request: Request, result: Run) -> Run:
 
 def _with_isolated_failover(args: argparse.Namespace, request: Request, result: Run) -> Run:
     """Other engines find no failover time, and a check without such a fault should not pay for the import."""
-    if args.engine not in (None, AUTO, EXPLORER, POR) or not isolating_faults(request.model):
+    if args.engine not in (None, AUTO, EXPLORER, POR) or not timing_of(request.model).has_durations:
+        return result
+    from conclave.language.isolation import isolating_faults
+
+    if not isolating_faults(request.model):
         return result
     from conclave.checking.faults.isolated_failover import with_isolated_failover
 
@@ -344,6 +348,8 @@ def _simplified(args: argparse.Namespace, result: Run, display: "ProgressDisplay
 
 def _asked(result: Run, printed: Mapping[str, Verdict]) -> Verdict | None:
     """Return the verdict whose run the output shows first."""
+    if not printed and not any(one.trace is not None or one.counterexamples for one in result.verdicts):
+        return None
     from conclave.command.show import counterexamples
 
     _, shown = counterexamples(result, everything=False, printed=printed)

@@ -7,9 +7,7 @@ from conclave.checking.asking.search import Check
 from conclave.checking.evidence import Assumed, Evidence
 from conclave.checking.hints.reachable_parties import assumed_reachable
 from conclave.checking.knowledge.assumptions import assumed_knowledge, assumed_omissions
-from conclave.checking.timing.assumptions import rests_on_timing
 from conclave.checking.timing.urgency import assumed_clocks, assumed_delays, assumed_urgency
-from conclave.checking.verdicts.credits import credits_of
 from conclave.language.data.types import OutOfRange
 from conclave.language.model import Model
 from conclave.language.timeouts.budget import has_timeouts
@@ -26,7 +24,10 @@ def remarks(check: Check, compiled: Sequence[CompiledSteps]) -> Iterator[Evidenc
     result = check.result
     yield from (hint for hint in dict.fromkeys(_hints_on_errors(result)) if hint not in result.notes)
     yield from _hints_on_chosen_bounds(result)
-    yield from credits_of(result)
+    if any(verdict.is_beside_explorer for verdict in result.verdicts):
+        from conclave.checking.verdicts.credits import credits_of
+
+        yield from credits_of(result)
     if limits_duplicates(result.model):  # the verdicts then cover fewer faults than the budget says
         yield ROOM_FOR_DUPLICATES
     yield from (Assumed(proof.property, [*assumed_reachable(check.request.model)]) for proof in check.proofs)
@@ -70,10 +71,12 @@ def _hints_on_chosen_bounds(result: Run) -> Iterator[str]:
 
 
 def _common_start(check: Check) -> Iterator[Assumed]:
-    proofs = [proof for proof in check.proofs if rests_on_timing(proof)]
-    if proofs and bound_timers(check.result.model):
-        from conclave.checking.timing.common_start import assumed_start
+    if not bound_timers(check.result.model):
+        return
+    from conclave.checking.timing.assumptions import rests_on_timing
+    from conclave.checking.timing.common_start import assumed_start
 
+    if proofs := [proof for proof in check.proofs if rests_on_timing(proof)]:
         start = assumed_start(check.result.model)
         yield from (Assumed(proof.property, start) for proof in proofs)
 

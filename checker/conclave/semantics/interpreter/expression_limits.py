@@ -13,10 +13,8 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import Any, Generic, NamedTuple, TypeVar
 
-from conclave.base.channel import Channel
 from conclave.base.deadline import ENDINGS, Cause, Deadline, OutOfTime, deadline_scope, without_deadlines
 from conclave.base.errors import ModelMistake
-from conclave.base.worker import Worker, wait_for_message
 
 T = TypeVar("T")
 
@@ -108,6 +106,9 @@ def _reason(ending: BaseException) -> str:
 
 def _collect(compute: Callable[[], Iterable[T]], items: list[T], seconds: float, is_due: Callable[[], bool]) -> None:
     """Append the items. Raise ``OutOfTime`` once the worker has had its ``seconds``, if it is due."""
+    from conclave.base.channel import Channel
+    from conclave.base.worker import Worker, wait_for_message
+
     wall = Deadline(_WALL_FACTOR * seconds)
     worker: Worker | None = None
 

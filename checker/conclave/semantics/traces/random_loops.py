@@ -8,7 +8,6 @@ from conclave.language.rules import Pace
 from conclave.language.timeouts.clock import RuleTimer
 from conclave.language.timeouts.timing import Timing, timing_of
 from conclave.semantics.interpreter.clocked_steps import Moment
-from conclave.semantics.interpreter.inside_waits import inner_states
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.traces.trace import Trace, TraceStep
 
@@ -39,6 +38,8 @@ def random_durations_in_loop(trace: Trace) -> list[str]:
     if trace.loop_start is None or not timers:
         return []
     interpreter = Interpreter(trace.model)
+    from conclave.semantics.interpreter.inside_waits import inner_states
+
     clocked = interpreter.clocked
     assert clocked is not None
     drawn = {timer.timeout.rule.name for timer in timers}
