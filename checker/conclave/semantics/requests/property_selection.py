@@ -77,6 +77,7 @@ def select_properties(model: Model, names: Sequence[str] = ()) -> PropertySelect
         states += disambiguate(model, lemmas_of(model))
         if NO_STARVED_TIMEOUT.name in names:
             temporal.append(NO_STARVED_TIMEOUT)
+    if not {*names} <= {prop.name for prop in (*states, *temporal)}:
         earlier = [*superseded_properties(type(model)).values(), *properties_of_0_7(type(model)).values()]
         states += [prop for prop in earlier if prop.name in names and isinstance(prop, Property)]
         temporal += [prop for prop in earlier if prop.name in names and isinstance(prop, TemporalProperty)]
