@@ -8,7 +8,7 @@ from contextlib import redirect_stdout
 from functools import partial
 from pathlib import Path
 
-from benchmarks import brief, commands, page, records, tchecker
+from benchmarks import brief, commands, first_runs, page, records, tchecker
 from benchmarks.cases import BENCHMARKS
 from benchmarks.peers import PEERS, Checker, Conclave
 from benchmarks.process import Failed
@@ -44,6 +44,7 @@ TABLES: dict[str, Callable[[], object]] = {
     "tchecker": tchecker.compare,
     "tchecker-largest": tchecker.compare_largest,
     "records": records.compare,
+    "first-runs": first_runs.print_table,
     "five-nodes": partial(commands.print_table, "five-nodes"),
     "races": partial(commands.print_table, "races"),
     "threads": partial(commands.print_table, "threads"),
