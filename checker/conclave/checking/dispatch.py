@@ -4,10 +4,12 @@ from functools import partial
 
 from conclave.checking.asking.log import call_engine
 from conclave.checking.engine import engines
+from conclave.checking.sizes.unrolling import unsized_loops
+from conclave.language.data.loop_sizes import loop_sizes
 from conclave.language.data.sizes import open_sizes
 from conclave.semantics.requests.checker import Checker, CodeChecker
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import AUTO
+from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR
 from conclave.semantics.results.verdict import Run
 
 
@@ -33,7 +35,8 @@ def check_with_open_sizes(request: Request, name: str) -> Run:
 
 def search_with_sizes(request: Request, name: str) -> Run:
     """Repeat an engine's ``check`` until the open sizes suffice."""
-    if not open_sizes(request.model):
+    has_loops = loop_sizes(request.model) or (name in (EXPLORER, POR) and unsized_loops(request.model))
+    if not open_sizes(request.model) and not has_loops:
         return call_engine(request, name)
     from conclave.checking.sizes.sizing import check_with_sizing
 

@@ -13,6 +13,7 @@ from conclave.language.classes.bytecode import functions_of
 from conclave.language.classes.referenced_names import is_users, names_in, names_in_user_code
 from conclave.language.data.domains import Map, Set
 from conclave.language.data.lifted_bounds import UNBOUNDED, range_size_name
+from conclave.language.data.loop_sizes import with_whole_loops
 from conclave.language.data.sizes import (
     INT_SIZE,
     NEGATIVE_INT_SIZE,
@@ -55,7 +56,7 @@ def lift_by(model: Model, ranges: Mapping[str, int], room: int, extra_capacity: 
     ints = {size.name: max(value, least_int) + room for size, value in sizes.items() if size.name in int_sizes}
     with suppress(ConclaveError):
         variant = replace(variant_of(model), lifted_room=room)
-        return copy_model(model, sizes={**capacities, **ints, **ranges}, variant=variant)
+        return copy_model(with_whole_loops(model), sizes={**capacities, **ints, **ranges}, variant=variant)
     return None
 
 

@@ -23,6 +23,7 @@ from conclave.checking.scopes.timed_lassos import LassoJudge, formulas_for_runs,
 from conclave.checking.sizes.sampling import with_room_for_nodes
 from conclave.checking.sizes.saturation import CannotSaturate
 from conclave.checking.sizes.sizing import MAX_CAPACITY, reject_open_iteration
+from conclave.checking.sizes.unrolling import with_room_for_loops
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.search.restored_runs import FullLink
@@ -34,6 +35,7 @@ from conclave.engines.zones.run_formulas import compile_atoms
 from conclave.engines.zones.runs import Find, TimedWalker
 from conclave.engines.zones.undecided import Undecided, UnsupportedTime
 from conclave.language.data.counters import with_dead_counters_of
+from conclave.language.data.loop_sizes import is_loop_size
 from conclave.language.data.sizes import INT_SIZE, Overflow, open_sizes, resized
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Scope
@@ -182,7 +184,7 @@ class TimedRuns:
     def _compile_first(self) -> None:
         """Compile with sizes that most runs get along with, or else with smaller numbers."""
         reject_open_iteration(self._request.model)
-        model = with_room_for_nodes(self._request.model)
+        model = with_room_for_loops(with_room_for_nodes(self._request.model))
         sizes = {size.name: value for size, value in open_sizes(model).items()}
         links = {name: max(sizes[name], _first_capacity(model, name)) for name in sizes if name in model.networks}
         for values in _FIRST_INT_SIZES:
@@ -352,7 +354,8 @@ class TimedRuns:
         roomy = min(3 * overflow.needed, MAX_CAPACITY) if size.keyword else min(4 * overflow.needed, MAX_VALUE)
         if size.name in self._model.networks and not self._model.networks[size.name].keeps_order:
             roomy = min(roomy, overflow.needed - 1 + _UNORDERED_PLACES)
-        if not self._fails_often or roomy < overflow.needed or self._enlargements == _MAX_ENLARGEMENTS:
+        is_due = self._fails_often or is_loop_size(size.name)  # one that never ends is a model error
+        if not is_due or roomy < overflow.needed or self._enlargements == _MAX_ENLARGEMENTS:
             return
         self._enlargements += 1
         for value in (roomy, overflow.needed):

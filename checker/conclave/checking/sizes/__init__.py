@@ -2,6 +2,7 @@
 
 Sizes never change an answer: a step that needs more room ends in an ``Overflow``, and the engine is asked again about
 a larger model. Start with ``sizing.py``, which does that; ``sampling.py`` saves it some rounds by short runs.
+``unrolling.py`` chooses how far each ``while`` loop is unrolled.
 A long search of zones learns of an overflow early, from ``adapters/explorer/zones/overflows.py``.
 
 An ``int`` that grows forever gets saturated gaps: ``growing_numbers.py`` finds those that qualify, and

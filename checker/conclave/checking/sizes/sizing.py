@@ -27,6 +27,7 @@ from conclave.checking.sizes.affordable import affordable, affordable_states, is
 from conclave.checking.sizes.growth_text import describe_growth
 from conclave.checking.sizes.sampling import backlog_of_stalls, keeps_growing, with_room_for_nodes, with_sampled_sizes
 from conclave.checking.sizes.timed_growth import find_timed_growth
+from conclave.checking.sizes.unrolling import with_longer_loops, with_room_for_loops
 from conclave.checking.time_method import time_method
 from conclave.language.data.domains import Domain, is_unbounded
 from conclave.language.data.lifted_bounds import (
@@ -38,6 +39,7 @@ from conclave.language.data.lifted_bounds import (
     replaces_bounds,
     with_gap_limit,
 )
+from conclave.language.data.loop_sizes import is_loop_size, with_whole_loops
 from conclave.language.data.sizes import (
     INFINITE_SIZE,
     INITIAL_SIZE,
@@ -118,7 +120,7 @@ def fit_sizes_with_caveat(model: Model) -> tuple[Model, str]:
     result = _SizeSearch(request, EXPLORER).check()
     verdict = result.verdict(NO_MODEL_ERROR.name)
     caveat = verdict.reason if verdict.outcome is Outcome.UNKNOWN else ""
-    return result.model, caveat
+    return with_whole_loops(result.model), caveat
 
 
 def with_room_for_widening(copy: Model, original: Model, factor: int) -> Model:
@@ -152,7 +154,7 @@ def with_guessed_sizes(request: Request, model: Model) -> Model:
             needed += min(2 * needed, max(needed, _ROOM_FOR_ELECTIONS))
         if size.name in _unsized_links(model) and needed > capacities.get(size.name, value):
             capacities[size.name] = needed if has_zones else _round_up(model, size, needed)
-    return resized(model, capacities) if capacities else model
+    return with_room_for_loops(resized(model, capacities) if capacities else model)
 
 
 def with_room_after(request: Request, trace: Trace) -> Model:
@@ -164,6 +166,8 @@ def with_room_after(request: Request, trace: Trace) -> Model:
     overflow = trace.fault
     assert isinstance(overflow, Overflow)
     size = overflow.size
+    if is_loop_size(size.name):
+        return with_longer_loops(model, trace)
     if overflow.needed > (MAX_CAPACITY if size.keyword else MAX_VALUE):
         raise GaveUp(f"{size.name.lstrip('-')} needs more room than Conclave gives by itself")
     if not size.keyword:
@@ -309,6 +313,9 @@ class _SizeSearch:
             assert overflow is not None and trace is not None
             if overflow.needed == INFINITE_SIZE:
                 return self._probe(result, overflow.problem)
+            if is_loop_size(overflow.size.name):
+                result = self._search(with_longer_loops(result.model, trace))
+                continue
 
             # If the trace has a loop that can be repeated forever, no size suffices.
             may_saturate = self._ends_growth and variant_of(result.model).gap_limit is None

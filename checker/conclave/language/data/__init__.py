@@ -9,8 +9,9 @@ A type has three forms. Start with ``types.py``.
 * ``values.py`` has the *views*, through which rules change immutable values as if they were lists, sets and objects.
 
 Every type of a bound model is finite. ``sizes.py`` has the capacities that an author leaves open, ``counters.py`` the
-numbers that grow forever, and ``lifted_bounds.py`` the room for runs beyond a model's bounds. ``initial_values.py``
-evaluates ``initial=``. ``variant.py`` copies a model with other parameters, other sizes or another meaning.
+numbers that grow forever, and ``lifted_bounds.py`` the room for runs beyond a model's bounds. ``loop_sizes.py`` has
+the sizes of ``while`` loops, and ``initial_values.py`` evaluates ``initial=``. ``variant.py`` copies a model with
+other parameters, other sizes or another meaning.
 
 To add a type, derive it from ``Type`` as ``LiteralType`` in ``data_types.py`` does, and declare it in ``domains.py``.
 If rules change its values in place, it also needs a view.

@@ -11,6 +11,7 @@ from functools import lru_cache
 from typing import Any, TypeVar
 
 from conclave.base.errors import ModelFault, ModelMistake, Position
+from conclave.language.data.loop_sizes import with_whole_loops
 from conclave.language.data.variant import SIZES, copy_model
 
 M = TypeVar("M")
@@ -97,6 +98,7 @@ def resized(model: M, sizes: Mapping[str, int]) -> M:
 
 def with_large_sizes(model: M, capacity: int = INTERPRETER_CAPACITY, int_bits: int = 20) -> M:
     """Return the same configuration with sizes far beyond what single runs need. It must not be compiled."""
+    model = with_whole_loops(model)
     sizes = open_sizes(model)
     if not sizes:
         return model

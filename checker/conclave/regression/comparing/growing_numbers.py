@@ -7,6 +7,7 @@ from conclave.base.numerals import format_count
 from conclave.checking.dispatch import dispatch
 from conclave.checking.sizes.growing_numbers import growing_numbers
 from conclave.language.data.lifted_bounds import FIRST_BOUND, chosen_bounds, is_saturated
+from conclave.language.data.loop_sizes import with_whole_loops
 from conclave.language.data.sizes import (
     INITIAL_SIZE,
     INT_SIZE,
@@ -35,6 +36,7 @@ def has_growing_numbers(*searched: Model) -> bool:
 
 def with_real_numbers(searched: Model) -> Model:
     """Return the model with the open sizes of its search, but without saturated gaps and chosen bounds."""
+    searched = with_whole_loops(searched)  # their sizes are named after lines, which differ between versions
     if not has_growing_numbers(searched):
         return searched
     return copy_model(searched, variant=replace(variant_of(searched), gap_limit=None, chosen_bounds=()))

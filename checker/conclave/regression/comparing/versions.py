@@ -32,6 +32,7 @@ from conclave.checking.questions import (
 from conclave.checking.run_engine import run_engine
 from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.checking.time_method import time_method
+from conclave.language.data.loop_sizes import with_whole_loops
 from conclave.language.data.sizes import describe_sizes, open_sizes, size_overrides
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.model import Model
@@ -510,7 +511,7 @@ class _Comparison:
     def _resize(self, searched: Model) -> None:
         """Compare the rules with the open sizes of a model that has been searched."""
         if open_sizes(searched) and self._found is None:
-            self._searched = searched
+            self._searched = searched = with_whole_loops(searched)
             self._rules = None
             with suppress(ModelMistake):
                 with self._in_new():

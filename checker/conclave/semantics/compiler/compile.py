@@ -25,6 +25,7 @@ from conclave.language.data import types
 from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.data.data_types import WideSetType
 from conclave.language.data.lifted_bounds import chosen_bounds
+from conclave.language.data.loop_sizes import loop_sizes
 from conclave.language.data.variant import variant_of
 from conclave.language.diagnostics.mistakes import combine_mistakes
 from conclave.language.diagnostics.source_positions import is_environment_file
@@ -807,7 +808,9 @@ class Compiler:
                 args = [as_rule_value(terms, value) for value in values]
                 context.accesses = accesses  # so far, all was the environment's work
                 context.guards.clear()
+                evaluator.loop_limits.while_sizes = loop_sizes(self.model) if rule.expiry is None else {}
                 returned = execute_function(evaluator, rule.function, [SelfReference(), *args], {}, rule.position)
+                evaluator.loop_limits.while_sizes = {}
                 if start_window(evaluator.model):
                     from conclave.semantics.compiler.late_starts import check_late_starts
 

@@ -4,7 +4,7 @@
 and their local variables merged. A ``return``, ``break`` or ``continue`` saves the current path condition with the
 local variables, and sets it to false; the saved paths are merged where control resumes. A ``for`` loop runs its body
 for each possible element, under the condition that the element is present. A ``while`` loop is unrolled until no
-state can continue, or up to a limit beyond which it is a model error.
+state can continue, or up to its size, beyond which it fails.
 
 If the evaluator collects mistakes, execution goes on after each one, and its result serves only to find more.
 """
@@ -20,6 +20,12 @@ from typing import Any
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import Disabled, ModelMistake, Position
 from conclave.base.stack import deep_stack
+from conclave.language.data.loop_sizes import (
+    MAX_WHILE_ITERATIONS,
+    TOO_FEW_UNROLLED,
+    TOO_MANY_ITERATIONS,
+    loop_size_name,
+)
 from conclave.language.data.types import BoolType
 from conclave.semantics.compiler import assignments, subscripts
 from conclave.semantics.compiler.context import Fork
@@ -43,7 +49,7 @@ from conclave.semantics.compiler.symbolic_values import (
 from conclave.semantics.compiler.truth_tests import NO_RESULT, check_result, forgets_return, is_predicate
 from conclave.semantics.frontend import core
 from conclave.semantics.frontend.binding import bind, default_of
-from conclave.semantics.frontend.core import MAX_WHILE_ITERATIONS, TOO_MANY_ITERATIONS, Block
+from conclave.semantics.frontend.core import Block
 from conclave.semantics.frontend.lowering import lower
 from conclave.semantics.transitions.expr import Expr, Sort, TooLarge
 
@@ -366,11 +372,13 @@ class Executor:
         frame = self.frame
         false = self.terms.false
         loops = self.evaluator.loop_limits
+        size = loops.while_sizes.get(loop_size_name(node.position.file, node.position.line), MAX_WHILE_ITERATIONS)
+        problem = TOO_MANY_ITERATIONS if size == MAX_WHILE_ITERATIONS else TOO_FEW_UNROLLED
 
         def unroll() -> None:
             entered: list[tuple[Fork, Names]] = []
             survivors = RunningStates()
-            for done in range(MAX_WHILE_ITERATIONS + 1):
+            for done in range(size + 1):
                 check_deadlines()
                 frame.start = context.path
                 condition = false if context.path is false else self.evaluator.condition(node.condition, frame)
@@ -382,8 +390,8 @@ class Executor:
                     entered.append((context.fork(condition), frame.names))
 
                 frame.names = dict(frame.names)
-                if done == MAX_WHILE_ITERATIONS:
-                    context.check(false, TOO_MANY_ITERATIONS, node.position)
+                if done == size:
+                    context.check(false, problem, node.position)
                 else:
                     loops.enter(done + 1)  # the total number of iterations is unknown
                     try:

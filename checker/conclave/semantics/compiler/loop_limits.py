@@ -6,7 +6,7 @@ another iteration. If in doubt, it lets the unrolling go on, so it never cuts of
 """
 
 import math
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from itertools import product
 from typing import Any
 
@@ -41,6 +41,8 @@ class NestedLoops:
         self.max_turns: int | None = None
         """For a survey: after the first few iterations in all, each loop takes only this many more."""
         self.is_cut = False
+        self.while_sizes: Mapping[str, int] = {}
+        """The open sizes of ``while`` loops, while the method of a rule to which they apply is executed."""
 
     def turns(self, length: int) -> Iterator[int]:
         """Yield the indices of the iterations of the innermost loop. A survey gets some that are spread evenly."""

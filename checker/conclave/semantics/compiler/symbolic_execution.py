@@ -105,7 +105,7 @@ class SymbolicExecution(Evaluator):
 
         passed = (*arguments, *keywords.values())
         values = [arg if type(arg) in _IMMUTABLE else self._memo_key(arg) for arg in passed]
-        key = (function, *values, *keywords)
+        key = (function, bool(self.loop_limits.while_sizes), *values, *keywords)
         has_key = NoneType not in map(type, values)
         try:
             memo = cache.get(key) if has_key else None

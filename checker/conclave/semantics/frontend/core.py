@@ -311,15 +311,11 @@ class For(Statement):
 
 
 class While(Statement):
-    """A ``while`` loop. Starting more than ``MAX_WHILE_ITERATIONS`` iterations is a model error."""
+    """A ``while`` loop. ``language/data/loop_sizes.py`` limits its iterations."""
 
     condition: Expression
     body: Block
     otherwise: Block
-
-
-MAX_WHILE_ITERATIONS = 64
-TOO_MANY_ITERATIONS = f"a while loop takes more than {MAX_WHILE_ITERATIONS} turns"
 
 
 class Break(Statement):

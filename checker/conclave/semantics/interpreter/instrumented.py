@@ -18,18 +18,19 @@ from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
 from conclave.base.annotations import own_members
-from conclave.base.errors import ModelFault, ModelMistake
+from conclave.base.errors import ModelMistake
 from conclave.base.lazy_imports import global_value
 from conclave.language.classes.referenced_names import names_in
 from conclave.language.data.data_types import is_record_class
 from conclave.language.data.domains import ClassRecord, Domain
+from conclave.language.data.loop_sizes import loop_size_name
 from conclave.language.data.sizes import nested_declarations
 from conclave.language.data.values import make_live
 from conclave.language.diagnostics.source_positions import SHIPPED_DIRS, is_environment_file
 from conclave.language.model import Model
-from conclave.semantics.frontend.core import MAX_WHILE_ITERATIONS, TOO_MANY_ITERATIONS
 from conclave.semantics.frontend.library import LOG_LEVELS
 from conclave.semantics.frontend.source import CODE_LOCK, FunctionSource, is_foreign, source_of
+from conclave.semantics.interpreter.loop_counts import begin_iteration
 
 _UNINSTRUMENTED = nullcontext()
 _HOOKS = "%hooks"
@@ -38,23 +39,19 @@ _HOOKS = "%hooks"
 
 class _Hooks:
     live = staticmethod(make_live)
+    turn = staticmethod(begin_iteration)
 
     @staticmethod
     def print(*values: Any, **keywords: Any) -> None: ...
 
-    @staticmethod
-    def turn(count: int) -> int:
-        if count == MAX_WHILE_ITERATIONS:
-            raise ModelFault(TOO_MANY_ITERATIONS)
-        return count + 1
-
 
 @dataclass(frozen=True)
 class Instrumentation:
-    """Replacement code for some functions, and whether any function of the model may log."""
+    """Replacement code for some functions, whether any function may log, and the names of the sizes of loops."""
 
     codes: dict[FunctionType, CodeType]
     may_log: bool = False
+    loops: frozenset[str] = frozenset()
 
     def applied(self) -> AbstractContextManager[None]:
         """Return a context in which the functions have the replacement code."""
@@ -85,7 +82,7 @@ class Instrumentation:
         stripped = {
             function: _cached_recompile(function, is_method=False, keeps_assertions=False) for function in functions
         }
-        return Instrumentation(self.codes | stripped, self.may_log)
+        return Instrumentation(self.codes | stripped, self.may_log, self.loops)
 
 
 def instrumentation(model: type[Model], extra: FunctionType | None = None) -> Instrumentation:
@@ -109,15 +106,18 @@ def _instrumentation(model: type[Model], extra: FunctionType | None) -> Instrume
 
     codes = {}
     may_log = False
+    loops: set[str] = set()
     for function, is_method in user_functions(model, extra).items():
         file = function.__code__.co_filename
         if not file.startswith(SHIPPED_DIRS) and not is_environment_file(file):  # Skipping these saves start-up time.
             with suppress(ModelMistake):  # The compiler reports it if the function is used.
                 source = source_of(function)
                 may_log |= any(isinstance(node, ast.Attribute) and node.attr in LOG_LEVELS for node in source.nodes)
+                whiles = (node for node in source.nodes if isinstance(node, ast.While))
+                loops.update(loop_size_name(source.file, node.lineno) for node in whiles)
                 if _mutated_names(source, is_method) or any(map(_needs_rewriting, source.nodes)):
                     codes[function] = _cached_recompile(function, is_method=is_method, keeps_assertions=True)
-    return Instrumentation(codes, may_log)
+    return Instrumentation(codes, may_log, frozenset(loops))
 
 
 def user_functions(model: type[Model], extra: FunctionType | None = None) -> dict[FunctionType, bool]:
@@ -215,7 +215,7 @@ def recompile(
     source = source_of(function)
     original = function.__code__
     is_builtin_print = "print" not in (*source.local_names, *original.co_freevars, *function.__globals__)
-    instrumenter = _Instrumenter(_mutated_names(source, is_method), is_builtin_print, keeps_assertions)
+    instrumenter = _Instrumenter(source.file, _mutated_names(source, is_method), is_builtin_print, keeps_assertions)
     tree = copy.deepcopy(source.tree)
     tree = instrumenter.visit(tree if prepare is None else prepare.visit(tree))
 
@@ -253,7 +253,8 @@ def _hook(name: str) -> ast.expr:
 
 
 class _Instrumenter(ast.NodeTransformer):
-    def __init__(self, changed: frozenset[str], silences_print: bool, keeps_assertions: bool) -> None:
+    def __init__(self, file: str, changed: frozenset[str], silences_print: bool, keeps_assertions: bool) -> None:
+        self.file = file
         self.changed = changed
         self.silences_print = silences_print
         self.keeps_assertions = keeps_assertions
@@ -288,7 +289,8 @@ class _Instrumenter(ast.NodeTransformer):
     def visit_While(self, node: ast.While) -> list[ast.stmt]:
         self.generic_visit(node)
         name = f"%turns{node.lineno}"
-        bump = ast.Call(_hook("turn"), [ast.Name(name, ast.Load())], [])
+        size = ast.Constant(loop_size_name(self.file, node.lineno))
+        bump = ast.Call(_hook("turn"), [size, ast.Name(name, ast.Load())], [])
         start = ast.copy_location(ast.Assign([ast.Name(name, ast.Store())], ast.Constant(0)), node)
         count = ast.copy_location(ast.Assign([ast.Name(name, ast.Store())], bump), node)
         node.body.insert(0, count)

@@ -17,6 +17,7 @@ from conclave.language.classes.bound_rules import after_fault
 from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.counters import normal_form
 from conclave.language.data.lifted_bounds import ceilings_of, chosen_bounds, ignores_bounds, lifted_lines
+from conclave.language.data.loop_sizes import loop_sizes
 from conclave.language.data.types import Plain
 from conclave.language.data.values import to_view
 from conclave.language.data.variant import variant_of
@@ -32,6 +33,7 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers, has_phases, is_wait, ticks_of, wait
 from conclave.language.timers import has_instants, skip_ticks
 from conclave.semantics.interpreter.instrumented import Instrumentation, function_that_failed, instrumentation
+from conclave.semantics.interpreter.loop_counts import LoopCounts
 
 LIVE_STEPS: WeakKeyDictionary[Model, Mapping[State, Sequence[Step]]] = WeakKeyDictionary()
 """For the model of a ``StateTable``, the steps of each state that no guard disables. A rule may have thousands."""
@@ -63,6 +65,7 @@ class Interpreter:
         self._chosen_bounds = chosen_bounds(model)
         self._has_bars = bool(variant_of(model).barred)
         self._code = instrumentation(type(model))
+        self.loop_counts = LoopCounts(loop_sizes(model))
         self._rules = {rule.name: rule for rule in model.rules}
         self._choices: dict[str, list[Step]] = {}
         """For each rule, one step per choice of its declared parameters."""
@@ -376,7 +379,10 @@ class Interpreter:
         budget = 1 if rule.counter is None else getattr(model, rule.counter)
         if budget == 0:
             raise Disabled
-        rule.function(model, *values)
+        if self._code.loops and rule.expiry is None:
+            self.loop_counts.call(rule.function, model, *values)
+        else:
+            rule.function(model, *values)
         if self._has_late_starts:
             from conclave.language.faults.late_starts import checks_after_step
 
