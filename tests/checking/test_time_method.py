@@ -2,7 +2,7 @@
 
 import pytest
 
-from conclave.checking.time_method import Drift, Primary, TimeMethod, time_method
+from conclave.checking.time_method import Drift, Primary, TimeMethod, method_on_one_machine, time_method
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.semantics.requests.request import Request
 from tests.checking.scopes.test_easier import FOLDS
@@ -25,6 +25,23 @@ def test_each_engine_has_its_method_for_long_durations(engine, primary):
 )
 def test_the_parameters_choose_how_drift_is_covered(parameters, drift):
     assert time_method(Request(Handover(**parameters))).drift is drift
+
+
+@pytest.mark.parametrize(
+    ("parameters", "options", "involves_zones"),
+    [
+        ({"drift": 0}, {}, True),
+        ({"drift": 0}, {"cluster": "local"}, True),
+        ({"drift": 0}, {"chances": True}, False),
+        ({"drift": 1}, {"cluster": "local"}, True),
+        ({"drift": 1000}, {}, False),
+        ({"drift": 0, "drift_rate": 0.01}, {}, True),
+        ({"drift": 0, "drift_rate": 0.01}, {"disk": "folder"}, False),
+    ],
+)
+def test_zones_may_get_a_copy_in_place_of_the_model(parameters, options, involves_zones):
+    request = Request(Handover(**parameters), options=options, prefers_zones=True)
+    assert method_on_one_machine(request).involves_zones == involves_zones
 
 
 def test_a_model_without_time_has_no_obstacles():

@@ -1,7 +1,7 @@
 """How a question gets its verdicts: all that happens between a model's name and the engines, and back.
 
 Start with ``decision.py``, which says what ✓ and ◐ need, and ``plan.py``, which lists the questions of a check.
-``run_engine.py`` is the entry point. A check goes this way:
+``run_engine.py`` is the entry point, and ``_check_in_steps`` there has the steps in a row. A check goes this way:
 
 1. ``loading/`` finds the model. ``questions.py`` says which timing its parameters stand for, and
    ``time_method.py`` how that time is searched, given the obstacles to zones in ``tick_features.py``.

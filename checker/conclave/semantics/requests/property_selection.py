@@ -77,7 +77,8 @@ def select_properties(model: Model, names: Sequence[str] = ()) -> PropertySelect
         states += disambiguate(model, lemmas_of(model))
         if NO_STARVED_TIMEOUT.name in names:
             temporal.append(NO_STARVED_TIMEOUT)
-    if not {*names} <= {prop.name for prop in (*states, *temporal)}:
+    current = {prop.name for prop in states} | {prop.name for prop in temporal}
+    if not current.issuperset(names):
         earlier = [*superseded_properties(type(model)).values(), *properties_of_0_7(type(model)).values()]
         states += [prop for prop in earlier if prop.name in names and isinstance(prop, Property)]
         temporal += [prop for prop in earlier if prop.name in names and isinstance(prop, TemporalProperty)]

@@ -35,7 +35,7 @@ from conclave.language.diagnostics.warnings import warn
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.native.tables import HashedColumn
-from conclave.semantics.requests.checker import Checker, EngineCall
+from conclave.semantics.requests.checker import CodeChecker, EngineCall
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR, SIMULATE
@@ -184,7 +184,7 @@ def _is_same_run(first: Trace, second: Trace) -> bool:
     return has_same_steps and first.model is second.model and first.loop_start == second.loop_start
 
 
-def tabulate_all_steps(checker: Checker, properties: Sequence[str], call: EngineCall) -> Model:
+def tabulate_all_steps(checker: CodeChecker, properties: Sequence[str], call: EngineCall) -> Model:
     """Return the model with every reachable step, and the inputs of ``properties``, tabulated for an HTML page."""
     names = (NO_MODEL_ERROR.name, *properties)
     request = Request(checker.model, properties=names, max_states=_MAX_PAGE_STATES, has_company=True)

@@ -126,7 +126,9 @@ class ExplorerEngine(Engine):
         from conclave.checking.adapters.explorer.tiers import check_in_tiers
 
         if _may_drop_messages(request):
-            return self.check_compiled(request, None)
+            from conclave.checking.adapters.explorer.dropping import DroppingCheck
+
+            return DroppingCheck(request, self._check).run(None)
         is_in_memory = not (request.option(DISK) or request.option(CHECKPOINT) or request.option(CLUSTER))
         if is_in_memory and Traits.of(request.model).has_compiled_steps:
             return check_in_tiers(request, self._check)
