@@ -2,6 +2,9 @@
 
 A limit is artificial if it belongs to the search. A parameter that the user has given, such as ``longest_stall=``, is a
 part of the question, as ``crashes=1`` is. If an engine cannot tell whether a limit has cut off a step, it is listed.
+
+A limit on a fault cuts off nothing if the finished search never takes that fault (``Verdict.unused_rules``). Up to its
+first such fault, a run with a wider limit is a run of that search, so it cannot have one either.
 """
 
 from collections import Counter
@@ -43,7 +46,7 @@ def cutoffs_of(found: Run, proof: Verdict, stall: str = "") -> tuple[Cutoff, ...
     model = found.model
     cutoffs = [*Checker.of(model).cutoffs(proof), *_of_sizes(found, proof), *_of_races(proof)]
     if proof.extent.method is not Method.EVERY_N:  # such a proof is about any timing
-        cutoffs += [*stall_cutoffs(model, stall), *_of_early_timeouts(model, proof), *_of_ticks(model, proof)]
+        cutoffs += [*stall_cutoffs(model, stall, proof), *_of_early_timeouts(model, proof), *_of_ticks(model, proof)]
         cutoffs += _of_queued_faults(model, proof)
     if has_instants(model) and model.parameters.get("skew"):
         from conclave.checking.offsets import offset_cutoffs
@@ -78,13 +81,18 @@ def _sizes(model: Model) -> list[str]:
     return [*dict.fromkeys([*given, *describe_sizes(model)])]
 
 
-def stall_cutoffs(model: Model, stall: str = "") -> Iterator[Cutoff]:
+def stall_cutoffs(model: Model, stall: str = "", proof: Verdict | None = None) -> Iterator[Cutoff]:
     """A stall or a pause that can begin can last until its limit. A link stalls only when a message is due."""
     if not has_default_stall(model):
         return
     timing = timing_of(model)
-    can_stall = model.parameters[SLOW_LINKS] and any(map(timing.must_be_received, model.rules))
-    faults = [name for name, is_possible in (("stalls", can_stall), ("pauses", timing.pauses)) if is_possible]
+    used = [rule for rule in model.rules if proof is None or rule.name not in proof.unused_rules]
+    has_slow_links = model.parameters[SLOW_LINKS] and any(map(timing.must_be_received, model.rules))
+    can_stall = has_slow_links and any(map(timing.stalled_by, used))
+    # A pause shows in the step that ends it, unless a bound or a model error cuts that step off.
+    endings = model.rules if proof is not None and proof.limits else used
+    can_pause = any(rule.method == pause.rule.name for pause in timing.pauses for rule in endings)
+    faults = [name for name, is_possible in (("stalls", can_stall), ("pauses", can_pause)) if is_possible]
     if faults:
         start = f"for {' and '.join(faults)} up to"
         plain = f"{start} {stall or with_unit(model, longest_stall(model))}"
@@ -109,7 +117,7 @@ def _of_ticks(model: Model, proof: Verdict) -> Iterator[Cutoff]:
 def _of_queued_faults(model: Model, proof: Verdict) -> Iterator[Cutoff]:
     """The time without a leader needs a fault of each message in the instant in which it is sent."""
     faults = [rule for rule in model.rules if rule.function is None and rule.network in fifo_networks(model)]
-    if not faults or not timing_of(model).has_durations:
+    if all(rule.name in proof.unused_rules for rule in faults) or not timing_of(model).has_durations:
         return
     from conclave.language.faults.queued_faults import BEHIND
     from conclave.semantics.results.outage import TIME_LIMIT

@@ -92,7 +92,8 @@ def _with_evidence(result: Run, evidence: Evidence) -> Run:
         case OfStandIn(verdict=found) if all(verdict.property != found.property for verdict in result.verdicts):
             return replace(result, verdicts=(*result.verdicts, carried(evidence)))
         case OfStandIn(verdict=found):
-            return result.with_proof(_with_stand_in(result.verdict(found.property), evidence))
+            known = result.verdict(found.property)
+            return result.with_proof(_resting_on(_with_stand_in(known, evidence), known, found))
         case CoveredBy(found):
             own = {verdict.property: verdict for verdict in result.verdicts}
             verdicts = tuple(own[verdict.property] for verdict in found.verdicts if verdict.property in own)
@@ -121,6 +122,8 @@ def _revised(verdict: Verdict, evidence: Evidence) -> Verdict:
     match evidence:
         case Answer(found) if found.property == verdict.property and carries_over(evidence) and not has_run(verdict):
             return found
+        case Answer(found) if found.property == verdict.property:
+            return _resting_on(verdict, found)
         case SimplerRun(found) if found.property == verdict.property and found.outcome is verdict.outcome:
             return found
         case Doubt(names, stop, None) if verdict.property in names:
@@ -145,13 +148,21 @@ def _revised(verdict: Verdict, evidence: Evidence) -> Verdict:
             return replace(verdict, weaker=answers, reason=reason)
         case Tried(verdict.property, trial) if verdict.outcome is Outcome.UNKNOWN:
             return replace(verdict, tried=(*verdict.tried, trial))
-        case LookedBeyond(proved=proved) if verdict.property in proved and verdict.is_proof:
-            return verdict.as_proved_beyond()
+        case LookedBeyond(_, holding, proved) if verdict.property in proved and verdict.is_proof:
+            return _resting_on(verdict.as_proved_beyond(), holding[verdict.property])
         case Figure(failover) if verdict.failover is not None:
             return replace(verdict, failover=failover)
         case Limit() if evidence not in verdict.limits:
             return verdict.with_limit(evidence)
     return verdict
+
+
+def _resting_on(verdict: Verdict, *others: Verdict) -> Verdict:
+    """A proof may also cover the runs of other proofs, so a rule is unused only if it is so in each."""
+    if not verdict.unused_rules:
+        return verdict
+    unused = (other.unused_rules for other in others if other.is_proof or other.lacks_witness)
+    return replace(verdict, unused_rules=verdict.unused_rules.intersection(*unused))
 
 
 # Stand-ins.

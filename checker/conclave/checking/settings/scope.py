@@ -26,7 +26,8 @@ def cutoffs_in_box(parametric: ParametricAutomaton, proved: Run, horizon: Sequen
     stall = "" if parametric.default_stall is None else form_text(parametric.default_stall, parametric.names)
     for proof in proved.verdicts:
         limits = (*horizon, *(limit for limit in proof.limits if not limit.is_horizon))
-        in_box = replace(proof, extent=replace(proof.extent, limits=limits))
+        # Another setting may enable a rule that this one does not.
+        in_box = replace(proof, extent=replace(proof.extent, limits=limits), unused_rules=frozenset())
         yield from cutoffs_of(replace(proved, model=model), in_box, stall)
 
 

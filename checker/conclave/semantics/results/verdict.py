@@ -224,6 +224,8 @@ class Verdict:
     """The argument for ``--why`` that leads on from ``deciding_lines``; empty if there is none."""
     statements: tuple[Statement, ...] = ()
     """The facts of the run and the results of trials, of which ``why`` is the text."""
+    unused_rules: frozenset[str] = field(default=frozenset(), compare=False, repr=False)
+    """The rules that no run takes of those which a proof covers, as far as its searches tell."""
 
     def with_statements(self, statements: Iterable[Statement]) -> Verdict:
         told = tuple(statements)
@@ -675,6 +677,13 @@ class Run:
             for line in assumptions
         ]
         return self._stating(assumptions).with_assumptions(lambda _: values)
+
+    def with_unused_rules(self) -> Run:
+        """Tell each claim about all runs which rules they never take. ``rules`` must count the steps of all runs."""
+        enabled = {rule.name for rule in self.rules if rule.enabled}
+        unused = frozenset(rule.name for rule in self.model.rules) - enabled
+        verdicts = (replace(v, unused_rules=unused) if v.is_proof or v.lacks_witness else v for v in self.verdicts)
+        return replace(self, verdicts=tuple(verdicts))
 
     def with_proof(self, proof: Verdict) -> Run:
         """Replace the verdict on a property by one with other assumptions, and have the reports show those."""

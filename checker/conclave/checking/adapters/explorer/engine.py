@@ -269,6 +269,8 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
     is_reduced = exploration.system.reduction or exploration.system.ignored
     if request.question.asks_about_starvation and exploration.persistent is None and not is_reduced:
         result = _with_starvation(exploration, result)
+    if exploration.is_complete and is_compiled and not is_reduced:
+        result = result.with_unused_rules()
     return mark_if_trivial(exploration, result)
 
 

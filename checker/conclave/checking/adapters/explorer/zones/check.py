@@ -529,6 +529,8 @@ class ZoneCheck:
         runs = found.runs
         if runs is None:
             return result
+        if not found.search.omits_races:
+            result = result.with_unused_rules()
         return mark_empty_uniqueness(result, chosen.states, runs.unreached.__contains__, not found.search.omits_races)
 
     def _statistics(self, found: ZoneFindings, is_complete: bool) -> Statistics:
