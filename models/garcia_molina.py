@@ -302,7 +302,10 @@ class GarciaMolina(Election, survives="crashes=1"):
 
     @invariant
     def assertion_1(self) -> bool:
-        """Any two nodes that are in a reorganization or normal agree on the coordinator."""
+        """No two nodes name different coordinators.
+
+        A node names one while it is in a reorganization or normal.
+        """
         return all(
             self.coordinator[i] is None or self.coordinator[j] is None or self.coordinator[i] == self.coordinator[j]
             for i in self.Node

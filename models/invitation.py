@@ -242,7 +242,10 @@ class Invitation(Election, survives="crashes=1 restarts=1 partitions=1"):
 
     @invariant
     def members_are_known(self) -> bool:
-        """A coordinator lists every node that is normal in its group, as long as it is in that group itself."""
+        """A coordinator knows all working members of its current group.
+
+        It lists every node that is normal in the group, as long as it is in that group itself.
+        """
         return all(
             i == j
             or not self.is_alive(j)
@@ -256,7 +259,7 @@ class Invitation(Election, survives="crashes=1 restarts=1 partitions=1"):
 
     @temporal
     def assertion_4(self) -> Formula | LeftOut:
-        """In the end all nodes that are up are in one group for good."""
+        """All nodes that are up eventually stay in one group."""
         faults = (self.crashes, self.restarts, self.wrong_suspicions, self.partitions, self.broken_links, self.losses)
         if UNLIMITED in faults:
             return left_out("faults need not stop")

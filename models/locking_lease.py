@@ -42,5 +42,8 @@ class LockingLease(Lease, survives="crashes=1 pauses=1"):
 
     @refines(_Lock)
     def refines_lock(self) -> dict[str, object]:
-        """The nodes that lead hold the lock: every step takes it while it is free, gives it up, or leaves it alone."""
+        """The lease behaves like a lock that the leader holds.
+
+        Every step takes the lock while it is free, gives it up, or leaves it alone.
+        """
         return {"holders": {i for i in self.Node if self.is_leader(i)}}

@@ -275,7 +275,7 @@ class Paxos(Election, survives="crashes=1 restarts=1 losses=1"):
 
     @temporal(otherwise="no value is ever chosen")
     def decision(self) -> Formula | LeftOut:
-        """In every fair run in which faults stop, a value is chosen, or a majority is down for good."""
+        """If faults stop, a value is chosen, unless a majority stays down."""
         return provided_faults_stop(self, eventually(self.is_decided) | eventually_always(~atom(Paxos.can_elect)))
 
     # At most one chosen value, for every n: specs/proofs/paxos.py

@@ -145,7 +145,7 @@ class Promotion(Election, survives="crashes=1 restarts=1 partitions=1"):
     @invariant
     @told_by(losses_in_words)
     def no_lost_write(self) -> bool:
-        """The primary that the controller knows of has every write that was acknowledged."""
+        """The primary that the controller names has every acknowledged write."""
         return self.acknowledged <= self.data[self.primary]
 
     def is_leader(self, i: int) -> bool:

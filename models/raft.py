@@ -380,7 +380,7 @@ class Raft(Election, survives="crashes=1 restarts=1 partitions=1"):
     @invariant
     @told_by(logs_in_words)
     def leader_completeness(self) -> bool:
-        """Whoever leads has all that is committed: no majority has a fresher log."""
+        """A leader has every committed entry: no majority has a newer log."""
         return not any(
             self.role[i] == Role.LEADER and 2 * sum(self.log[j] > self.log[i] for j in self.Node) > self.n
             for i in self.Node
@@ -388,7 +388,10 @@ class Raft(Election, survives="crashes=1 restarts=1 partitions=1"):
 
     @temporal(otherwise="no node leads permanently, or none can commit")
     def lasting_leader(self) -> Formula:
-        """If faults stop and a leader can be elected, one node eventually leads a majority permanently."""
+        """If faults stop, one node keeps leading a majority, if one can.
+
+        From some point on, it leads whenever a leader can be elected.
+        """
         faults = step(*(rule.name for rule in self.rules if rule.kind is RuleKind.FAULT))
         lasts = [
             eventually_always(atom(Raft.leads_a_quorum, arguments=(i,)) | ~atom(Raft.can_elect)) for i in self.Node

@@ -337,7 +337,7 @@ class RaftLog(Election, survives="crashes=1 restarts=1"):
 
     @temporal(otherwise="what a leader has written stays uncommitted")
     def progress(self) -> Formula:
-        """When faults and writes have stopped, every entry of a leader is eventually committed."""
+        """If faults and writes stop, all entries of a leader get committed."""
         faults = (rule.name for rule in self.rules if rule.kind is RuleKind.FAULT)
         return implies(
             eventually_always(~step(*faults, *self.from_clients)),

@@ -157,7 +157,10 @@ class RaftMembers(RaftLog):
 
     @temporal(otherwise="no node leads permanently")
     def lasting_leader(self) -> Formula:
-        """When faults and requests of clients have stopped, one node eventually leads whenever one can be elected."""
+        """If faults and requests stop, one node keeps leading, if one can.
+
+        From some point on, it leads whenever a leader can be elected.
+        """
         faults = (rule.name for rule in self.rules if rule.kind is RuleKind.FAULT)
         excused = ~atom(type(self).can_elect)
         lasting = (eventually_always(atom(RaftMembers.leads, arguments=(i,)) | excused) for i in self.Node)

@@ -328,7 +328,7 @@ class Sentinel(Election, survives="crashes=1 restarts=1"):
 
     @temporal(otherwise="nothing takes writes any more")
     def failover(self) -> Formula:
-        """Again and again there is a primary that answers, or a failover is impossible."""
+        """A primary always answers again, unless a failover is impossible."""
         return always_eventually(Sentinel.has_primary)
 
     def has_primary(self) -> bool:

@@ -431,7 +431,10 @@ class Zookeeper(Election, survives="crashes=1 restarts=1"):
 
     @invariant
     def no_follower_is_ahead(self) -> bool:
-        """No follower has a newer log than its leader. All that comes after an election rests on that."""
+        """No follower has a newer log than its leader.
+
+        All that comes after an election relies on that.
+        """
         return not any(self.state[i] == State.LEADING and self.is_behind(i) for i in self.Node)
 
     # One leader per epoch, for every n: conclave run zookeeper --engine every-n --property uniqueness

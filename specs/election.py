@@ -393,7 +393,7 @@ def describe_rivals(m: Election) -> str:
 def describe_usurper(m: Election) -> str:
     """Name the nodes that violate ``validity``."""
     usurpers = [i for i in m.Node if leads(m, i) and not m.is_rightful(i)]
-    return _clause(usurpers, "leads, but may not", "lead, but may not") if usurpers else ""
+    return _clause(usurpers, "leads, but has no right to", "lead, but have no right to") if usurpers else ""
 
 
 def belief(m: Election, i: int) -> tuple[str, str]:

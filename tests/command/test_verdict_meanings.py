@@ -71,7 +71,7 @@ def models(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         ("bully n=2", "✓ uniqueness holds: never two leaders"),
         ("bully n=2", "✓ recovery holds: one lasting leader after the last fault"),
         ("bully n=2 crashes=2", "✓ termination holds: a leader is elected, if enough nodes are available"),
-        ("bully n=2 wrong_suspicions=1", "✗ validity violated: node 0 leads, but may not"),
+        ("bully n=2 wrong_suspicions=1", "✗ validity violated: node 0 leads, but has no right to"),
         ("lease n=2", "✓ recovery holds: a leader again after the last fault, not always the same"),
         ("chang-roberts n=2 crashes=1", "✗ termination violated: a run never elects a leader"),
         ("chang-roberts n=2 crashes=1", "✗ agreement, no stuck state, no dead end: violated, too"),

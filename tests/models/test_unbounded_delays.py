@@ -38,7 +38,7 @@ def printed(command: str, capsys: pytest.CaptureFixture[str]) -> str:
     ],
 )
 def test_a_proof_names_the_delays(setting: str, delays: str, longer: str, capsys: pytest.CaptureFixture[str]) -> None:
-    proviso = f"holds for delays up to {delays} (real ones can be longer)"
+    proviso = f"holds: never two leaders, for delays up to {delays} (real ones can be longer)"
     assert f"✓ uniqueness {proviso}" in printed(f"run {setting}", capsys)
     assert "✗ uniqueness violated" in printed(f"run {setting} {longer}", capsys)
 

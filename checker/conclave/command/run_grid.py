@@ -40,6 +40,7 @@ from conclave.semantics.results.covering import describe_limits
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.outage import AFTER_LAST_FAULT
+from conclave.semantics.results.reasons import brief_reason
 from conclave.semantics.results.scope_text import summarize_runs
 from conclave.semantics.results.verdict import VACUOUS_SIGN, Outcome, Verdict
 
@@ -146,7 +147,9 @@ def _remarks(args: argparse.Namespace, grid: Grid, verbose: bool) -> Iterator[st
     yield from _grouped(holding, partial(_limits, verbose=verbose))
     yield from _grouped([cell for cell in cells if cell.failures], _failures)
     unknown = [cell for cell in cells if cell.outcome is Outcome.UNKNOWN]
-    yield from _grouped(unknown, lambda cell: [f"? {cell.obstacle}"])
+    yield from _grouped(unknown, lambda cell: [f"? {cell.obstacle if verbose else brief_reason(cell.obstacle)}"])
+    if not verbose and any(brief_reason(cell.obstacle) != cell.obstacle for cell in unknown):
+        yield "--verbose says more about each ?, and what to try"
     yield from _grouped(cells, _warnings)
     if (border := grid.at_border()) is not None:
         options = options_to_repeat(args, border.failures[0].property)

@@ -32,7 +32,7 @@ _MIN_RESULT_WIDTH = 32
 _INDENT = 6
 _OUTAGE = "without leader"
 _FOOTNOTE = "*"
-_PLAIN_NAMES = {"cut from a party": "cut from a server"}
+_PLAIN_NAMES = {"cut from a party": "cut off from a server"}
 """Suites, ``--json`` and ``FaultTable.row`` know a fault by the first name."""
 
 

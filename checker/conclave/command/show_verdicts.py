@@ -145,18 +145,18 @@ def mark(outcome: Outcome) -> str:
 
 
 def _proof_text(proof: Verdict, model: Model, verbose: bool) -> str:
-    """Return the words after "holds": the scope, then the meaning."""
+    """Return the words after "holds": the scope, the meaning, then the proviso."""
     limits = ["with probability 1"] if proof.is_almost_sure else []
     if proof.bounded_by:
         limits.append(for_terminal(describe_cutoffs(proof.bounded_by)))
-    if proof.proviso:
-        limits.append(proof.proviso)
     text = f" {', '.join(limits)}" if limits else ""
 
     meaning = "" if proof.vacuous else meaning_of_proof(proof, model)
     ties = for_terminal(WITHOUT_TIES) if proof.excludes_ties else ""
     reason = for_terminal(proof.reason) if verbose or not proof.is_beside_explorer else ""
     text += f": {meaning}{ties}" if meaning else ties
+    if proof.proviso:
+        text += f"{',' if text else ''} {proof.proviso}"
     if reason:
         text += f"{';' if meaning else ':'} {reason}"
     if proof.vacuous:

@@ -16,7 +16,7 @@ _MAX_CLAIM = 68
 """A docstring with a longer first paragraph does not fit on the line of a verdict."""
 
 _MEANINGS = {
-    "validity": "only a node that may lead does",
+    "validity": "every leader has the right to lead",
     "no dead leader": "no run ends with a node that follows a crashed leader",
     "agreement": "if only faults can still happen, all follow one leader",
     "no stuck state": "no run gets stuck without a common leader",

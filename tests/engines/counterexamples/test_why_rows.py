@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from conclave import Election, Map, Network, Range, Var, receive, rule, timeout, when
+from conclave import Election, Map, Network, Optional, Range, Var, receive, rule, timeout, when
 from conclave.command.main import main
 from conclave.command.reports.why_text import SliceLayout
 from conclave.engines.counterexamples.questions import rule_table
@@ -85,10 +85,10 @@ def test_a_choice_that_the_run_only_reads_takes_no_row():
 def test_a_run_that_ends_has_the_guard_of_each_timeout_of_the_live_nodes():
     assert rows(bugs.Waits, "termination", n=2, crashes=1, slow_links=0) == [
         "At the end, the timeouts and rules of the live nodes:",
-        'boot node 0 stopped: when(self.status[i] == "new") is false',
-        'nobody_higher node 0 stopped: when(self.status[i] == "probing") is false',
-        'all_halted node 0 stopped: when(self.status[i] == "halting") is false',
-        'give_up node 0 stopped: when(self.status[i] == "follows") is false',
+        "boot node 0 stopped: self.status[i] == 'new' is false",
+        "nobody_higher node 0 stopped: self.status[i] == 'probing' is false",
+        "all_halted node 0 stopped: self.status[i] == 'halting' is false",
+        "give_up node 0 stopped: self.status[i] == 'follows' is false",
     ]
 
 
@@ -161,12 +161,10 @@ class Stuck(Election):
 
 def test_the_table_has_handlers_that_wait_optional_steps_and_further_arguments():
     table = rows(Stuck, "termination", n=2)
-    assert "pick node 0 (k=0) stopped: when(self.is_ready[k]) is false" in table
-    assert "pick node 0 (k=1) stopped: when(self.leads[1]) is false" in table
+    assert "pick node 0 (k=0) stopped: self.is_ready[k] is false" in table
+    assert "pick node 0 (k=1) stopped: self.leads[1] is false" in table
     assert "volunteer node 0 could run, but need not: it has no fairness" in table
-    assert any(
-        re.fullmatch(r"hear node 1 \(sender=0.*\) stopped: when\(self.is_ready\[0\]\) is false", r) for r in table
-    )
+    assert any(re.fullmatch(r"hear node 1 \(sender=0.*\) stopped: self.is_ready\[0\] is false", r) for r in table)
 
 
 @pytest.mark.parametrize(("model", "prop"), [(bugs.Unguarded, "uniqueness"), (bugs.Futile, "termination")])
@@ -190,3 +188,42 @@ def test_the_proposed_commands_can_be_pasted(tmp_path: Path, monkeypatch, capsys
         command = re.findall(r"conclave (replay --why .*)", capsys.readouterr().out)[-1]
         assert main(shlex.split(command)) == 1
     assert "self.voted[i] = None" in capsys.readouterr().out
+
+
+class Negations(Election):
+    leader = Var(Optional(Node))
+    is_open = Var(bool, initial=True)
+
+    @rule
+    def negated(self):
+        when(not self.is_open)
+
+    @rule
+    def unequal(self):
+        when(self.n != 2)
+
+    @rule
+    def absent(self):
+        when(self.is_open and self.leader not in (None, 0))
+
+    @rule
+    def present(self):
+        when(self.leader is not None)
+
+    @rule
+    def neither(self):
+        when(not (self.is_open and self.n == 2))
+
+    def is_leader(self, i):
+        return self.leader == i
+
+
+@pytest.mark.filterwarnings("ignore:the model has only one state")
+def test_a_guard_is_quoted_without_when_and_without_a_double_negation():
+    assert rows(Negations, "termination", n=2)[1:] == [
+        "negated stopped: self.is_open is true",
+        "unequal stopped: self.n == 2 is true",
+        "absent stopped: self.leader in (None, 0) is true",
+        "present stopped: (self.leader is None) is true",
+        "neither stopped: (self.is_open and self.n == 2) is true",
+    ]

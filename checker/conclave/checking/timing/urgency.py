@@ -59,7 +59,7 @@ def assumed_clocks(model: Model) -> Iterator[Assumption]:
 
 def assumed_urgency(model: Model) -> Iterator[Assumption]:
     names = [rule.name for rule in prompt_rules(model)]
-    condition = "no delay of steps with prompt=True"
+    condition = "no delay of steps that are due at once"
     text = f"no time passes while {join_with_or(names)} is enabled (prompt=True), so late steps are not checked"
     unless_paused = ""
     if model.parameters.get("pauses"):

@@ -212,7 +212,7 @@ class FaultRow:
         first, *others = (violation for violation in self.violations if violation.is_telling)
         parts = [first.text, *(violation.short_text for violation in others)]
         if more := len(self.violations) - len(parts):
-            parts.append(f"and {more} more")
+            parts.append(f"and {more} more {'property' if more == 1 else 'properties'}")
         text = ", ".join(parts)
         if not self.undecided:
             return text

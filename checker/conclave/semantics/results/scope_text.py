@@ -199,7 +199,7 @@ def _describe_fault(model: Model, name: str, nouns: tuple[str, str]) -> str:
     plain = nouns
     if name == PARTY_CUTS:
         servers = join_with_or([party.title for party in model.declared_parties.values()])
-        plain = f"cut from {servers}", f"cuts from {servers}"
+        plain = f"cut of a node's link to {servers}", f"cuts of a node's link to {servers}"
     budget = model.parameters[name]
     return _worded(_describe_budget(budget, *nouns), _describe_budget(budget, *plain))
 
@@ -227,7 +227,7 @@ def _own_budget_phrases(model: Model) -> Iterator[str]:
         budget = model.parameters[name]
         if budget:
             count = f"{rule.name} at most {plural(budget, 'time')}"
-            yield _worded(f"{count} (limited by {name})", count)
+            yield _worded(f"{count} (limited by {name})", f"the fault {count}")
         elif not rule.function.__module__.startswith("conclave."):  # shipped models turn most faults off
             yield f"no {rule.name} ({name}=0)"
 

@@ -33,6 +33,7 @@ _SHARE = 0.5
 """After this share of the work for a *Why*, a row only names the question about its rule."""
 _MAX_NAMED = 3
 """The instances of one node that a row names."""
+_POSITIVE_OPERATORS: dict[type[ast.cmpop], ast.cmpop] = {ast.NotEq: ast.Eq(), ast.NotIn: ast.In(), ast.IsNot: ast.Is()}
 
 
 class _Status(NamedTuple):
@@ -216,10 +217,24 @@ def _is_after(point: Point, other: Point) -> bool:
 
 
 def _false_part(guard: Branch) -> str:
+    """Say which condition makes a guard false, without a double negation."""
     part = guard.operands[0] if len(guard.operands) == 1 else guard
-    is_negation = part is not guard and isinstance(part.site.node, ast.UnaryOp) and part.site.text.startswith("not ")
-    text = part.site.text.removeprefix("not ") if is_negation else part.site.text
-    return f"{text} is {str(part.result != is_negation).lower()}"
+    condition, value = _without_negation(part.site.node, part.result)
+    text = ast.unparse(condition)
+    is_identity = isinstance(condition, ast.Compare) and isinstance(condition.ops[-1], ast.Is)
+    if is_identity or isinstance(condition, ast.BoolOp | ast.IfExp):
+        text = f"({text})"
+    return f"{text} is {str(value).lower()}"
+
+
+def _without_negation(condition: ast.expr, value: bool) -> tuple[ast.expr, bool]:
+    """Return the positive form of a condition that has this value, and the value of that form."""
+    match condition:
+        case ast.UnaryOp(ast.Not(), operand):
+            return _without_negation(operand, not value)
+        case ast.Compare(left, [operator], right) if type(operator) in _POSITIVE_OPERATORS:
+            return ast.Compare(left, [_POSITIVE_OPERATORS[type(operator)]], right), not value
+    return condition, value
 
 
 def _place(position: Position | None) -> str:
