@@ -5,8 +5,10 @@ from itertools import islice, product
 
 import pytest
 
+from conclave.base.text import Text
 from conclave.command import run_grid
 from conclave.command.main import main
+from conclave.semantics.results.reasons import detail
 
 MODEL = """
 from conclave import *
@@ -116,3 +118,12 @@ def test_suites_diff_and_faults_tell_the_failover(conclave, tmp_path):
 def test_proposed_commands_keep_the_step_and_the_engine(conclave):
     assert "write enter=10..30:10" in conclave("run ./handover.py enter=30..10:10")[1]
     assert "--property uniqueness --engine explorer" in conclave("run ./handover.py enter=10..10 --engine explorer")[1]
+
+
+def test_the_details_of_an_unknown_are_left_to_verbose(conclave, monkeypatch):
+    monkeypatch.setattr(run_grid.Cell, "obstacle", Text("out of time", detail(" after 7 zones")))
+    monkeypatch.setattr(run_grid.Cell, "outcome", run_grid.Outcome.UNKNOWN)
+    _, brief = conclave("run ./handover.py enter=20..21")
+    assert "? out of time\n--verbose says more" in brief
+    _, verbose = conclave("run ./handover.py enter=20..21 --verbose")
+    assert "? out of time after 7 zones" in verbose and "--verbose says more" not in verbose

@@ -9,6 +9,7 @@ import pytest
 
 from conclave import check
 from conclave.base.deadline import OutOfTime
+from conclave.command.reports.why_text import sentences_of
 from conclave.errors import UsageError
 from conclave.systems.actors import endless as endless_actors
 from tests.generation.drawing import strategy_of
@@ -145,3 +146,23 @@ def test_a_search_that_runs_out_of_time_names_what_grows(tmp_path, monkeypatch, 
     monkeypatch.setattr("conclave.systems.actors.checking.ActorCheck.check", time_out)
     verdict = check(written(tmp_path, f"self.x = min(self.x + 1, {limit})"), n=2).verdict("uniqueness")
     assert ("self.x keeps growing" in verdict.reason, "--seconds" in verdict.reason) == (grows, not grows)
+
+
+VOTING = """\
+    def on_start(self):
+        if self.me == 0: self.send(1, "ask")
+    def on_message(self, sender, message):
+        if message == "ask": self.send(sender, "yes")
+        else: self.leader = self.me
+"""
+
+
+@pytest.mark.middle
+def test_a_missing_majority_is_told_with_a_declaration_that_works(tmp_path):
+    def termination(body):
+        return check(actor_file(tmp_path, body), n=2, crashes=1, properties="termination").verdict("termination")
+
+    sentences = sentences_of(termination(VOTING))
+    assert "no majority is up (1 of 2 nodes)" in sentences
+    declaration = sentences.partition("declare that: ")[2].removesuffix(".")
+    assert termination(f"    {declaration}\n{VOTING}").outcome.value == "holds"
