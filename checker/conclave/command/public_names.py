@@ -4,11 +4,11 @@ The package imports this module when a name is first asked for, and so before an
 makes it the place to hand the lower layers what they may not import themselves. Each such function imports on use.
 """
 
+import sys
 from collections.abc import Iterator, Sequence
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
-from conclave.command.api import assert_holds, check, check_faults, conformance, explore, find_settings, replay
 from conclave.language.classes.declarations import MODEL_BUILDERS
 from conclave.language.classes.model_state import INITIAL_FILTERS, State
 from conclave.language.classes.overriding import override
@@ -73,10 +73,11 @@ from conclave.language.timeouts.decorator import timeout
 from conclave.language.timeouts.restart import restart_timer
 from conclave.language.timers import START, Instant, Timer
 from conclave.language.truncation import Truncation
-from conclave.systems.actors.actor import Actor
-from conclave.systems.programs.program import Program
 
 if TYPE_CHECKING:
+    from conclave.command.api import assert_holds, check, check_faults, conformance, explore, find_settings, replay
+    from conclave.systems.actors.actor import Actor
+    from conclave.systems.programs.program import Program
     from conclave.systems.programs.servers.http_server import HttpServer
     from conclave.systems.programs.servers.kubernetes_server import KubernetesServer
     from conclave.systems.programs.servers.postgres.server import PostgresServer
@@ -84,20 +85,24 @@ if TYPE_CHECKING:
     from conclave.systems.programs.servers.server import Server
     from conclave.systems.programs.servers.zookeeper_server import ZooKeeperServer
 else:
-    _SERVERS = {
-        "HttpServer": "http_server",
-        "KubernetesServer": "kubernetes_server",
-        "PostgresServer": "postgres.server",
-        "RedisServer": "redis_server",
-        "Server": "server",
-        "ZooKeeperServer": "zookeeper_server",
+    _API = ("assert_holds", "check", "check_faults", "conformance", "explore", "find_settings", "replay")
+    _LAZY_MODULES = {
+        **dict.fromkeys(_API, "conclave.command.api"),
+        "Actor": "conclave.systems.actors.actor",
+        "Program": "conclave.systems.programs.program",
+        "HttpServer": "conclave.systems.programs.servers.http_server",
+        "KubernetesServer": "conclave.systems.programs.servers.kubernetes_server",
+        "PostgresServer": "conclave.systems.programs.servers.postgres.server",
+        "RedisServer": "conclave.systems.programs.servers.redis_server",
+        "Server": "conclave.systems.programs.servers.server",
+        "ZooKeeperServer": "conclave.systems.programs.servers.zookeeper_server",
     }
 
     def __getattr__(name):
-        """Import a server when it is asked for: most models have none."""
-        if name not in _SERVERS:
+        """Import a name when it is asked for: a model of rules needs none of these."""
+        if name not in _LAZY_MODULES:
             raise AttributeError(f"module 'conclave' has no attribute {name!r}")
-        return getattr(import_module(f"conclave.systems.programs.servers.{_SERVERS[name]}"), name)
+        return getattr(import_module(_LAZY_MODULES[name]), name)
 
 
 def _candidate_states(model: Model, values: Sequence[InitialValues]) -> Iterator[State] | None:
@@ -113,6 +118,10 @@ def _compile_probe(model: Model) -> None:
 
 
 def _models_of_actors(classes: Sequence[type]) -> list[type[Model]]:
+    if "conclave.systems.actors.actor" not in sys.modules:  # so no class derives from ``Actor``
+        return []
+    from conclave.systems.actors.actor import Actor
+
     actors: list[Any] = [cls for cls in classes if issubclass(cls, Actor)]
     if not actors:
         return []

@@ -1,8 +1,8 @@
 """The public base class ``Actor``, and the view of all actors that invariants receive.
 
 An actor does nothing by itself: it passes each query and action to its ``_runtime``. The checker and ``conclave serve``
-supply different runtimes, so the class that is checked is the class that runs. Every model imports this module, which
-therefore knows the runtime only as a protocol.
+supply different runtimes, so the class that is checked is the class that runs. This module knows the runtime only as a
+protocol.
 """
 
 from __future__ import annotations
