@@ -142,7 +142,7 @@ def _validate_options(request: Request, name: str) -> None:
 def _with_reductions(request: Request, name: str) -> Request:
     """Return the request with the reductions that the choice of this engine allows."""
     if name == AUTO and request.question.is_single:  # suites and comparisons record exact failover times
-        request = request.with_policy(may_use_hulls=True)
+        request = request.with_policy(may_use_hulls=True, may_postpone_proofs=True)
     if name in (AUTO, POR):
         request = request.with_policy(may_drop_messages=True)
     elif request.question.is_single:  # the user has chosen this engine, perhaps for a second opinion

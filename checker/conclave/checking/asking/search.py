@@ -63,8 +63,7 @@ class Check:
         budget = Budget(has_many_states=self.request.tactics.budget.has_many_states or not may_interpret)
         # It needs at least the reductions of the user's question.
         if is_widened(model) or (self.request.policy.may_use_hulls and self.request.tactics.budget.has_many_zones):
-            budget.drops_messages = self.request.tactics.budget.drops_messages
-            budget.has_many_zones = self.request.tactics.budget.has_many_zones
+            budget = replace(self.request.tactics.budget.for_further_search(), has_many_states=budget.has_many_states)
         question = question.with_tactics(budget=budget).with_listener(on_progress=self.request.listener.on_progress)
         return search(self.ask, question)
 

@@ -21,7 +21,6 @@ from conclave.checking.sizes.sizing import check_with_sizing
 from conclave.language.data.sizes import size_overrides
 from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION
 from conclave.language.timeouts.settling import tying_timeouts
-from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.notes import DetailNote
@@ -80,8 +79,7 @@ def check_unbounded(request: Request, bounded: Run, names: Collection[str]) -> U
     if is_needed:
         limit *= budgets.UNBOUNDED_COPY_FACTOR_IF_UNKNOWN
     question = follow_up(request, bounded.model, names, limit)
-    known = request.tactics.budget
-    budget = Budget(has_many_states=True, drops_messages=known.drops_messages, has_many_zones=known.has_many_zones)
+    budget = request.tactics.budget.for_further_search()
     try:
         if (copy := unbounded_copy(question)) is None:
             return Unbounded()

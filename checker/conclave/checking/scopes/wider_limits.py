@@ -29,7 +29,6 @@ from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.checker import Checker
-from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import FACTORS
 from conclave.semantics.results.assumptions import AssumptionKind, gained
@@ -155,7 +154,7 @@ class _Widening:
                 .with_question(least_early_timeouts=request.question.wider)
                 .until(deadline)
                 .with_options(request.options if is_demanded else {})
-                .with_tactics(budget=_reductions_of(request.tactics.budget))
+                .with_tactics(budget=request.tactics.budget.for_further_search())
                 .with_listener(on_progress=request.listener.on_progress)
             )
             with suppress(ModelMistake, UsageError), asking_all(f"limits × {factor}"):
@@ -272,11 +271,6 @@ def _covers(wider: Verdict, proof: Verdict) -> bool:
     has_fewer_early = bool(gained(timing, [one.stored for one in proof.assumptions]))
     is_less_confirmed = proof.extent.is_confirmed and not wider.extent.is_confirmed
     return kinds(wider) <= kinds(proof) and not has_fewer_early and not is_less_confirmed and proof.certificate is None
-
-
-def _reductions_of(budget: Budget) -> Budget:
-    """A wider model needs at least the reductions of the user's question."""
-    return Budget(has_many_states=True, drops_messages=budget.drops_messages, has_many_zones=budget.has_many_zones)
 
 
 def _cost(found: Run) -> int:

@@ -53,8 +53,22 @@ class Budget:
     """What earlier proofs of symmetry have found. With other sizes, it only tells which are worth another proof."""
     has_many_zones: bool = False
     """Whether a search of zones has needed its reductions, so that the next one begins with them."""
+    zone_seconds: float = 0.0
+    """The nominal work of the searches of zones so far, which pays for the proofs of their reductions."""
+    failed_proofs: dict[str, list[float]] = field(default_factory=dict)
+    """For each of these proofs, the work of the attempts that were cut short."""
     has_many_states: bool = False
     """Whether the model is too large for the interpreter, however long it takes to compile."""
+
+    def for_further_search(self) -> "Budget":
+        """Return a new account for a larger variant of the model, which begins with the same reductions."""
+        return Budget(
+            has_many_states=True,
+            drops_messages=self.drops_messages,
+            has_many_zones=self.has_many_zones,
+            zone_seconds=self.zone_seconds,
+            failed_proofs={name: [*limits] for name, limits in self.failed_proofs.items()},
+        )
 
     @property
     def credit(self) -> float:

@@ -100,6 +100,8 @@ class Policy:
     """Whether a long search of the explorer may skip the messages that nodes ignore, and so count fewer states."""
     zones_may_drop_messages: bool = True
     """The same for a search of zones. Suites and comparisons record no numbers of zones, so they allow it, too."""
+    may_postpone_proofs: bool = False
+    """Whether the proof of a reduction waits until the search of zones has had as much work as it needs."""
     ends_at_goal: bool = False
     """Whether zones end each run at the goal of the only property. Only that verdict is then true of the model."""
     races: int | None = None
@@ -116,6 +118,7 @@ class PolicyFields(TypedDict, total=False):
     may_use_hulls: bool
     may_drop_messages: bool
     zones_may_drop_messages: bool
+    may_postpone_proofs: bool
     ends_at_goal: bool
     races: int | None
 

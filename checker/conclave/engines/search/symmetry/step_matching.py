@@ -117,6 +117,9 @@ class StepMatcher:
         parts = _differing_parts(pairs)  # whole queues are slow to translate
         if set(parts) != set(pairs) and self.are_equal(parts, *conditions):
             return True
+        scalars = [pair for pair in pairs if pair[0].kind is not Sort.FIFO]
+        if 0 < len(scalars) < len(pairs) and not self._solver.are_equal(scalars, conditions):
+            return False
         return self._solver.are_equal(pairs, conditions)
 
     @cached_property

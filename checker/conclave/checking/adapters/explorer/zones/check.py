@@ -19,11 +19,12 @@ from conclave.base.numerals import plural
 from conclave.base.stopwatch import AUDIT, REDUCTIONS, activity
 from conclave.base.text import Text
 from conclave.base.thresholds import threshold
-from conclave.base.work import STORED_ZONE
+from conclave.base.work import STORED_ZONE, is_metered
 from conclave.checking import budgets
 from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.findings import AUDITS, MANY_ZONES, ZoneFindings, in_scope
 from conclave.checking.adapters.explorer.zones.hulls import HullFindings, are_hulls_promising
+from conclave.checking.adapters.explorer.zones.proof_budget import OBSOLETE_MESSAGES, SYMMETRY, ProofBudget, attempt
 from conclave.checking.adapters.explorer.zones.resuming import SavedSearch
 from conclave.checking.adapters.explorer.zones.temporal import Conditions, ZoneRuns, compile_questions
 from conclave.checking.asking.background import Background
@@ -52,7 +53,7 @@ from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.symmetry import Renamed, find_renamings, identity
 from conclave.engines.zones.undecided import Undecided, UnrealPath, UnsupportedTime
 from conclave.language.data.counters import with_dead_counters_of
-from conclave.language.data.sizes import resized
+from conclave.language.data.sizes import Overflow, resized
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.language.rules import RuleKind
@@ -261,6 +262,7 @@ class ZoneCheck:
         self._native: NativeSystem | None = None
         self._saved: SavedSearch | None = None
         self._has_tried_capacities = False
+        self._proofs = ProofBudget(request)
         with interruptible(request.deadline):
             self._reduce()
             self._begin({})
@@ -300,23 +302,38 @@ class ZoneCheck:
         is_promising = budget.has_many_zones and budget.symmetries.get(asked, True)
         wants_renamings = may_rename and is_promising and self._renamings is None
 
-        has_new = False
-        proof = Ahead("symmetry", lambda _: find_renamings(automaton, self._conditions.sets, samples))
-        if budget.drops_messages and self._ignored is None and automaton.timing.links:
-            from conclave.checking.adapters.explorer.dropping import find_obsolete
+        limit = self._proofs.grant(SYMMETRY) if wants_renamings else 0
+        prove = partial(find_renamings, automaton, self._conditions.sets, samples)
+        symmetry = Ahead("symmetry", lambda _: attempt(SYMMETRY, limit, prove))
 
-            if wants_renamings:
-                proof.start(self._background, self._model)
-            found = find_obsolete(request, self._control, wants_idle=False)
-            self._ignored = [link for link in found if _is_usable(link, automaton)]
-            if self._ignored:
-                self._native = None
-                has_new = True
-        if wants_renamings:
-            (self._renamings,) = proof.results()
-            budget.symmetries[asked] = len(self._renamings) > 1
-            has_new |= len(self._renamings) > 1
+        has_new = False
+        if budget.drops_messages and self._ignored is None and automaton.timing.links:
+            if limit:
+                symmetry.start(self._background, self._model)
+            has_new = self._prove_obsolete()
+        if limit:
+            (self._renamings,) = symmetry.results()
+            if self._renamings is None:
+                self._proofs.postpone(SYMMETRY, limit)
+            else:
+                budget.symmetries[asked] = len(self._renamings) > 1
+                has_new |= len(self._renamings) > 1
         return has_new
+
+    def _prove_obsolete(self) -> bool:
+        """Return whether some messages are proved obsolete."""
+        from conclave.checking.adapters.explorer.dropping import find_obsolete
+
+        if not (limit := self._proofs.grant(OBSOLETE_MESSAGES)):
+            return False
+        prove = partial(find_obsolete, self._request, self._control, wants_idle=False)
+        if (found := attempt(OBSOLETE_MESSAGES, limit, prove)) is None:
+            self._proofs.postpone(OBSOLETE_MESSAGES, limit)
+            return False
+        self._ignored = [link for link in found if _is_usable(link, self._automaton)]
+        if self._ignored:
+            self._native = None
+        return bool(self._ignored)
 
     def _begin(self, violations: dict[str, Verdict]) -> None:
         """Start a new search with the reductions that are proved so far."""
@@ -353,7 +370,10 @@ class ZoneCheck:
         """Search and decide. Return why the search stopped early, or None if it is complete."""
         request = self._request
         exact = self.exact
+        earned = self._seconds
         for _ in self._slices():
+            self._proofs.earn(self._seconds - earned)
+            earned = self._seconds
             if self._saved is not None:
                 self._saved.save_if_due(exact, self._hulls)
             self._report_progress()
@@ -371,13 +391,28 @@ class ZoneCheck:
             if is_many and not self._search.has_failed and not self._search.is_finished:
                 self._predict_overflow()
             if request.tactics.max_states is not None and self._search.fields.stored > request.tactics.max_states:
+                if not is_metered() and self._restart_with_postponed():
+                    return self._explore()
                 return Stop(Cause.NOT_NEEDED, Text("the search reached its limit", self._extent))
         if self._search.has_failed:
-            return self._fail(exact.failing_run())
+            trace = exact.failing_run()
+            is_full_link = isinstance(trace.fault, Overflow) and trace.fault.size.name in self._model.networks
+            if is_full_link and self._restart_with_postponed():
+                return self._explore()
+            return self._fail(trace)
         if self._stored > MANY_ZONES:
             self._report_progress(has_all_states=True)
         exact.decide(self._walks, self._background)
         return None
+
+    def _restart_with_postponed(self) -> bool:
+        """Finish the postponed proofs, since the search gives up without them. Return whether it has begun again."""
+        if not self._proofs.has_postponed:
+            return False
+        self._proofs.lift()
+        if has_new := self._reduce(self._samples()):
+            self._begin(self.exact.verdicts)
+        return has_new
 
     def _predict_overflow(self) -> None:
         """Try once whether timed runs exceed a capacity. The listener may then abandon the search."""
@@ -422,6 +457,11 @@ class ZoneCheck:
         """The zones of the larger search."""
         return max(self._search.fields.stored, 0 if self._hulls is None else self._hulls.search.fields.stored)
 
+    @property
+    def _seconds(self) -> float:
+        """The nominal work of both searches."""
+        return self._search.seconds + (0 if self._hulls is None else self._hulls.search.seconds)
+
     def _fail(self, trace: Trace) -> Stop:
         self._hulls = None
         return self.exact.fail(trace)
@@ -438,7 +478,7 @@ class ZoneCheck:
         budget.has_many_zones = True
         if self._request.policy.zones_may_drop_messages:
             budget.drops_messages |= has_backlogs or is_large or not self._model.counting
-        if before == (budget.has_many_zones, budget.drops_messages):
+        if before == (budget.has_many_zones, budget.drops_messages) and not self._proofs.is_retry_due:
             return False
 
         has_new = self._reduce(self._samples())
