@@ -226,6 +226,34 @@ def counters(rng: Random) -> str:
     )
 
 
+def backoffs(rng: Random) -> str:
+    """Two numbers grow forever beside two small ``int``s, of which ``tries`` cannot be wide. Some of them mix."""
+    wait = rng.choice(["2 ** {0} % 11", "(1 << {0}) % 7", "sum(k % 2 for k in range({0}))"]).format("self.tries[0]")
+    stride = rng.choice(["1", "1 + (self.wait[0] == 2)", "2 ** (self.tries[0] // 4)"])
+    gap = rng.choice(["1", "2", "2 ** self.tries[0] % 3"])
+    return _model(
+        "n = Param(2)\nx = Map(Election.Node, int)\ntries = Map(Range(1), int)\nwait = Map(Range(1), int)",
+        "flag = Map(Range(1), Range(2))",
+        method("rule()", "advance(self)", "when(self.x[0] <= self.x[1] + 2)", f"self.x[0] += {stride}"),
+        method(
+            "rule()",
+            "follow(self)",
+            "when(self.x[1] < self.x[0])",
+            "self.x[1] += 1",
+            f"self.tries[0] += self.tries[0] < {rng.choice([3, 5, 6])}",
+            f"self.wait[0] = {wait}",
+        ),
+        method(
+            f"rule(fair={rng.choice(['weak', None])!r})",
+            "compare(self)",
+            f"when(self.tries[0] > {rng.choice([2, 4])} and self.x[0] == self.x[1] + {gap})",
+            "self.flag[0] = 1",
+            rng.choice(["self.tries[0] = 0", "self.x[1] = self.x[0]", "self.x[0] = self.x[1] = self.tries[0]"]),
+        ),
+        _leader("i == 0 and self.flag[0] == 1"),
+    )
+
+
 def two_clocks(rng: Random, periods: Sequence[int], has_instant: bool = False) -> str:
     """Each node counts its periods, so which counts meet depends on the rates."""
     first, second = rng.choices(periods, k=2)

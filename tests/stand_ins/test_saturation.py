@@ -1,6 +1,7 @@
 """A ✓ for all values of the growing numbers is true of many, and a ◐ of those up to the bound that it names."""
 
 from collections import Counter
+from functools import partial
 
 import pytest
 
@@ -10,7 +11,7 @@ from conclave.semantics.results.cutoffs import CutoffKind
 from tests.generation.examples import batches
 from tests.stand_ins.comparing import Case, named_limit, proofs_by
 from tests.stand_ins.formulas import formula
-from tests.stand_ins.models import counters, first_suitable
+from tests.stand_ins.models import backoffs, counters, first_suitable
 from tests.stand_ins.questions import never, usual_claims, valuations
 from tests.stand_ins.runs import runs_up_to
 
@@ -19,8 +20,8 @@ pytestmark = pytest.mark.soundness
 LARGE = 16
 
 
-def draw(rng):
-    source = counters(rng)
+def draw(generate, rng):
+    source = generate(rng)
     runs = runs_up_to(LARGE, source, 1500)
     states = valuations(runs, ignored=["x"])
     if len(states) < 8:
@@ -35,12 +36,23 @@ def draw(rng):
 
 @batches(2, middle=8, full=100, first=2)
 def test_counters(seeds: range, answers) -> None:
+    compared = compare(counters, seeds)
+    assert proofs_by(SATURATED_GAPS, answers) and proofs_by(WITHIN_BOUND, answers)
+    assert compared["✓"] and compared["◐"], compared
+
+
+@batches(1, middle=6, full=100, first=2)
+def test_counters_beside_small_numbers(seeds: range, answers) -> None:
+    compared = compare(backoffs, seeds)
+    assert proofs_by(SATURATED_GAPS, answers) and compared["✓"], compared
+
+
+def compare(generate, seeds: range) -> Counter:
     compared = Counter()
     for seed in seeds:
-        source, case, runs = first_suitable(seed, draw)
+        source, case, runs = first_suitable(seed, partial(draw, generate))
         for verdict in run_engine(case.request(*case.claims, prefers_zones=None)).verdicts:
             bound = named_limit(verdict, CutoffKind.WITHIN)
             case.compare_proofs([verdict], runs if bound is None else runs_up_to(min(bound, LARGE), source, 1500))
         compared += case.compared
-    assert proofs_by(SATURATED_GAPS, answers) and proofs_by(WITHIN_BOUND, answers)
-    assert compared["✓"] and compared["◐"], compared
+    return compared

@@ -280,7 +280,7 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
         order = self._fault("order", known, model)
         if not isinstance(order, Order):
             raise ModelMistake(f"order={order!r}", "write order=FIFO or order=ANY")
-        carries = bare = self.carries.resolve(known, model)
+        carries = bare = self.carries.resolve_in(self.name or "", known, model)
         has_timestamps = types.holds_instants(carries)
         if has_timestamps:
             from conclave.language import timestamps

@@ -1,13 +1,15 @@
 """The notes, limits and assumptions that need no search."""
 
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 
-from conclave.base.deadline import Cause
+from conclave.base.deadline import Cause, GaveUp
 from conclave.checking.asking.search import Check
 from conclave.checking.evidence import Assumed, Evidence
 from conclave.checking.hints.reachable_parties import assumed_reachable
 from conclave.checking.knowledge.assumptions import assumed_knowledge, assumed_omissions
 from conclave.checking.timing.urgency import assumed_clocks, assumed_delays, assumed_urgency
+from conclave.language.data.lifted_bounds import first_gap, with_gap_limit
 from conclave.language.data.types import OutOfRange
 from conclave.language.model import Model
 from conclave.language.timeouts.budget import has_timeouts
@@ -17,13 +19,13 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.limits import ROOM_FOR_DUPLICATES, chosen_among
 from conclave.semantics.results.verdict import Outcome, Run
-from conclave.semantics.traces.trace_text import join_with_and
+from conclave.semantics.traces.trace_text import join_with_and, join_with_or
 
 
 def remarks(check: Check, compiled: Sequence[CompiledSteps]) -> Iterator[Evidence]:
     result = check.result
     yield from (hint for hint in dict.fromkeys(_hints_on_errors(result)) if hint not in result.notes)
-    yield from _hints_on_chosen_bounds(result)
+    yield from _hints_on_chosen_bounds(check)
     if any(verdict.is_beside_explorer for verdict in result.verdicts):
         from conclave.checking.verdicts.credits import credits_of
 
@@ -60,14 +62,25 @@ def _hints_on_errors(result: Run) -> Iterator[str]:
             )
 
 
-def _hints_on_chosen_bounds(result: Run) -> Iterator[str]:
+def _hints_on_chosen_bounds(check: Check) -> Iterator[str]:
     """Say where a bound comes from that leaves a property unknown, since the author will not find it in the model."""
-    limits = [limit for verdict in result.verdicts if verdict.cause is Cause.HORIZON for limit in verdict.limits]
-    if names := join_with_and(chosen_among(limits)):
+    open_verdicts = [verdict for verdict in check.result.verdicts if verdict.cause is Cause.HORIZON]
+    if bounded := chosen_among(limit for verdict in open_verdicts for limit in verdict.limits):
+        culprits = _culprits(check, set(bounded))
+        whose = f" of {join_with_or(culprits)}" if culprits and set(culprits) != set(bounded) else ""
         yield (
-            f"Conclave has chosen the bound of {names}, since it cannot search all values; try --wider 16, or store "
-            "only what the algorithm reads, as in count = (count + 1) % 4"
+            f"Conclave has chosen the bound of {join_with_and(bounded)}, since it cannot search all values{whose}; "
+            "try --wider 16, or store only what the algorithm reads, as in count = (count + 1) % 4"
         )
+
+
+def _culprits(check: Check, bounded: set[str]) -> list[str]:
+    from conclave.checking.sizes.growing_numbers import numbers_in_the_way
+
+    with suppress(GaveUp):
+        model = check.request.model
+        return numbers_in_the_way(check.request.about(with_gap_limit(model, first_gap(model))), bounded)
+    return []
 
 
 def _common_start(check: Check) -> Iterator[Assumed]:

@@ -15,8 +15,6 @@ from conclave.language.data.domains import Map, Set
 from conclave.language.data.lifted_bounds import UNBOUNDED, range_size_name
 from conclave.language.data.loop_sizes import with_whole_loops
 from conclave.language.data.sizes import (
-    INT_SIZE,
-    NEGATIVE_INT_SIZE,
     all_declarations,
     nested_declarations,
     open_sizes,
@@ -52,8 +50,7 @@ def lift_by(model: Model, ranges: Mapping[str, int], room: int, extra_capacity: 
     least = _USUAL_CAPACITY if extra_capacity == _EXTRA_CAPACITY else 0
     capacities = {size.name: max(value, least) + extra_capacity for size, value in sizes.items() if size.keyword}
     least_int = _USUAL_INT if room > 2 * _USUAL_INT else 0
-    int_sizes = (INT_SIZE, NEGATIVE_INT_SIZE)
-    ints = {size.name: max(value, least_int) + room for size, value in sizes.items() if size.name in int_sizes}
+    ints = {size.name: max(value, least_int) + room for size, value in sizes.items() if size.is_int}
     with suppress(ConclaveError):
         variant = replace(variant_of(model), lifted_room=room)
         return copy_model(with_whole_loops(model), sizes={**capacities, **ints, **ranges}, variant=variant)

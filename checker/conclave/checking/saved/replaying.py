@@ -130,7 +130,7 @@ def _within_bounds(saved: SavedRun, model: Model, ticks: int = 1) -> Replayed:
 def _with_room(model: Model, overflow: Overflow) -> Model:
     """A long stall fills its link, and raises a count, by one after the other. So leave room for more."""
     name = overflow.size.name
-    if name == INT_SIZE or name in timing_of(model).links:
+    if name == INT_SIZE or overflow.size.is_own_int or name in timing_of(model).links:
         with suppress(ModelMistake):
             return resized(model, {name: 2 * overflow.needed})
     return resized(model, {name: overflow.needed})

@@ -69,7 +69,7 @@ def with_saturated_gaps(request: Request) -> Request:
         raise CannotSaturate
     limit = max(first_gap(model), *(one.reach + 1 for one in numbers.classes))
     room = max(size_overrides(model).get(INT_SIZE, 0), 1 << (numbers.largest + _DISTINCT_NUMBERS * limit).bit_length())
-    model = resized(with_gap_limit(model, limit), {INT_SIZE: room})
+    model = resized(with_gap_limit(model, limit), {**numbers.own_sizes, INT_SIZE: room})
     return request.about(model).with_tactics(gaps=Gaps(with_real_numbers(model, room), numbers.classes, limit))
 
 

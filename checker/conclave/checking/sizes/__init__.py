@@ -7,6 +7,7 @@ A long search of zones learns of an overflow early, from ``adapters/explorer/zon
 
 An ``int`` that grows forever gets saturated gaps: ``growing_numbers.py`` finds those that qualify, and
 ``saturation.py`` searches with them. Any other gets a bound, as does one that ends too late (``affordable.py``).
+Numbers that cannot be as wide as the others, such as an exponent, get their own sizes from ``growing_numbers.py``.
 ``timed_growth.py`` finds the numbers that grow without a short loop, since timers are out of phase.
 If no size suffices for a collection, or a search does not end, ``growth_text.py`` explains why.
 """

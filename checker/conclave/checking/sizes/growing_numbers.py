@@ -1,6 +1,10 @@
-"""Finds the numbers of a model whose gaps can be saturated. It asks a compiled copy with a wide ``int``."""
+"""Finds the numbers of a model whose gaps can be saturated. It asks a compiled copy with a wide ``int``.
 
-from collections.abc import Callable, Set
+Some numbers cannot be that wide: an exponent, the end of a ``range``, the sixth field of a message. Then each class
+that is not like a term gets a size of its own, and stays as small as its values are.
+"""
+
+from collections.abc import Callable, Iterable, Set
 from contextlib import suppress
 from dataclasses import replace
 from typing import NamedTuple
@@ -12,10 +16,21 @@ from conclave.engines.liveness.graph.labels import queues_with_unstable_head
 from conclave.engines.liveness.graph.step_names import parse_step_names
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.data.lifted_bounds import is_saturated
-from conclave.language.data.sizes import INT_SIZE, resized, size_overrides
+from conclave.language.data.sizes import (
+    INITIAL_SIZE,
+    INT_SIZE,
+    Size,
+    int_size_name,
+    open_sizes,
+    own_int_name,
+    own_int_sizes,
+    resized,
+    size_overrides,
+)
 from conclave.language.data.variant import VARIANT, variant_of
 from conclave.language.election import has_leaders
 from conclave.language.formulas.formula import atoms_of, steps_of
+from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.rules import Fairness
 from conclave.language.timeouts.timing import timing_of
@@ -34,6 +49,8 @@ WIDE_INT = 1 << 10
 """Five such numbers fit into a message. A test that even this size decides makes its number opaque."""
 MAX_ROOM = 1 << 16
 """Another ``int`` may hold a duration, such as a minute in milliseconds."""
+_NARROW_INTS = (16, 8, INITIAL_SIZE)
+"""The first of these that compiles shows which numbers flow into each other. ``10 ** 15`` still fits into a word."""
 _MAX_ANCHOR = 256
 _MAX_REACH = 32
 """A search counts up to these in full."""
@@ -51,6 +68,7 @@ class GrowingNumbers(NamedTuple):
     ceiling: a guess of how high an ``int`` gets that does not grow forever.
     blurs_fairness: whether fairness tells messages apart by such numbers, so that a saturated loop may seem unfair.
     has_other_counter: whether an ``int`` that cannot be saturated is increased, too.
+    own_sizes: those that a search with these classes must have. The other fields are about the shared size.
     """
 
     classes: list[NumberClass]
@@ -58,30 +76,82 @@ class GrowingNumbers(NamedTuple):
     ceiling: int
     blurs_fairness: bool
     has_other_counter: bool
+    own_sizes: dict[str, int]
 
     @property
     def names(self) -> list[str]:
-        """Those of the variables. The numbers in messages are mostly their copies."""
-        names = set[str]()
-        for numbers in self.classes:
-            names |= {slot.name for slot in numbers.slots if slot.field is None} or {min(numbers.slots).name}
-        return sorted(names)
+        return sorted({name for numbers in self.classes for name in _names_of(numbers.slots)})
+
+
+def _names_of(slots: Set[Slot]) -> set[str]:
+    """Return those of the variables. The numbers in messages are mostly their copies."""
+    return {slot.name for slot in slots if slot.field is None} or {min(slots).name}
 
 
 def analyze(request: Request, is_number: Callable[[Slot, Encoding], bool]) -> Analysis:
     """Follow some slots through the steps, and all that the request asks of a state. Raises ``ModelMistake``."""
     try:
-        system = _compiled(request)
-    except LongRange:
-        raise ModelMistake("a range() ends at an int", "declare that number as a Range") from None
+        system = _compiled(request, _wide_size(request.model))
+    except ModelMistake:
+        sizes = separate_sizes(request)
+        if not sizes:
+            raise
+        system = _compiled(request.about(resized(request.model, sizes)), _wide_size(request.model))
+    return _analysis(system, is_number)
+
+
+def _wide_size(model: Model) -> int:
+    return max(WIDE_INT, size_overrides(model).get(INT_SIZE, 0))
+
+
+def _is_int(_: Slot, encoding: Encoding) -> bool:
+    return encoding.type.is_open
+
+
+def _analysis(system: TransitionSystem, is_number: Callable[[Slot, Encoding], bool]) -> Analysis:
     assert isinstance(system.terms, RecordingTerms)
     slots = {slot: encoding for slot, encoding in number_slots(system.model).items() if is_number(slot, encoding)}
     return Analysis(system, system.terms, NumberUses(system, slots))
 
 
-def _compiled(request: Request) -> TransitionSystem:
+def separate_sizes(request: Request) -> dict[str, int]:
+    """Return a size for each class that is not like a term, and has none of its own yet. No answer depends on it."""
+    for width in _NARROW_INTS:
+        with suppress(ModelMistake):
+            return _separate_sizes(request.model, _analysis(_compiled(request, width), _is_int))
+    return {}
+
+
+def _separate_sizes(model: Model, narrow: Analysis) -> dict[str, int]:
+    width = open_sizes(narrow.system.model).get(Size(INT_SIZE), 0)
+
+    shared = open_sizes(model).get(Size(INT_SIZE), INITIAL_SIZE)
+
+    def is_enumerated(uses: Uses) -> bool:
+        """A table or a loop compares the number with each of its values."""
+        return width - 2 <= uses.anchor < width
+
+    def is_like_term(uses: Uses) -> bool:
+        return bool(uses.increase) and not is_enumerated(uses) and not uses.slots & narrow.uses.computed
+
+    taken = _names_in(filter(is_like_term, narrow.uses.classes))
+    sizes = {}
+    for uses in narrow.uses.classes:
+        if names := {name for name in _names_in([uses]) - taken if int_size_name(model, name) == INT_SIZE}:
+            # Spare room would cost code, or delay the overflow that shows a number to grow forever.
+            is_costly = is_enumerated(uses) or uses.increase
+            sizes[own_int_name(names)] = shared if is_costly else max(shared, width)
+            taken |= names
+    return sizes
+
+
+def _names_in(classes: Iterable[Uses]) -> set[str]:
+    return {slot.name for uses in classes for slot in uses.slots}
+
+
+def _compiled(request: Request, width: int) -> TransitionSystem:
     """Compile once for all questions of a check that ask less, or differ only in what the analysis does not read."""
-    model = resized(request.model, {INT_SIZE: max(WIDE_INT, size_overrides(request.model).get(INT_SIZE, 0))})
+    model = resized(request.model, {INT_SIZE: width})
     variant = replace(variant_of(model), gap_limit=None, has_lasting_faults=False, asks_only_untied=False)
     identity = type(model), {**model.parameters, VARIANT: variant}, is_saturated(model)
     names = request.selection.names - {NO_MODEL_ERROR.name, NO_STARVED_TIMEOUT.name}
@@ -90,6 +160,15 @@ def _compiled(request: Request) -> TransitionSystem:
         if other == identity and names <= asked:
             return system
 
+    try:
+        system = _compiled_anew(request, model)
+    except LongRange:
+        raise ModelMistake("a range() ends at an int", "declare that number as a Range") from None
+    kept.append((identity, names, system))
+    return system
+
+
+def _compiled_anew(request: Request, model: Model) -> TransitionSystem:
     with interruptible(request.deadline):
         compiled = control_copy(model) if time_method(request).is_by_zones else model
         system = compile_model(compiled, list(request.selection.states), RecordingTerms())
@@ -101,7 +180,6 @@ def _compiled(request: Request) -> TransitionSystem:
                 system.compile_predicate(atom.name, atom.predicate, atom.arguments)
         if has_leaders(model) and timing_of(model).has_durations:
             system.later_predicates.append(system.compile_predicate("a leader is owed", is_owed_a_leader))
-    kept.append((identity, names, system))
     return system
 
 
@@ -112,7 +190,7 @@ def can_saturate(uses: Uses) -> bool:
 def growing_numbers(request: Request) -> GrowingNumbers | None:
     """Return None if there are none."""
     with suppress(ModelMistake):  # a loop or a table may have an entry for each value of an ``int``
-        system, terms, found = analyze(request, lambda _, encoding: encoding.type.is_open)
+        system, terms, found = analyze(request, _is_int)
         _anchor_initial_values(system, found)
         _hide_named_messages(request, found)
         growing = [uses for uses in found.classes if uses.increase and can_saturate(uses)]
@@ -120,12 +198,28 @@ def growing_numbers(request: Request) -> GrowingNumbers | None:
         if classes:
             blurs_fairness = _blurs_fairness(system, classes)
             classes = [one._replace(slots=matching_slots(one.slots, system.model, request.model)) for one in classes]
-            largest = max(uses.anchor for uses in found.classes if uses.anchor <= _MAX_ANCHOR)
-            constants = terms.constants if len(growing) < len(found.classes) else ()
+            sharing = [uses for uses in found.classes if _has_shared_size(system.model, uses)]
+            largest = max(uses.anchor for uses in sharing if uses.anchor <= _MAX_ANCHOR)
+            constants = terms.constants if len(growing) < len(sharing) else ()
             ceiling = max((constant for constant in constants if constant < MAX_ROOM), default=0)
-            has_other_counter = any(uses.increase and not can_saturate(uses) for uses in found.classes)
-            return GrowingNumbers(classes, largest, ceiling, blurs_fairness, has_other_counter)
+            has_other_counter = any(uses.increase and not can_saturate(uses) for uses in sharing)
+            own_sizes = own_int_sizes(system.model)
+            return GrowingNumbers(classes, largest, ceiling, blurs_fairness, has_other_counter, own_sizes)
     return None
+
+
+def numbers_in_the_way(request: Request, bounded: Set[str]) -> list[str]:
+    """Return the names of the numbers to blame if these have got a bound; none if that is not known."""
+    with suppress(ModelMistake):
+        found = analyze(request, _is_int).uses
+        rising = [uses for uses in found.classes if uses.increase and not can_saturate(uses)]
+        suspects = [uses for uses in rising if _names_in([uses]) & bounded] or rising
+        return sorted({name for uses in suspects for name in _names_of(uses.slots & found.computed or uses.slots)})
+    return []
+
+
+def _has_shared_size(model: Model, uses: Uses) -> bool:
+    return any(number_slots(model)[slot].type.upper_size == INT_SIZE for slot in uses.slots)
 
 
 def _anchor_initial_values(system: TransitionSystem, found: NumberUses) -> None:

@@ -160,7 +160,7 @@ class _Saturation:
         may_be_other_number = True
         while room <= MAX_ROOM:
             variant = replace(variant_of(request.model), gap_limit=limit)
-            model = copy_model(request.model, sizes={INT_SIZE: room}, variant=variant)
+            model = copy_model(request.model, sizes={**numbers.own_sizes, INT_SIZE: room}, variant=variant)
             if room > max(WIDE_INT, sizes.get(INT_SIZE, 0)):  # the analysis must be as wide
                 return self._search_with_room(request.about(model))
             gaps = Gaps(with_real_numbers(model, room), numbers.classes, limit)

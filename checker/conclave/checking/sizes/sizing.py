@@ -326,6 +326,8 @@ class _SizeSearch:
                 is_moot = is_metered() and bool(overflow.size.keyword) and overflow.needed > MAX_CAPACITY
                 may_pump = not is_growing and not is_moot and not self._is_first_backlog(trace, overflow)
                 growth = find_pump(trace, overflow) if may_pump else PumpingResult()
+            if self._call is not None and overflow.size.is_own_int:
+                growth = self._growth_beside_gaps(trace, overflow, growth)
             pump = growth.pump
             if is_growing or (may_saturate and pump is not None and pump.size.name == INT_SIZE):
                 saturated = self._saturated(with_gap_limit(result.model, first_gap(result.model)))
@@ -374,6 +376,20 @@ class _SizeSearch:
         if self._bounded is not None and is_unaffordable(result):
             return self._within_bound(self._bounded)
         return self._with_violations(result)
+
+    def _growth_beside_gaps(self, trace: Trace, overflow: Overflow, growth: PumpingResult) -> PumpingResult:
+        """Leave out the growth of the saturated numbers. Raise ``CannotSaturate`` if another one needs a bound."""
+        from conclave.checking.sizes.saturation import CannotSaturate
+
+        climb = growth.climb
+        climbs_far = climb is not None and (climb.end or overflow.needed) > SHORT_CLIMB
+        is_pumped = growth.pump is not None and growth.pump.size.name != INT_SIZE
+        if is_pumped or climbs_far or overflow.needed > MAX_VALUE:
+            raise CannotSaturate
+        with interruptible(self._request.deadline):
+            if find_timed_growth(trace, overflow.size) is not None:
+                raise CannotSaturate
+        return PumpingResult({name: needed for name, needed in growth.needed.items() if name != INT_SIZE})
 
     def _end_timed_growth(self, model: Model, trace: Trace, size: Size) -> Run | None:
         """Answer with saturated gaps, or else with a bound, if a number grows while timers are out of phase."""
@@ -466,7 +482,17 @@ class _SizeSearch:
 
         with suppress(ModelMistake):
             return self._search_or_equalize(resized(model, spare))
+        # Another number may be unable to get as large. The search shows again which one has to.
+        if separate := self._separate_sizes(model, overflowed):
+            with suppress(ModelMistake):
+                return self._search(resized(model, separate))
         return self._search_or_equalize(resized(model, exact))
+
+    def _separate_sizes(self, model: Model, overflowed: Size) -> dict[str, int]:
+        from conclave.checking.sizes.growing_numbers import separate_sizes
+
+        is_wanted = overflowed.name == INT_SIZE and self._ends_growth
+        return separate_sizes(self._request.about(model)) if is_wanted else {}
 
     def _search_or_equalize(self, model: Model) -> Run:
         """Search. If the compiler refuses to copy a collection into a smaller one, give all the same capacity."""
@@ -633,7 +659,7 @@ def _may_end_growth(request: Request) -> bool:
 def _with_bound(model: Model, slot: str, size: Size, needed: int) -> Model:
     """A number that starts high or takes large steps gets room for a few."""
     bound = FIRST_BOUND if needed <= FIRST_BOUND + 1 else 4 * (needed - 1)
-    sign = 1 if size.name == INT_SIZE else -1
+    sign = -1 if size.name == NEGATIVE_INT_SIZE else 1
     room = max(_values(model)[size.name], 1 << bound.bit_length())
     variant = variant_of(model).with_bounds({slot: sign * bound})
     return copy_model(model, sizes={size.name: room}, variant=variant)
@@ -676,7 +702,7 @@ def _round_up(model: Model, size: Size, needed: int) -> int:
     if _has_timestamps(model, size.name):
         return needed + needed // 2
     is_bag = size.keyword == "most" or (size.name in model.networks and model.networks[size.name].order is Order.ANY)
-    grows_fast = size.name in (INT_SIZE, NEGATIVE_INT_SIZE) or (size.keyword and not is_bag)
+    grows_fast = size.is_int or (size.keyword and not is_bag)
 
     value = INITIAL_SIZE
     while value < needed:

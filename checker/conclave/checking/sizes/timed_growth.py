@@ -15,7 +15,6 @@ from conclave.base.errors import ModelFault, ModelMistake
 from conclave.checking import budgets
 from conclave.language.data.sizes import (
     INITIAL_SIZE,
-    INT_SIZE,
     INTERPRETER_CAPACITY,
     NEGATIVE_INT_SIZE,
     Size,
@@ -43,7 +42,7 @@ _SHORT_JUMP = 1 + 64 / SHORT_CLIMB
 def find_timed_growth(trace: Trace, size: Size) -> Climb | None:
     """Return the number that rises most often in a run that has overflowed an ``int``, unless it soon stops rising."""
     is_timed = any(entry.rule.timing is Pace.TICK for entry in trace)
-    if not is_timed or size.name not in (INT_SIZE, NEGATIVE_INT_SIZE):
+    if not is_timed or not size.is_int:
         return None
     peaks = _Peaks(trace.model, size)
     for state in trace.states:
@@ -62,7 +61,7 @@ class _Peaks:
 
     def __init__(self, model: Model, size: Size) -> None:
         self.model = model
-        self.sign = 1 if size.name == INT_SIZE else -1
+        self.sign = -1 if size.name == NEGATIVE_INT_SIZE else 1
         self.of = defaultdict[str, list[int]](lambda: [0])
 
     def add(self, state: State) -> list[str]:

@@ -83,7 +83,7 @@ class BoundModel(Declarations):
         resolved = self._resolved.get(id(declaration))
         if resolved is None:
             try:
-                resolved = declaration.resolve(self.parameters, self)
+                resolved = declaration.resolve_in(name, self.parameters, self)
             except Exception as error:
                 raise as_mistake(error, name, declaration.position) from None
             self._resolved[id(declaration)] = resolved

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from contextvars import ContextVar
 from enum import Enum, Flag
 from functools import lru_cache
 from itertools import combinations
@@ -27,12 +28,14 @@ from conclave.language.data.lifted_bounds import (
     lifted_end,
     range_end,
     range_size_name,
+    slot_name,
 )
 from conclave.language.data.sizes import (
     INITIAL_SIZE,
     INT_SIZE,
     NEGATIVE_INT_SIZE,
     capacity_of,
+    int_size_name,
     nested_declarations,
     open_size,
     size_overrides,
@@ -49,6 +52,9 @@ MAX_KEYS = 10_000
 
 Bound = int | Expression | Callable[[Any], int]
 
+_SLOT = ContextVar("slot", default="")
+"""The name of the variable or field whose type is being resolved. An ``int`` finds its size by it."""
+
 
 class Domain(Generic[T]):
     """A declared type whose values have the static type ``T``."""
@@ -62,6 +68,14 @@ class Domain(Generic[T]):
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
         """Return the concrete type for the given parameter values."""
         raise NotImplementedError
+
+    def resolve_in(self, slot: str, known: Mapping[str, Any], model: Any) -> types.Type:
+        """Like ``resolve``, for the variable or field of this name."""
+        token = _SLOT.set(slot)
+        try:
+            return self.resolve(known, model)
+        finally:
+            _SLOT.reset(token)
 
     def __or__(self, other: None) -> Domain[T | None]:
         """``Node | None`` is ``Optional(Node)``."""
@@ -254,8 +268,10 @@ Example, in a model::
 class _Integer(Domain[int]):
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
         least = -open_size(model, NEGATIVE_INT_SIZE, 0)
-        most = open_size(model, INT_SIZE, INITIAL_SIZE) - 1
-        return types.IntType(lifted_end(model, least), lifted_end(model, most), is_open=True)
+        shared = open_size(model, INT_SIZE, INITIAL_SIZE)
+        size = int_size_name(model, _SLOT.get())
+        most = open_size(model, size, shared) - 1
+        return types.IntType(lifted_end(model, least), lifted_end(model, most), is_open=True, upper_size=size)
 
     def __repr__(self) -> str:
         return "int"
@@ -346,7 +362,7 @@ class Range(Domain[int]):
             raise ModelMistake(f"Range({low}, {high}) reaches past 2^31", "use smaller bounds")
         if is_saturated(model) and size_overrides(model).get(range_size_name(model, self)) == UNBOUNDED:
             integer: Any = Integer.resolve(known, model)
-            return types.IntType(low or integer.least, integer.most, is_open=True)
+            return types.IntType(low or integer.least, integer.most, is_open=True, upper_size=integer.upper_size)
         if is_lifted(model):
             name = range_size_name(model, self)
             most = range_end(model, name, high - 1)
@@ -409,7 +425,7 @@ class Record(Domain["Record"]):
         return types.RecordType(self._resolve_fields(known, model))
 
     def _resolve_fields(self, known: Mapping[str, Any], model: Any) -> tuple[tuple[str, types.Type], ...]:
-        return tuple((name, domain.resolve(known, model)) for name, domain in self.fields.items())
+        return tuple((name, _resolve_field(name, domain, known, model)) for name, domain in self.fields.items())
 
     def __call__(self, **fields: Any) -> Record:
         """Create a value, in a step or for ``initial=``. Omitted fields take the first value of their type."""
@@ -441,6 +457,10 @@ class ClassRecord(Record):
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> data_types.ClassType:
         return data_types.ClassType(self._resolve_fields(known, model), self.cls)
+
+
+def _resolve_field(name: str, domain: Domain[Any], known: Mapping[str, Any], model: Any) -> types.Type:
+    return domain.resolve_in(slot_name(_SLOT.get(), name), known, model)
 
 
 def _class_record(cls: type) -> ClassRecord:
@@ -501,7 +521,7 @@ class Variants(Record):
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
         fields = self._resolve_fields(known, model)
         named = zip(self.fields, self._unwrapped, strict=True)
-        unwrapped = [domain.resolve(known, model) for name, domain in named]
+        unwrapped = [_resolve_field(name, domain, known, model) for name, domain in named]
         variants = tuple(
             data_types.ClassType(tuple(zip(variant.fields, (unwrapped[k] for k in places), strict=True)), variant.cls)
             for variant, places in zip(self.variants, self.field_indices, strict=True)

@@ -4,7 +4,7 @@ A bound model has only finite types, so it gives each open size a value. A step 
 ``checking/sizes/sizing.py`` repeats the search with a larger value. Nothing else may depend on an open size.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import lru_cache
@@ -18,9 +18,11 @@ M = TypeVar("M")
 
 
 INT_SIZE = "int"
-"""Name of the size that counts the non-negative values of ``int``. All uses share it, so their types are equal."""
+"""Name of the size that counts the non-negative values of ``int``. Numbers share it unless they have their own."""
 NEGATIVE_INT_SIZE = "-int"
 """Name of the size that counts the negative values of ``int``."""
+_OWN_PREFIX = "int "
+"""Begins the name of an *own size*, which takes the place of ``INT_SIZE`` for some slots: "int hops, phase"."""
 
 INITIAL_SIZE = 4
 """The size of ``int``, and the capacity of queues and bags, in the first search."""
@@ -47,7 +49,15 @@ class Size:
     @property
     def is_in_state(self) -> bool:
         """Whether a state shows how much of the size is used: true for collections and ``int`` only."""
-        return bool(self.keyword) or self.name in (INT_SIZE, NEGATIVE_INT_SIZE)
+        return bool(self.keyword) or self.is_int
+
+    @property
+    def is_int(self) -> bool:
+        return self.name in (INT_SIZE, NEGATIVE_INT_SIZE) or self.is_own_int
+
+    @property
+    def is_own_int(self) -> bool:
+        return self.name.startswith(_OWN_PREFIX)
 
 
 class Overflow(ModelFault):
@@ -91,6 +101,20 @@ def size_overrides(model: Any) -> Mapping[str, int]:
     return sizes
 
 
+def own_int_name(slots: Iterable[str]) -> str:
+    """Return the name of a size that only the variables and fields of these names have."""
+    return _OWN_PREFIX + ", ".join(sorted(slots))
+
+
+def own_int_sizes(model: Any) -> dict[str, int]:
+    return {name: value for name, value in size_overrides(model).items() if name.startswith(_OWN_PREFIX)}
+
+
+def int_size_name(model: Any, slot: str) -> str:
+    """Return the name of the size that an ``int`` has in the variable or field of this name."""
+    return next((name for name in own_int_sizes(model) if slot in name.removeprefix(_OWN_PREFIX).split(", ")), INT_SIZE)
+
+
 def resized(model: M, sizes: Mapping[str, int]) -> M:
     """Return the same configuration with other sizes; raise ``ModelMistake`` if its types get too large."""
     return copy_model(model, sizes=sizes)
@@ -103,10 +127,9 @@ def with_large_sizes(model: M, capacity: int = INTERPRETER_CAPACITY, int_bits: i
     if not sizes:
         return model
 
-    int_sizes = (INT_SIZE, NEGATIVE_INT_SIZE)
     for bits in dict.fromkeys((int_bits, *_INTERPRETER_INT_BITS)):
         larger = {size.name: max(value, capacity) for size, value in sizes.items() if size.keyword}
-        larger |= {size.name: max(value, 1 << bits) for size, value in sizes.items() if size.name in int_sizes}
+        larger |= {size.name: max(value, 1 << bits) for size, value in sizes.items() if size.is_int}
         with suppress(ModelMistake):
             return resized(model, larger)
     return model
@@ -119,8 +142,9 @@ def describe_sizes(model: Any) -> list[str]:
     for size, value in sizes.items():
         if size.name == NEGATIVE_INT_SIZE:
             continue  # It is shown as the lower end of int.
-        if size.name == INT_SIZE:
-            declarations.append(f"int as Range({-sizes[Size(NEGATIVE_INT_SIZE)]}, {value})")
+        if size.is_int:
+            numbers = size.name.removeprefix(_OWN_PREFIX)
+            declarations.append(f"{numbers} as Range({-sizes[Size(NEGATIVE_INT_SIZE)]}, {value})")
         elif size.keyword:
             declarations.append(f"{size.name} {size.keyword}={value}")
         else:

@@ -261,6 +261,8 @@ class IntType(ScalarType):
     """Whether variables of this type count down as time passes."""
     is_open: bool = field(default=False, repr=False, kw_only=True)
     """Whether this is ``int``, restricted to the range that has been needed so far."""
+    upper_size: str = field(default=INT_SIZE, repr=False, kw_only=True)
+    """If it is open, the name of the size that sets ``most``."""
     size_name: str = field(default="", compare=False, repr=False, kw_only=True)
     """In a lifted model, the size that can extend this range; ``is_extended`` is whether it does."""
     is_extended: bool = field(default=False, compare=False, repr=False, kw_only=True)
@@ -276,7 +278,7 @@ class IntType(ScalarType):
             size = Size(NEGATIVE_INT_SIZE)
             needed = -number
         else:
-            size = Size(INT_SIZE)
+            size = Size(self.upper_size)
             needed = number + 1
         return Overflow(f"{number} is outside the room that int has here", size, needed)
 

@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from itertools import accumulate, product
 
+from conclave.language.data.sizes import INT_SIZE
 from conclave.semantics.interpreter.gaps import NO_ANCHOR
 from conclave.semantics.interpreter.number_slots import Encoding, Slot
 from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, cell_of, is_minimum, postorder, subterms
@@ -115,10 +116,14 @@ class Uses:
 
 
 class NumberUses:
-    """``of`` has the class of each slot. The system must come from ``RecordingTerms``."""
+    """``of`` has the class of each slot. The system must come from ``RecordingTerms``.
+
+    computed: the slots that are opaque however wide their type is, without those that are only united with them.
+    """
 
     def __init__(self, system: TransitionSystem, slots: Mapping[Slot, Encoding]) -> None:
         self.of = {slot: Uses({slot}) for slot in slots}
+        self._hidden: set[Slot] = set()
         self._forms: dict[Expr, frozenset[_Form]] = {}
         self._cells: dict[int | None, _Form] = {}
         self._declare(system, slots)
@@ -137,6 +142,7 @@ class NumberUses:
         terms = system.terms
         assert isinstance(terms, RecordingTerms)
         self._visit([*terms.capped, *terms.floored])
+        self.computed = frozenset(self._hidden)
         self._hide(form for number in terms.capped for form in self._forms[number])
         self._hide(form for number in terms.floored for form in self._forms[number] if isinstance(form, _Distance))
 
@@ -156,6 +162,8 @@ class NumberUses:
             cell = system.cells[system.places[slot.variable][1][slot.leaf]]
             # A renaming of the nodes may swap the fields of a map in a message.
             self._unite(slot, namesakes.setdefault((cell.number, slot.name), slot))
+            # Gaps are saturated within the shared size, and only that is wide enough to show each use of a number.
+            self.of[slot].is_opaque |= encoding.type.upper_size != INT_SIZE
             if encoding.type.least:
                 self._meet(slot, max(encoding.type.least, 0))
             number = _Number(encoding.offset, encoding.offset, slot)
@@ -189,6 +197,7 @@ class NumberUses:
     def _hide(self, forms: Iterable[_Form]) -> None:
         for slot in _slots_in(forms):
             self.of[slot].is_opaque = True
+            self._hidden.add(slot)
 
     # The expressions.
 
@@ -290,7 +299,8 @@ class NumberUses:
                 self._unite(target.slot, form.slot, increase)
                 uses = self.of[form.slot]
                 uses.increase = max(uses.increase, increase)
-                uses.is_opaque |= form.low < target.low
+                if form.low < target.low:
+                    self._hide([target])
             else:
                 self._hide([form] if target is None else [form, target])
 

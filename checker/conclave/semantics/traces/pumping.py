@@ -197,7 +197,7 @@ class _PumpSearch:
                 if grown := self._repeat(states[end], loop):
                     self._result.pump = self._pump(tuple(steps[:start]), loop, states[start : end + 1], grown)
                     return self._result
-        if name in (INT_SIZE, NEGATIVE_INT_SIZE):
+        if Size(name).is_int:
             self._result.climb = self._climb(states, name)
         return self._result
 
@@ -230,7 +230,8 @@ class _PumpSearch:
     ) -> Pump:
         """Choose the part and the rule to blame. ``states`` are those of one iteration, with both of its ends."""
         # A number comes before a collection, since a bound on it may bound all else.
-        part = min(grown.values(), key=lambda part: bool(part.size.keyword))
+        # One with its own size comes first, since it cannot be saturated.
+        part = min(grown.values(), key=lambda part: (bool(part.size.keyword), not part.size.is_own_int))
         changes = zip(loop, pairwise(map(self._usage, states)), strict=True)
         causes = [step for step, (before, after) in changes if _causes_growth(before, after, part)]
         rules = [self._rules[step.rule] for step in causes or loop[:1]]
@@ -423,7 +424,7 @@ def _size_usage(typ: Any, value: Plain, path: str, is_element: bool = False) -> 
         if value < 0:
             yield _Part(Size(NEGATIVE_INT_SIZE), path, is_element), -value
         else:
-            yield _Part(Size(INT_SIZE), path, is_element), value + 1
+            yield _Part(Size(typ.upper_size), path, is_element), value + 1
     elif _is_open(typ):
         yield _Part(typ.bound, path, is_element), len(value)
         value = dict.fromkeys(value)  # an extrapolated collection has thousands of equal elements

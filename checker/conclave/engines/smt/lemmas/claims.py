@@ -36,7 +36,7 @@ from conclave.engines.smt.lasso_search import StepMatcher
 from conclave.engines.smt.lemmas.counters import AbsoluteCounters, CounterTerms, counter_limit, narrow_limit
 from conclave.engines.smt.numbers import Term
 from conclave.language.data.counters import counter_types
-from conclave.language.data.sizes import INT_SIZE, NEGATIVE_INT_SIZE, open_sizes
+from conclave.language.data.sizes import open_sizes
 from conclave.language.formulas.final_conditions import excusing_steps, final_condition, witness_condition
 from conclave.language.formulas.formula import Formula, atoms_of
 from conclave.language.formulas.negation_normal_form import Literal, to_nnf
@@ -168,7 +168,7 @@ class ProofSystem:
     @property
     def has_open_capacity(self) -> bool:
         """Whether a size other than that of ``int`` is open. Any link or queue may be full just because of it."""
-        return any(size.name not in (INT_SIZE, NEGATIVE_INT_SIZE) for size in open_sizes(self.model))
+        return any(not size.is_int for size in open_sizes(self.model))
 
     @cached_property
     def grave_error(self) -> Term:
