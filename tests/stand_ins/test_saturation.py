@@ -7,6 +7,8 @@ import pytest
 
 from conclave.checking.run_engine import run_engine
 from conclave.checking.sizes.saturation import SATURATED_GAPS, WITHIN_BOUND
+from conclave.language.data.lifted_bounds import is_saturated
+from conclave.language.data.sizes import own_int_sizes
 from conclave.semantics.results.cutoffs import CutoffKind
 from tests.generation.examples import batches
 from tests.stand_ins.comparing import Case, named_limit, proofs_by
@@ -42,16 +44,18 @@ def test_counters(seeds: range, answers) -> None:
 
 
 @batches(1, middle=6, full=100, first=2)
-def test_counters_beside_small_numbers(seeds: range, answers) -> None:
+def test_counters_beside_small_numbers(seeds: range) -> None:
     compared = compare(backoffs, seeds)
-    assert proofs_by(SATURATED_GAPS, answers) and compared["✓"], compared
+    assert compared["own sizes"] and compared["✓"], compared
 
 
 def compare(generate, seeds: range) -> Counter:
     compared = Counter()
     for seed in seeds:
         source, case, runs = first_suitable(seed, partial(draw, generate))
-        for verdict in run_engine(case.request(*case.claims, prefers_zones=None)).verdicts:
+        result = run_engine(case.request(*case.claims, prefers_zones=None))
+        compared["own sizes"] += is_saturated(result.model) and bool(own_int_sizes(result.model))
+        for verdict in result.verdicts:
             bound = named_limit(verdict, CutoffKind.WITHIN)
             case.compare_proofs([verdict], runs if bound is None else runs_up_to(min(bound, LARGE), source, 1500))
         compared += case.compared

@@ -29,7 +29,7 @@ from conclave.language.data.lifted_bounds import (
     replaces_bounds,
     with_gap_limit,
 )
-from conclave.language.data.sizes import INT_SIZE, size_overrides
+from conclave.language.data.sizes import INT_SIZE, resized, size_overrides
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
@@ -52,6 +52,8 @@ _WITNESS_BOUNDS = (2, 8)
 """Most elections are over by then."""
 _DOUBLINGS = 2
 """Each multiplies the states, and a run that is still spurious then mostly stays so."""
+_SMALL_COUNT = 16
+"""Room for an exponent or a count of nodes, which still compiles fast."""
 _LONGEST_COUNT = 256
 """A number that exceeds this is taken for a duration, and not for a count of nodes or attempts."""
 _REAL_BITS = (16, 12, 10)
@@ -171,6 +173,11 @@ class _Saturation:
                 if counts_far and is_unaffordable(found):
                     raise CannotSaturate
                 return found
+            # A spurious run to an overflow does not tell whose it is.
+            tight = [name for name, size in numbers.own_sizes.items() if size < _SMALL_COUNT]
+            if tight and not (gaps.lacks_room or gaps.has_too_many_choices):
+                with suppress(ModelMistake):  # a message has only so many bits
+                    return self._search_with_room(request.about(resized(model, dict.fromkeys(tight, _SMALL_COUNT))))
             may_fit = room < WIDE_INT and (gaps.lacks_room or may_be_other_number)
             if gaps.has_too_many_choices or not (may_fit or room <= numbers.ceiling):
                 break
