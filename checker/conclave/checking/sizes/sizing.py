@@ -513,18 +513,14 @@ class _SizeSearch:
         request = (probe or self._request).about(model).with_tactics(finds_sizes=False).with_listener(on_verdict=report)
         # A search with a budget may end before its overflow.
         may_restart = _may_guess(request) and request.tactics.max_states is None and not is_metered()
-        result = self._ask_with_restarts(request) if may_restart and self._engine == EXPLORER else self._ask(request)
+        result = self._ask(request, may_restart and self._engine == EXPLORER)
         self._violated |= result.violated | {v.property: v for v in result.verdicts if v.has_witness}
         for verdict in result.verdicts:
             report_finding(request, verdict)
         return result
 
-    def _ask(self, request: Request, on_overflow: Callable[[Trace], None] | None = None) -> Run:
-        request = request.with_listener(on_overflow=on_overflow)
-        return call_engine(request, self._engine) if self._call is None else self._call(request)
-
-    def _ask_with_restarts(self, request: Request) -> Run:
-        """Search, and begin again with more room as soon as a random run needs it."""
+    def _ask(self, request: Request, may_restart: bool = False) -> Run:
+        """Search. With ``may_restart``, begin again with more room as soon as a random run needs it."""
         attempt = Attempt()
         sizes: dict[str, int] = {}
 
@@ -537,9 +533,10 @@ class _SizeSearch:
                 attempt.abandon(f"{overflow.size.name} is too small for a timed run")
 
         with attempt:
-            return self._ask(request, restart)
+            watched = request.with_listener(on_overflow=restart if may_restart else None)
+            return call_engine(watched, self._engine) if self._call is None else self._call(watched)
         with suppress(ModelMistake):  # the larger types may not compile
-            return self._ask_with_restarts(request.about(resized(request.model, sizes)))
+            return self._ask(request.about(resized(request.model, sizes)), may_restart=True)
         return self._ask(request)
 
     def _room_for(self, trace: Trace, overflow: Overflow) -> int | None:
