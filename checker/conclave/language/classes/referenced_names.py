@@ -1,7 +1,7 @@
 """Over-approximates the attributes that a model's methods read by the names in their bytecode."""
 
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from types import CodeType, FunctionType, ModuleType
 
@@ -33,8 +33,14 @@ def reachable_names(cls: type, methods: Iterable[str]) -> set[str]:
     return reachable(cls, methods)[0]
 
 
-def reachable(cls: type, methods: Iterable[str | FunctionType]) -> tuple[set[str], set[FunctionType]]:
-    """Return those names, and the functions that contain them."""
+def _all_names(function: FunctionType) -> set[str]:
+    return set(names_in(function.__code__))
+
+
+def reachable(
+    cls: type, methods: Iterable[str | FunctionType], names_of: Callable[[FunctionType], set[str]] = _all_names
+) -> tuple[set[str], set[FunctionType]]:
+    """Return those names, and the functions that contain them. ``names_of`` selects the names to follow."""
     seen_names: set[str] = set()
     visited: set[FunctionType] = set()
     stack: list[str | FunctionType] = list(methods)
@@ -48,8 +54,8 @@ def reachable(cls: type, methods: Iterable[str | FunctionType]) -> tuple[set[str
             stack += [member for member in members if isinstance(member, FunctionType)]
         elif isinstance(item, FunctionType) and item not in visited:  # functions can recurse
             visited.add(item)
-            stack += set(names_in(item.__code__)) - seen_names
-            stack += _helpers_of(item)
+            stack += names_of(item) - seen_names
+            stack += _all_helpers(item)
     return seen_names, visited
 
 
@@ -59,9 +65,12 @@ def _unwrapped(member: object) -> object:
     return member.__func__ if isinstance(member, staticmethod | classmethod) else member
 
 
-def _helpers_of(function: FunctionType) -> list[FunctionType]:
-    """Return the functions that a function names, also in tables and in the user's modules, classes and objects."""
-    names = set(names_in(function.__code__))
+def _all_helpers(function: FunctionType) -> list[FunctionType]:
+    return helpers_of(function, _all_names(function))
+
+
+def helpers_of(function: FunctionType, names: set[str]) -> list[FunctionType]:
+    """Return the functions behind some names of a function, also in tables and the user's modules, classes, objects."""
     values = [global_value(function.__globals__, name) for name in names]
     values += function.__defaults__ or ()
     for cell in function.__closure__ or ():
@@ -118,7 +127,7 @@ def used_members(cls: type) -> list[object]:
             reached += value.values() if isinstance(value, dict) else value
         elif isinstance(value, FunctionType):
             if not str(value.__module__).startswith("conclave."):
-                reached += [*names_in(value.__code__), *value.__code__.co_consts, *_helpers_of(value), vars(value)]
+                reached += [*names_in(value.__code__), *value.__code__.co_consts, *_all_helpers(value), vars(value)]
         elif type(value).__module__.startswith("conclave.language."):  # a declaration or a mark may hold a function
             reached.append(getattr(value, "__dict__", None))
     return [member for _, member in members if id(member) in visited]
@@ -127,7 +136,7 @@ def used_members(cls: type) -> list[object]:
 def user_functions(cls: type) -> list[FunctionType]:
     functions = [member for member in used_members(cls) if isinstance(member, FunctionType)]
     for function in functions:  # the list grows during the loop
-        helpers = (helper for helper in _helpers_of(function) if not str(helper.__module__).startswith("conclave."))
+        helpers = (helper for helper in _all_helpers(function) if not str(helper.__module__).startswith("conclave."))
         functions += [helper for helper in helpers if helper not in functions]
     return functions
 

@@ -4,7 +4,8 @@ Start with ``interpreter.py``. Every other back end is tested against it, and it
 
 * What a step means: ``timed_steps.py`` adds the timing of timeouts, ``horizon.py`` the states in which a bound cuts
   off a step, and ``instrumented.py`` rewrites functions where the language differs from plain Python.
-  ``loop_counts.py`` counts the iterations of ``while`` loops.
+  ``loop_counts.py`` counts the iterations of ``while`` loops, and ``timer_guards.py``
+  cuts a timeout off after its guards.
   ``clocked_steps.py`` adds durations, and ``partial_sends.py`` lets a crash cut a step short.
 * ``Timer`` and ``Instant``: ``timer_waits.py`` divides a wait where a comparison changes, which ``readings.py`` finds.
   Its numbers derive from ``int_proxy.py``.

@@ -5,7 +5,7 @@ It favors simplicity over speed. Every other back end is tested against it, and 
 
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import product
 from types import FunctionType
 from typing import TYPE_CHECKING, Any
@@ -73,6 +73,8 @@ class Interpreter:
         self.clocked = None
         self._ignores_pauses = False
         self._has_late_starts = start_window(model) > 0
+        self._skips_effects = not self._has_late_starts and not self._has_bars
+        """Whether a timeout is executed only up to its last guard, to tell whether its timer runs."""
         self._has_phases = has_phases(model)
         self._has_partial_sends = bool(last_sent_variables(model))
         if (clock := timing_of(model)).has_durations:
@@ -243,6 +245,12 @@ class Interpreter:
         finally:
             self._ignores_pauses = False
 
+    @cached_property
+    def _guards_of(self) -> Callable[[Any], FunctionType]:
+        from conclave.semantics.interpreter.timer_guards import up_to_last_guard
+
+        return partial(up_to_last_guard, type(self.model))
+
     def _untimed_obstacle(self, state: State, step: Step) -> Exception | None:
         first, last = self._attempt(state, step, self._code)
         if isinstance(last, AssertionError) and self._is_disabled_later(state, step, last):
@@ -379,7 +387,9 @@ class Interpreter:
         budget = 1 if rule.counter is None else getattr(model, rule.counter)
         if budget == 0:
             raise Disabled
-        if self._code.loops and rule.expiry is None:
+        if self._ignores_pauses and self._skips_effects:
+            self._guards_of(rule.function)(model, *values)
+        elif self._code.loops and rule.expiry is None:
             self.loop_counts.call(rule.function, model, *values)
         else:
             rule.function(model, *values)

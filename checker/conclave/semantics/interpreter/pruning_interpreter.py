@@ -105,6 +105,7 @@ class PruningInterpreter(Interpreter):
 
     def __init__(self, model: Model, marks: Marks) -> None:
         super().__init__(model)
+        self._skips_effects = False  # a shortened method would have no marks
         self._code = Instrumentation({})  # swapping the code for each step would be slow
         self.timing = None
         self._marks = marks

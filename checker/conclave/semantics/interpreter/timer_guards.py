@@ -1,0 +1,109 @@
+"""Cuts the method of a timeout off after its last guard, since only its guards decide whether the timer runs.
+
+The interpreter asks that of each timer after each step, and the rest of a method may send to all nodes. Statements are
+cut off only if the names in them show that they cannot call ``when``. The compiler has its own definition.
+"""
+
+import ast
+from collections import Counter
+from collections.abc import Collection, Iterable
+from contextlib import suppress
+from functools import lru_cache
+from types import FunctionType
+
+from conclave.base.errors import ModelMistake
+from conclave.language.classes.referenced_names import helpers_of, names_in, reachable
+from conclave.language.diagnostics.source_positions import is_environment_file
+from conclave.language.model import Model
+from conclave.language.rules import when
+from conclave.language.timeouts.restart import restart_timer
+from conclave.semantics.frontend.source import is_foreign, source_of
+from conclave.semantics.interpreter.instrumented import recompile, user_functions
+
+_HOOKS_OF_NETWORKS = ("gets_through", "__may_crash__")
+_BINDINGS = (ast.Assign, ast.AnnAssign, ast.AugAssign, ast.NamedExpr, ast.FunctionDef, ast.For, ast.Match)
+
+
+@lru_cache(maxsize=256)
+def up_to_last_guard(cls: type[Model], method: FunctionType) -> FunctionType:
+    """Return a function that a guard disables in the same states as ``method``."""
+    with suppress(ModelMistake):  # the compiler reports it
+        tree = source_of(method).tree
+        if isinstance(tree, ast.FunctionDef) and not _has_hidden_guards(cls):
+            count = _guarding_statements(cls, method, tree.body)
+            if count < len(tree.body):
+                code = recompile(method, is_method=True, keeps_assertions=True, prepare=_Truncation(count))
+                shortened = FunctionType(code, method.__globals__, None, method.__defaults__, method.__closure__)
+                shortened.__kwdefaults__ = method.__kwdefaults__
+                return shortened
+    return method
+
+
+def _guarding_statements(cls: type[Model], method: FunctionType, body: list[ast.stmt]) -> int:
+    """Return how many of the first statements have to be executed."""
+    count = 0
+    for k, statement in enumerate(body):
+        names = _names_in_statement(statement)
+        if _may_guard(cls, [*names, *helpers_of(method, names)]):
+            if any(isinstance(node, _BINDINGS) for node in ast.walk(statement)):
+                return len(body)  # a later statement may call what this one binds
+            count = k + 1
+
+    # To look beyond a failed assertion, the interpreter strips it from the method, and not from a copy.
+    has_assertion = any(isinstance(node, ast.Assert) for statement in body[:count] for node in ast.walk(statement))
+    return len(body) if has_assertion else count
+
+
+@lru_cache(maxsize=64)
+def _has_hidden_guards(cls: type[Model]) -> bool:
+    """Return whether a guard may be reached without a name: through a hook, or an operator of a data class."""
+    others = (function for function, is_method in user_functions(cls).items() if not is_method)
+    of_classes = (function for function in others if "." in function.__qualname__ and _is_authored(function, cls))
+    return _may_guard(cls, [*_HOOKS_OF_NETWORKS, *of_classes])
+
+
+def _may_guard(cls: type[Model], roots: Collection[str | FunctionType]) -> bool:
+    names, functions = reachable(cls, roots, _callable_names)
+    if when in functions or when.__name__ in names or "getattr" in roots:
+        return True
+    return any("getattr" in names_in(function.__code__) and _is_authored(function, cls) for function in functions)
+
+
+def _is_authored(function: FunctionType, cls: type[Model]) -> bool:
+    return not is_foreign(function, cls) and not is_environment_file(function.__code__.co_filename)
+
+
+def _callable_names(function: FunctionType) -> set[str]:
+    names = set(names_in(function.__code__))
+    if restart_timer.__name__ in names:
+        with suppress(ModelMistake):
+            return names - _only_restarted(source_of(function).nodes)
+    return names
+
+
+def _names_in_statement(statement: ast.stmt) -> set[str]:
+    nodes = list(ast.walk(statement))
+    names = {node.id for node in nodes if isinstance(node, ast.Name)}
+    return names | {node.attr for node in nodes if isinstance(node, ast.Attribute)} - _only_restarted(nodes)
+
+
+def _only_restarted(nodes: Iterable[ast.AST]) -> set[str]:
+    """Return the attributes that occur only as the timeout in ``restart_timer``, which does not call it."""
+    uses = Counter[str]()
+    for node in nodes:
+        match node:
+            case ast.Attribute(attr=name):
+                uses[name] += 1
+            case ast.Call(func=ast.Name(id=restart_timer.__name__), args=[ast.Attribute(attr=name), *_]):
+                uses[name] -= 1
+    return {name for name, count in uses.items() if not count}
+
+
+class _Truncation(ast.NodeTransformer):
+    def __init__(self, count: int) -> None:
+        self._count = count
+
+    def visit_FunctionDef(self, node: ast.FunctionDef) -> ast.FunctionDef:
+        # The rest stays, so that the code has the same local and free variables.
+        node.body.insert(self._count, ast.copy_location(ast.Return(), node.body[self._count]))
+        return node
