@@ -102,6 +102,10 @@ WORK_AFTER_HULLS = 2.0
 
 # Seeded random runs.
 
+FIRST_RUN_STEPS = 1_000
+"""For each of the first runs of a check. All of them take a tenth of a second, and mostly close a loop."""
+LEADERLESS_RUN_STEPS = 12_000
+"""For such a run while no node has been leader: about a second, or a loop of 300 steps among five nodes."""
 SAMPLED_RUNS = 2_000
 """These take about as long as compiling a model with three nodes, so fewer would save little."""
 STARVATION_RUNS = 500
@@ -189,6 +193,8 @@ It counts steps and not seconds, so that every machine shows the same counterexa
 """
 SHRINKING_WORK = 30.0
 """For all these searches. It matters for actors with slow steps, and for models that compile slowly."""
+FEWER_NODES_WORK = 4.0
+"""For a shorter lasso among fewer nodes. Only one of over a hundred steps gets it."""
 TIMED_SHRINKING_WORK = 2.5
 """The same for a model with durations, whose variants often have no end. A search without stalls mostly takes half."""
 

@@ -13,8 +13,10 @@ from conclave.checking.asking.follow_up import Ask
 from conclave.checking.asking.search import FoldedSearch
 from conclave.checking.asking.supervisor import Supervisor
 from conclave.checking.asking.unknown import with_true_ending
+from conclave.checking.decision import decide
 from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import engines
+from conclave.checking.first_runs.first_runs import take_first_runs
 from conclave.checking.hints.replaced_faults import faults_without_super
 from conclave.checking.plan import follow_plan
 from conclave.checking.scopes.beside import SideSearches
@@ -95,9 +97,14 @@ def _check_in_steps(request: Request, name: str, supervisor: Supervisor) -> Run:
     if not request.question.is_single:  # a suite or a table gets exactly its question
         return _with_reasons(follow_plan(request, name, dispatch, run_engine), request, name)
 
+    # Sample.
+    first_runs = take_first_runs(request, name)
+    request = request.with_tactics(sampled_sizes=first_runs.sizes)
+
     # Prepare.
     request = request.with_resources(memory=supervisor.search_memory)
     beside = SideSearches(request, name, partial(_check_scope, name), dispatch, supervisor)
+    beside.note_sampled(first_runs.violations)
 
     # Search.
     with beside.running():
@@ -106,6 +113,7 @@ def _check_in_steps(request: Request, name: str, supervisor: Supervisor) -> Run:
 
     # Decide.
     result = beside.conclude()
+    result = decide(result, first_runs.evidence(result))
     return _with_reasons(result, request, name)
 
 

@@ -10,6 +10,9 @@ from conclave.semantics.results.engine_names import SIMULATE
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.trace import Trace
 
+_READABLE_STEPS = 100
+"""A longer lasso is worth a second counterexample."""
+
 
 def is_simpler(verdict: Verdict, other: Verdict) -> bool:
     """Return whether both verdicts have a counterexample, and the first has the simpler one."""
@@ -22,7 +25,22 @@ def supersedes(verdict: Verdict, known: Verdict | None) -> bool:
     """Return whether a verdict with a run replaces the known one. A shortest run gives way only to avoid a stall."""
     if known is None:
         return True
+    if is_much_shorter(verdict, known):
+        return True
     return is_simpler(verdict, known) and (not keeps_its_length(known) or (has_stall(known) and not has_stall(verdict)))
+
+
+def is_much_shorter(verdict: Verdict, other: Verdict) -> bool:
+    """Return whether a counterexample is as simple as the other one, which is a long lasso, with half its steps."""
+    if verdict.trace is None or other.trace is None or not is_long_lasso(other) or is_simpler(other, verdict):
+        return False
+    return verdict.outcome is Outcome.VIOLATED and 2 * len(verdict.trace) <= len(other.trace)
+
+
+def is_long_lasso(verdict: Verdict) -> bool:
+    trace = verdict.trace
+    is_lasso = verdict.outcome is Outcome.VIOLATED and trace is not None and trace.loop_start is not None
+    return is_lasso and trace is not None and len(trace) > _READABLE_STEPS
 
 
 def keeps_its_length(verdict: Verdict) -> bool:

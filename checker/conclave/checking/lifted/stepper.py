@@ -161,6 +161,12 @@ class MeteredInterpreter(Interpreter):
         self._work.spend(1 if obstacle else 1 + _SUCCESSOR)
         return obstacle
 
+    def _is_enabled_on_clock(self, state: State, step: Step) -> bool:
+        check_deadlines()
+        is_enabled = super()._is_enabled_on_clock(state, step)
+        self._work.spend(1 + _SUCCESSOR if is_enabled else 1)
+        return is_enabled
+
     def candidates(self, vertex: Vertex, action: Action) -> Sequence[tuple[Argument, ...]]:
         """Return the receiver, the sender and the message of each step of an action, enabled or not."""
         rule = action.rule
@@ -213,6 +219,11 @@ class Stepper:
         for choices in product(*ranges):
             self.work.spend(LOOK_UP * len(links))
             yield from (Action(rule, link, choices) for link in links)
+
+    @property
+    def loop_iterations(self) -> dict[str, int]:
+        """The most that each ``while`` loop has taken in a step of a walk, by the name of its size."""
+        return self._walking.loop_counts.needed
 
     def vertex(self, state: State) -> Vertex:
         return self._vertices.setdefault(state, Vertex(state))

@@ -167,6 +167,10 @@ def describe_answers(title: str, verdicts: Sequence[Verdict]) -> str:
     return f"{title}: {'; '.join(clauses)}" if clauses else ""
 
 
+def describe_random_violation(verdict: Verdict) -> str:
+    return f"in a random run: {verdict.sign} {verdict.property} is violated"
+
+
 def _describe_failover(verdict: Verdict) -> str:
     return "" if verdict.failover is None else f"longest time without a leader: {verdict.failover.text_in(None)}"
 

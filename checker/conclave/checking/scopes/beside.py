@@ -9,7 +9,7 @@ only while its copy runs on another, and the one that is further ahead counts. S
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
@@ -33,7 +33,7 @@ from conclave.checking.asking.unknown import (
 from conclave.checking.decision import decide
 from conclave.checking.evidence import Answer, Carries, SimplerRun
 from conclave.checking.questions import longest_stall
-from conclave.checking.scopes.answers import Answers
+from conclave.checking.scopes.answers import Answers, describe_random_violation
 from conclave.checking.scopes.easier import FEWER_NODES, SHORTER_STALLS, SMALLER_SCOPES
 from conclave.checking.scopes.side_search import Need, Report, SideSearch, Situation
 from conclave.checking.time_method import time_method
@@ -97,6 +97,7 @@ class SideSearches:
         self._tasks: dict[SideSearch, Task] = {}
         self._cluster: ClusterTasks | None = None
         self._found = Answers()
+        self._sampled: Sequence[Verdict] = ()
         self._shown_lines: set[str] = set()
         self._replayed: set[bytes] = set()
         self._side_runs: list[Answer] = []
@@ -109,6 +110,10 @@ class SideSearches:
         self._progress = Progress(request.name)
         self._searching_at = 0.0
         """The last time at which the user's question did not have all its states."""
+
+    def note_sampled(self, violations: Sequence[Verdict]) -> None:
+        """Take the violations of the first runs as those of a side search, once the check has turned out to be slow."""
+        self._sampled = violations
 
     @contextmanager
     def running(self) -> Iterator[None]:
@@ -207,7 +212,8 @@ class SideSearches:
     def _on_progress(self, progress: Progress) -> None:
         """Do what is safe only here, where no compilation is under way."""
         self._replay_violations()
-        violated = (verdict.property for verdict, _ in self._side_runs if verdict.outcome is Outcome.VIOLATED)
+        runs = [*self._sampled, *(verdict for verdict, _ in self._side_runs)]
+        violated = (verdict.property for verdict in runs if verdict.outcome is Outcome.VIOLATED)
         self._request.report_progress(replace(progress, violated=tuple(dict.fromkeys([*progress.violated, *violated]))))
         self._schedule(progress)
         self._supervisor.give_turns()
@@ -245,7 +251,7 @@ class SideSearches:
         reporting = Counter(search.name for search, value in self._values() if isinstance(value, Report))
         silent = {search.name for search in self._searches} - reporting.keys()
         time_limit = self._request.deadline.seconds
-        has_violation = bool(self._found.refuted)
+        has_violation = bool(self._found.refuted or self._sampled)
         supervisor = self._supervisor
         return Situation(supervisor.elapsed, time_limit, progress, silent, reporting, has_violation, supervisor.cores)
 
@@ -276,7 +282,12 @@ class SideSearches:
 
     def _refuted_beside(self) -> set[str]:
         """Return what the side searches have refuted. The replay in this process may have to wait for a compilation."""
-        return {name for report in self._reports().values() for name in report.refuted}
+        sampled = {verdict.property for verdict in self._late_sampled()}
+        return sampled.union(*(report.refuted for report in self._reports().values()))
+
+    def _late_sampled(self) -> Sequence[Verdict]:
+        """A short search has shorter counterexamples, so it is left to end by itself."""
+        return self._sampled if self._supervisor.elapsed > budgets.SECONDS_ALONE else ()
 
     def _is_violation_enough(self) -> bool:
         """Return whether a user who has a counterexample has waited long enough for the other verdicts of zones."""
@@ -417,10 +428,12 @@ class SideSearches:
 
     def _show_lines(self) -> None:
         show = self._request.listener.on_easier_answer
-        for _, value in self._values():
-            if show is not None and isinstance(value, Report) and value.line and value.line not in self._shown_lines:
-                self._shown_lines.add(value.line)
-                show(value.line)
+        lines = [*map(describe_random_violation, self._late_sampled())]
+        lines += (value.line for _, value in self._values() if isinstance(value, Report))
+        for line in lines:
+            if show is not None and line and line not in self._shown_lines:
+                self._shown_lines.add(line)
+                show(line)
 
     def _replay_violations(self) -> None:
         for _, value in self._values():

@@ -8,7 +8,7 @@ from conclave.base.deadline import interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking import budgets
 from conclave.checking.evidence import Tried
-from conclave.checking.scopes.answers import Answers, describe_answers
+from conclave.checking.scopes.answers import Answers, describe_answers, describe_random_violation
 from conclave.checking.scopes.sequence import fewer_nodes
 from conclave.checking.scopes.side_search import CheckScope, Need, Report, SideSearch, Situation
 from conclave.checking.time_method import time_method
@@ -73,7 +73,7 @@ class _Rounds:
                 self._refuted.add(verdict.property)
             yield verdict
             if verdict.outcome is Outcome.VIOLATED:
-                yield self._report(f"in a random run: {verdict.sign} {verdict.property} is violated")
+                yield self._report(describe_random_violation(verdict))
         yield self._report("")
 
     def _with_fewer_nodes(self, steps: int) -> Iterator[Report]:

@@ -16,7 +16,6 @@ from conclave.checking.saved.saved_run import save
 from conclave.checking.sizes.growing_numbers import growing_numbers
 from conclave.checking.sizes.saturation import CannotSaturate, with_real_numbers, with_real_runs
 from conclave.checking.verdicts.temporal import confirm_violation, formula_errors
-from conclave.engines.counterexamples.confirm import counts_steps
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.search.search import NoConcreteRun
@@ -25,7 +24,7 @@ from conclave.engines.zones.lassos import LassoWalker, TimedLasso
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.data.lifted_bounds import first_gap, replaces_bounds, with_gap_limit
 from conclave.language.data.sizes import INT_SIZE, resized, size_overrides
-from conclave.language.formulas.formula import Formula, is_ctl
+from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.properties import TemporalProperty
 from conclave.semantics.interpreter.gaps import Gaps
@@ -34,21 +33,12 @@ from conclave.semantics.results.limits import ANY_SIZE
 from conclave.semantics.results.verdict import Outcome, Run, Verdict, VerdictBuilder
 from conclave.semantics.traces.random_loops import refutable_by_one_run
 from conclave.semantics.traces.replay import ReplayError
-from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT, describe_starvation
+from conclave.semantics.traces.starved_timeouts import describe_starvation
 
 Claim = tuple[TemporalProperty, Formula]
 
 _DISTINCT_NUMBERS = 8
 """A saturated ``int`` has room for so many full gaps. The backlog of a stall holds the terms of several elections."""
-
-
-def refutable_claims(request: Request) -> list[Claim]:
-    """Return the temporal properties that a lasso with waits of many ticks can refute."""
-    return [
-        (prop, formula)
-        for prop, formula in request.selection.temporal
-        if prop is not NO_STARVED_TIMEOUT and not is_ctl(formula) and not counts_steps(formula)
-    ]
 
 
 def formulas_for_runs(model: Model, claims: Sequence[Claim]) -> list[Formula]:

@@ -19,7 +19,8 @@ from conclave.checking.asking.log import logged
 from conclave.checking.claims import evidence_of
 from conclave.checking.decision import carried, has_run
 from conclave.checking.evidence import Carries, Relation, StandIn
-from conclave.checking.scopes.timed_lassos import LassoJudge, formulas_for_runs, refutable_claims, with_saturated_gaps
+from conclave.checking.first_runs.refuting import refutable_claims
+from conclave.checking.scopes.timed_lassos import LassoJudge, formulas_for_runs, with_saturated_gaps
 from conclave.checking.sizes.sampling import with_room_for_nodes
 from conclave.checking.sizes.saturation import CannotSaturate
 from conclave.checking.sizes.sizing import MAX_CAPACITY, reject_open_iteration

@@ -38,11 +38,13 @@ class Diagnosis:
 
     alternative: the result of a search with fewer faults that has found another run.
     timing: the result of a check with better timing.
+    shorter: the result of a search with fewer nodes that has found a far shorter run.
     model: the model of the new run, if that is another binding.
     """
 
     alternative: Sequence[TrialResult] = ()
     timing: Sequence[TrialResult] = ()
+    shorter: Sequence[TrialResult] = ()
     model: Model | None = None
 
     def complete(self, trace: Trace, statements: Sequence[Statement]) -> list[Statement]:
@@ -53,4 +55,4 @@ class Diagnosis:
         faultless = [Fact.of(trace, FactForm.NO_FAULT)] if may_fail and is_faultless(trace) else []
         checks = [*self.alternative, *self.timing]
         replays = (ReplayForm.WITHOUT_ONE, ReplayForm.WITHOUT_EACH) if checks else ()
-        return [*faultless, *(one for one in statements if one.form not in replays), *checks]
+        return [*faultless, *(one for one in statements if one.form not in replays), *checks, *self.shorter]

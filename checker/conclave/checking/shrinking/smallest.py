@@ -21,6 +21,7 @@ from conclave.checking.saved.replaying import replay_saved
 from conclave.checking.saved.saved_run import save
 from conclave.checking.shrinking.diagnosis import Diagnosis
 from conclave.checking.shrinking.fault_counts import count_faults, limited_to, lower_counts
+from conclave.checking.shrinking.long_lassos import shorter_with_fewer_nodes, without_detours
 from conclave.checking.shrinking.timing_trials import NO_STALL, describe_change, try_better_timing
 from conclave.checking.shrinking.variant_search import VariantSearch
 from conclave.language.timeouts.parameters import SLOW_LINKS
@@ -38,10 +39,14 @@ _JUDGING_WORK = 30
 
 def shrink(verdict: Verdict, search: VariantSearch) -> tuple[Verdict, Diagnosis]:
     """Give a verdict a smaller counterexample. If it has a shortest one, find out which faults that does not need."""
-    # The searches that find runs beyond the horizon, and live runs, shrink them themselves.
-    if verdict.beyond or Traits.of(search.model).has_live_runs:
+    # Live runs, and the searches that find runs beyond the horizon, shrink them themselves.
+    if Traits.of(search.model).has_live_runs:
         return verdict, Diagnosis()
+    shown, diagnosis = (verdict, Diagnosis()) if verdict.beyond else _simplest(without_detours(verdict), search)
+    return shown, replace(diagnosis, shorter=shorter_with_fewer_nodes(shown, search))
 
+
+def _simplest(verdict: Verdict, search: VariantSearch) -> tuple[Verdict, Diagnosis]:
     best = verdict if keeps_its_length(verdict) else _after_deletions(verdict)
     timely = _without_stall(best, search)
     if timely is not None and is_simpler(timely, best):

@@ -36,6 +36,7 @@ class VariantSearch:
         work = budgets.TIMED_SHRINKING_WORK if is_timed else budgets.SHRINKING_WORK
         self._allowance = Allowance(work, "the search for a simpler counterexample")
         self._trial_allowance = Allowance(budgets.TIMING_TRIAL_WORK, "the trial with better timing")
+        self._nodes_allowance = Allowance(budgets.FEWER_NODES_WORK, "the search for a shorter lasso")
         self._is_large = False
         self._results: dict[tuple[Change, str], Sequence[Verdict]] = {}
 
@@ -51,6 +52,13 @@ class VariantSearch:
                 return found
             self._is_large = True
         return self._ask(variant, SIMULATE, name) if self._is_compiled else None
+
+    def with_nodes(self, nodes: int, name: str) -> Verdict | None:
+        """Return the verdict for another number of nodes. These searches have a budget of their own."""
+        if self.deadline.is_over or self._nodes_allowance.is_spent():
+            return None
+        verdicts = self._search(Change((("n", nodes),)), EXPLORER, [name], self._nodes_allowance)
+        return next((verdict for verdict in verdicts if verdict.property == name), None)
 
     def proof(self, variant: Change, name: str) -> Verdict | None:
         """Return the verdict of a whole check, if the property holds in a variant.
@@ -86,18 +94,18 @@ class VariantSearch:
         key = variant, engine
         has_time = not self.deadline.is_over and not self.deadline.is_interrupted and not self._allowance.is_spent()
         if key not in self._results and len(self._results) < budgets.SHRINKING_SEARCHES and has_time:
-            self._results[key] = self._search(variant, engine)
+            self._results[key] = self._search(variant, engine, self._names, self._allowance)
         return next((verdict for verdict in self._results.get(key, ()) if verdict.property == name), None)
 
-    def _search(self, variant: Change, engine: str) -> Sequence[Verdict]:
+    def _search(self, variant: Change, engine: str, names: Sequence[str], allowance: Allowance) -> Sequence[Verdict]:
         with (
             suppress(ConclaveError, GaveUp),  # a model need not accept the variant
             interruptible(self.deadline),
-            spending(self._allowance, self.deadline.remaining) as deadline,
+            spending(allowance, self.deadline.remaining) as deadline,
         ):
             request = Request(
                 variant.bind(self.model),
-                properties=self._names,
+                properties=names,
                 memory=min(default_memory(), _MEMORY),
                 deadline=deadline,
                 threads=1,

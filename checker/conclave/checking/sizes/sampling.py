@@ -4,7 +4,7 @@ It only saves searches: the engine still has to show that the sizes suffice.
 """
 
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from functools import partial
 from itertools import islice
@@ -15,8 +15,10 @@ from conclave.base.errors import ModelFault, ModelMistake
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.sizes import (
     INITIAL_SIZE,
+    INT_SIZE,
     INTERPRETER_CAPACITY,
     Overflow,
+    Size,
     open_sizes,
     resized,
     with_large_sizes,
@@ -55,8 +57,13 @@ _MAX_SIZE = 16
 """A size that needs more may well grow forever, which the search for sizes has to find out."""
 
 
-def with_room_for_nodes(model: Model) -> Model:
-    """Guess quickly which sizes grow with n: an ``int`` that holds a node, and a list in a message."""
+def with_room_for_nodes(model: Model, sampled: Mapping[str, int] | None = None) -> Model:
+    """Guess quickly which sizes grow with n: an ``int`` that holds a node, and a list in a message.
+
+    ``sampled``: what the first runs of the check have used. Without them, this takes brief runs of its own.
+    """
+    if sampled is not None:
+        model = _with_sampled_int(model, sampled.get(INT_SIZE, 0))
     nodes = model.parameters.get("n")
     if type(nodes) is not int or nodes <= INITIAL_SIZE or has_many_cells(model):
         return model
@@ -66,7 +73,14 @@ def with_room_for_nodes(model: Model) -> Model:
     lists = {size.name: nodes for size, value in sizes if size.name.startswith(in_messages) and value < nodes}
     with suppress(ModelMistake):  # a message has only so many bits
         model = resized(model, lists) if lists else model
-    return with_sampled_sizes(model, _BRIEF_RUNS, _BRIEF_RUN_LENGTH, nodes + 1)
+    return with_sampled_sizes(model, _BRIEF_RUNS, _BRIEF_RUN_LENGTH, nodes + 1) if sampled is None else model
+
+
+def _with_sampled_int(model: Model, needed: int) -> Model:
+    if open_sizes(model).get(Size(INT_SIZE), needed) < needed <= _MAX_SIZE:
+        with suppress(ModelMistake):  # a message has only so many bits
+            return resized(model, {INT_SIZE: 1 << (needed - 1).bit_length()})
+    return model
 
 
 def backlog_of_stalls(model: Model) -> dict[str, int]:

@@ -140,8 +140,9 @@ def with_room_for_widening(copy: Model, original: Model, factor: int) -> Model:
 def with_guessed_sizes(request: Request, model: Model) -> Model:
     """Return the model with the sizes for a first search."""
     backlog = {}
+    sampled = request.tactics.sampled_sizes
     with suppress(GaveUp), interruptible(request.deadline):
-        model = with_room_for_nodes(model)
+        model = with_room_for_nodes(model, sampled)
         if _unsized_links(model):
             backlog = backlog_of_stalls(model)
 
@@ -152,9 +153,10 @@ def with_guessed_sizes(request: Request, model: Model) -> Model:
         needed = backlog.get(size.name, 0)
         if has_zones and not _has_timestamps(model, size.name):
             needed += min(2 * needed, max(needed, _ROOM_FOR_ELECTIONS))
+        needed = max(needed, (sampled or {}).get(size.name, 0))
         if size.name in _unsized_links(model) and needed > capacities.get(size.name, value):
             capacities[size.name] = needed if has_zones else _round_up(model, size, needed)
-    return with_room_for_loops(resized(model, capacities) if capacities else model)
+    return with_room_for_loops(resized(model, capacities) if capacities else model, sampled)
 
 
 def with_room_after(request: Request, trace: Trace) -> Model:

@@ -125,6 +125,13 @@ class ClockedSteps:
                 return obstacle
             state = self.model.dump()
 
+    def is_enabled(self, state: State, step: Step) -> bool:
+        """Decide that for a step other than a wait. It is far cheaper than the clock of the next state."""
+        rule = self._rules[step.rule]
+        if not self._allows(self.moment(state), rule, step, self.clock.timer_of(rule, step.arguments)):
+            return False
+        return type(self.attempt(self.start_of(state, step), step)) is not Disabled
+
     def _obstacle(self, state: State, step: Step, ticks: int) -> Exception | None:
         rule = self._rules[step.rule]
         before = self.moment(state)

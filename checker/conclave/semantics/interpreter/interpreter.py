@@ -178,7 +178,13 @@ class Interpreter:
     def is_enabled(self, state: State, step: Step) -> bool:
         if self._rules[step.rule].timing is Pace.TICK and self._has_urgent_step(state):
             return False
+        if self.clocked is not None and self.timing is None and self._rules[step.rule].timing is not Pace.TICK:
+            return self._is_enabled_on_clock(state, step)
         return type(self.obstacle(state, step)) is not Disabled
+
+    def _is_enabled_on_clock(self, state: State, step: Step) -> bool:
+        assert self.clocked is not None
+        return self.clocked.is_enabled(state, step)
 
     def cut_off_steps(self, state: State) -> list[Step]:
         return [step for step in self._live_steps(state) if isinstance(self.obstacle(state, step), Beyond)]

@@ -144,6 +144,8 @@ class Tactics:
     """Whether the explorer may saturate or bound a number that grows forever."""
     gaps: "Gaps | None" = None
     """The numbers that the explorer saturates. They belong to this very model and these properties."""
+    sampled_sizes: Mapping[str, int] | None = field(default=None, compare=False)
+    """By name, how much of each open size the first runs of the check have used, if it has taken any."""
     known_depth: int | None = None
     """The depth of the state space, if an exhaustive search has determined it."""
     has_passed_plain_run: bool = False
@@ -159,6 +161,7 @@ class TacticsFields(TypedDict, total=False):
     is_endless: bool
     ends_growth: bool
     gaps: "Gaps | None"
+    sampled_sizes: Mapping[str, int] | None
     known_depth: int | None
     has_passed_plain_run: bool
 

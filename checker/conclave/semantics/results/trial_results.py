@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
+from conclave.base.numerals import plural
 from conclave.semantics.results.statements import ReplayForm, Statement, as_sentence
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.trace_text import join_with_and
 
 
 class TrialResult(Statement):
-    """Both constructors return a list, which is empty if the trial has no result."""
+    """Each constructor returns a list, which is empty if the trial has no result."""
 
     @classmethod
     def of_check(cls, change: str, verdicts: Sequence[Verdict], scope: str = "", sums: str = "") -> list[TrialResult]:
@@ -27,6 +28,14 @@ class TrialResult(Statement):
 
         failing = [verdict for verdict in verdicts if verdict.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR)]
         return [cls._made(as_sentence(f"{change}, {verdict.property} fails, too"), None) for verdict in failing]
+
+    @classmethod
+    def of_shorter_run(cls, change: str, verdict: Verdict) -> list[TrialResult]:
+        """State the length of a counterexample in a changed model."""
+        if verdict.outcome is not Outcome.VIOLATED or verdict.trace is None:
+            return []
+        steps = plural(len(verdict.trace), "step")
+        return [cls._made(as_sentence(f"{change}, {verdict.property} is violated in only {steps}"), None)]
 
     @classmethod
     def of_replay(cls, form: ReplayForm, replay: Callable[[], bool | None], **parts: object) -> list[TrialResult]:
