@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 
-from conclave.base.deadline import interruptible
+from conclave.base.deadline import OutOfTime, interruptible
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.base.numerals import plural
 from conclave.base.work import unmetered
@@ -23,6 +23,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
+_NAME = "first runs"
 _FEW_NODES = 3
 """With so few and no durations, a search mostly ends within a second, and has the shortest counterexample."""
 _MAX_NODES = 16
@@ -60,8 +61,8 @@ def take_first_runs(request: Request, engine: str) -> FirstRuns:
     """Take the runs if the check may be slow, and report each violation at once."""
     found = FirstRuns()
     if _are_worthwhile(request, engine):
-        # The compiler reports an invalid model, with the place and the remedy.
-        with suppress(ModelMistake, ModelFault), asking("first runs"), interruptible(request.deadline), unmetered():
+        # The search reports an invalid model, and the end of the time.
+        with suppress(ModelMistake, ModelFault, OutOfTime), asking(_NAME), interruptible(request.deadline), unmetered():
             _take(request, found)
     return found
 
@@ -106,6 +107,5 @@ def _report(request: Request, violations: list[Verdict]) -> None:
     """A terminal prints a counterexample with the next report of progress, which a compilation would delay."""
     report_finding(request, violations[-1])
     violated = tuple(violation.property for violation in violations)
-    request.report_progress(
-        Progress(request.title, seconds=request.deadline.elapsed, violated=violated, activity="first runs")
-    )
+    progress = Progress(request.title, seconds=request.deadline.elapsed, violated=violated, activity=_NAME)
+    request.report_progress(progress)

@@ -10,7 +10,8 @@ from typing import Any
 from conclave.base.errors import ModelFault, UsageError
 from conclave.checking import budgets
 from conclave.checking.beyond.bad_states import BadStateSearch
-from conclave.checking.beyond.loops import LoopSearch
+from conclave.checking.beyond.findings import Findings
+from conclave.checking.beyond.loops import Loop, LoopSearch
 from conclave.checking.beyond.wider_bounds import is_spurious
 from conclave.checking.lifted.choices import rules_that_choose_collections
 from conclave.checking.lifted.stepper import OutOfWork, Stepper, Walk
@@ -26,7 +27,7 @@ from conclave.language.properties import Property, Scope, TemporalProperty
 from conclave.language.timers import has_instants
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import SIMULATE
-from conclave.semantics.results.limits import ANY_SIZE
+from conclave.semantics.results.limits import ANY_SIZE, Limit, LimitKind
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import Outcome, Run, Verdict, VerdictBuilder
@@ -63,6 +64,8 @@ class Refuter:
     """Tries each property until it has one candidate for it, since a confirmation costs more than all runs."""
 
     def __init__(self, request: Request, stepper: Stepper) -> None:
+        self.refuted = 0
+        """The number of confirmed violations."""
         self._request = request
         self._stepper = stepper
         model = stepper.model
@@ -72,6 +75,11 @@ class Refuter:
             resolved = resolve_atoms(model, formula)
             test = partial(is_spurious, model, prop.name)
             self._claims[prop.name] = LoopSearch(stepper, resolved, Random(0), prop.is_almost_sure, test)
+
+    @property
+    def has_claims(self) -> bool:
+        """Whether a lasso may still refute some property."""
+        return bool(self._claims)
 
     def of_states(self, walk: Walk) -> Iterator[Verdict]:
         """Yield the invariants that the walk violates."""
@@ -83,7 +91,7 @@ class Refuter:
                     with suppress(OutOfWork):
                         search.delete_faults()
                 assert search.found is not None
-                yield from self._confirmed(name, search.found, None)
+                yield from self._confirmed(name, partial(self._replayed, name, search.found, None))
 
     def of_loop(self, walk: Walk, start: int) -> Iterator[Verdict]:
         """Yield the temporal properties that the walk violates, if its steps from ``start`` on repeat forever."""
@@ -93,33 +101,44 @@ class Refuter:
             if search.found is not None:
                 del self._claims[name]
             if search.found is not None and search.is_done:
-                yield from self._confirmed(name, search.found.walk, search.found.start)
+                yield from self._confirmed(name, partial(self._of_proved_loop, name, search.found))
 
-    def _confirmed(self, name: str, walk: Walk, loop_start: int | None) -> Iterator[Verdict]:
+    def _confirmed(self, name: str, confirm: Callable[[], Verdict | None]) -> Iterator[Verdict]:
+        """Yield the violation that ``confirm`` returns, if any, as a finding of random runs."""
         with suppress(NoViolation, ReplayError, ModelFault, UsageError):
-            found = judge(walk.trace(self._stepper.model, loop_start), name)
-            if (verdict := self._in_own_model(found)) is not None and verdict.outcome is Outcome.VIOLATED:
-                assert verdict.trace is not None
-                extent = Extent(Method.RANDOM_RUNS, steps=len(verdict.trace))
-                builder = VerdictBuilder(SIMULATE, self._request.model, extent, finds_shortest=False)
-                about = builder.build(self._property(name), Outcome.VIOLATED)
-                yield replace(verdict, engine=SIMULATE, scope=about.scope, extent=about.extent)
+            found = confirm()
+            if found is not None and found.trace is not None and found.outcome is Outcome.VIOLATED:
+                about = self._verdict(name, Extent(Method.RANDOM_RUNS, steps=len(found.trace)))
+                self.refuted += 1
+                yield replace(found, engine=about.engine, scope=about.scope, extent=about.extent)
 
-    def _property(self, name: str) -> Property | TemporalProperty:
+    def _of_proved_loop(self, name: str, loop: Loop) -> Verdict | None:
+        """A replay would prove again that a loop with growing numbers repeats, which takes seconds."""
+        model = self._request.model
+        lifted = self._stepper.model
+        if loop.walk.vertices[loop.start] is loop.walk.last or model.counting or has_instants(model):
+            return self._replayed(name, loop.walk, loop.start)
+        if self._request.policy.is_bounded:
+            return None
+
+        if has_bound(model) or rules_that_choose_collections(lifted, [rule for rule in lifted.rules if rule.is_fair]):
+            limit = Limit(LimitKind.WITHIN, "of the model" if has_bound(model) else ANY_SIZE)
+            undecided = self._verdict(name, Extent(Method.RANDOM_RUNS, limits=(limit,)))
+            with self._stepper.work.separately(budgets.SHORTENING_STEPS):
+                found = Findings(model, self._stepper, undecided).of_loop(loop)
+        else:
+            found = with_real_runs(judge(loop.walk.trace(lifted, loop.start), name))
+        return None if is_due_to_rounding(found) else found
+
+    def _replayed(self, name: str, walk: Walk, loop_start: int | None) -> Verdict | None:
+        """Judge a walk as a saved run of the user's model, which heeds its bounds and gives it sizes."""
+        found = judge(walk.trace(self._stepper.model, loop_start), name)
+        saved = save(Run(self._stepper.model, "", {}, ()), found)
+        return replay_saved(self._request.model, saved, self._request.policy.is_bounded).verdict
+
+    def _verdict(self, name: str, extent: Extent) -> Verdict:
+        """Return an *unknown* about a property."""
         selection = self._request.selection
         properties: list[Property | TemporalProperty] = [*selection.states, *(prop for prop, _ in selection.temporal)]
-        return next(prop for prop in properties if prop.name == name)
-
-    def _in_own_model(self, found: Verdict) -> Verdict | None:
-        """The lifted copy has other runs than the model only if that has bounds."""
-        model = self._request.model
-        trace = found.trace
-        assert trace is not None
-        is_bounded = self._request.policy.is_bounded
-        grows = trace.loop_start is not None and trace.states[trace.loop_start] != trace.states[-1]
-        is_plain = not has_bound(model) and not model.counting and not has_instants(model)
-        if grows and is_plain and not rules_that_choose_collections(trace.model, trace.model.rules):
-            # The loop has its proof, which a replay would only repeat.
-            return None if is_bounded or is_due_to_rounding(found) else with_real_runs(found)
-        saved = save(Run(trace.model, "", {}, ()), replace(found, beyond=ANY_SIZE) if grows else found)
-        return replay_saved(model, saved, is_bounded).verdict
+        prop = next(prop for prop in properties if prop.name == name)
+        return VerdictBuilder(SIMULATE, self._request.model, extent, finds_shortest=False).build(prop, Outcome.UNKNOWN)

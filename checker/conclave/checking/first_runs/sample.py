@@ -27,6 +27,8 @@ from conclave.semantics.traces.widened_model import embed_state
 
 _RANDOM_STEPS = 40
 """Enough for several candidates and a fault or two."""
+_GROWING_LOOPS = 2
+"""So many of a run are examined. Such a loop may end in a later round, as when a count reaches its limit."""
 
 
 def sample_of(request: Request) -> "Sample | None":
@@ -47,6 +49,8 @@ class Sample:
         self.walks: list[Walk] = []
         self.has_leader = False
         """Whether some run has had one."""
+        self._settled: list[Walk] = []
+        """The runs that have ended, or returned to a state."""
         self._model = request.model
         self._random = Random(0)
         self._stepper = stepper
@@ -60,6 +64,7 @@ class Sample:
         for number, begin in enumerate(beginnings):
             # A model that has had no leader so far probably has a bug, and its loop is worth more work.
             is_suspect = begin == self._stay and has_leaders(self._model) and not self.has_leader
+            is_suspect = is_suspect and self._refuter.has_claims
             work.steps = budgets.LEADERLESS_RUN_STEPS if is_suspect else budgets.FIRST_RUN_STEPS
             walk = self._new_walk()
             with suppress(OutOfWork, ModelFault):  # the search reports a model error
@@ -87,7 +92,7 @@ class Sample:
         nodes = model.parameters.get("n")
         highest_node = nodes if type(nodes) is int and nodes > INITIAL_SIZE else 0
         for walk in self.walks:
-            has_settled = walk.last in walk.vertices[:-1] and not walk.faults
+            has_settled = not walk.faults and any(walk is settled for settled in self._settled)
             values = {value for vertex in walk.vertices for _, value in slot_values(model, vertex.state)}
             yield from (value for value in values if has_settled or value <= highest_node)
 
@@ -111,10 +116,18 @@ class Sample:
 
     def _settle(self, walk: Walk, is_late: bool) -> Iterator[Verdict]:
         work = self._stepper.work
+        tries = 0
         for start in OrderlyRun(self._stepper, walk, self._random, is_late).rounds():
-            if start is not None:
+            if start is not None and walk.vertices[start] is walk.last:
+                self._settled.append(walk)
                 yield from self._refuter.of_loop(walk, start)
                 return
+            if start is not None and tries < _GROWING_LOOPS:
+                tries += 1
+                refuted = self._refuter.refuted
+                yield from self._refuter.of_loop(walk, start)
+                if self._refuter.refuted > refuted:
+                    return
             if work.steps > budgets.FIRST_RUN_STEPS and self._leads(walk.last):
                 work.steps = budgets.FIRST_RUN_STEPS
 
