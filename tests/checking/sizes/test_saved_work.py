@@ -39,6 +39,28 @@ def test_a_timed_run_enlarges_a_link_before_the_search_overflows(large_at_once):
     assert found.figures.states == roomy.figures.states
 
 
+class Counted(Election):
+    """Both nodes count their periods up to 6."""
+
+    n = Param(2)
+    periods = Map(Election.Node, int)
+
+    @timeout(i=Election.Node, after=(100, 150))
+    def count(self, i):
+        self.periods[i] = min(self.periods[i] + 1, 6)
+
+    def is_leader(self, i):
+        return i == 0
+
+
+def test_a_timed_run_overflows_an_int_before_the_search_does(large_at_once):
+    with recording() as entries:
+        request = Request(Counted(), properties=["uniqueness"], threads=1, may_use_hulls=False, prefers_zones=True)
+        assert check_with_sizing(request, "explorer").holds
+    assert entries[0].answer == "int is too small"
+    assert entries[0].states <= 1
+
+
 class Terms(Election):
     n = Param(2)
     latency = Param(7)

@@ -482,13 +482,21 @@ class _SizeSearch:
             if current.get(name, INITIAL_SIZE) < INITIAL_SIZE and name not in spare
         }
 
-        with suppress(ModelMistake):
+        with suppress(*self._refusals_of_headroom(overflowed)):
             return self._search_or_equalize(resized(model, spare))
         # Another number may be unable to get as large. The search shows again which one has to.
         if separate := self._separate_sizes(model, overflowed):
             with suppress(ModelMistake):
                 return self._search(resized(model, separate))
         return self._search_or_equalize(resized(model, exact))
+
+    def _refusals_of_headroom(self, overflowed: Size) -> tuple[type[Exception], ...]:
+        """With headroom for an exponent, ``term += 2 ** tries`` may take steps that are too large for saturation."""
+        if not overflowed.is_own_int:
+            return (ModelMistake,)
+        from conclave.checking.sizes.saturation import CannotSaturate
+
+        return ModelMistake, CannotSaturate
 
     def _separate_sizes(self, model: Model, overflowed: Size) -> dict[str, int]:
         from conclave.checking.sizes.growing_numbers import separate_sizes

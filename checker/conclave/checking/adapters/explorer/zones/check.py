@@ -388,8 +388,9 @@ class ZoneCheck:
             if is_many and not self._search.has_failed and self._add_reduction():
                 self._begin(exact.verdicts)
                 return self._explore()
-            if is_many and not self._search.has_failed and not self._search.is_finished:
-                self._predict_overflow()
+            is_under_way = not self._search.has_failed and not self._search.is_finished
+            if is_many and is_under_way and (overflowed := self._predict_overflow()) is not None:
+                return self._fail(overflowed)
             if request.tactics.max_states is not None and self._search.fields.stored > request.tactics.max_states:
                 if not is_metered() and self._restart_with_postponed():
                     return self._explore()
@@ -414,17 +415,23 @@ class ZoneCheck:
             self._begin(self.exact.verdicts)
         return has_new
 
-    def _predict_overflow(self) -> None:
-        """Try once whether timed runs exceed a capacity. The listener may then abandon the search."""
+    def _predict_overflow(self) -> Trace | None:
+        """Try once whether timed runs exceed a size, and return a run that overflows an ``int``.
+
+        If it is a capacity, the listener may abandon the search.
+        """
         request = self._request
         report = request.listener.on_overflow
         if report is None or self._has_tried_capacities or self.is_folded:
-            return
+            return None
         from conclave.checking.adapters.explorer.zones.overflows import overflowing_run
 
         self._has_tried_capacities = True
-        if (trace := overflowing_run(self._space, self._model, request.memory)) is not None:
+        trace = overflowing_run(self._space, self._model, request.memory)
+        if trace is not None and isinstance(trace.fault, Overflow) and trace.fault.size.keyword:
             report(trace)
+            return None
+        return trace
 
     def _slices(self) -> Iterator[None]:
         """Advance the exact search to its end or a model error, and give the hulls their turns. Yield now and then."""

@@ -1,6 +1,6 @@
-"""Predicts by timed runs that a long search of zones will overflow a link or a queue.
+"""Predicts by timed runs that a long search of zones will overflow a link, a queue or an ``int``.
 
-A backlog is longest at the end of a stall, which a search reaches late, and a run at once.
+A backlog is longest at the end of a stall, which a search reaches late, and a run at once. So is a term after faults.
 """
 
 from contextlib import suppress
@@ -26,9 +26,10 @@ _EVENTS = 100_000
 
 
 def overflowing_run(space: ZoneSpace, model: Model, memory: int) -> Trace | None:
-    """Return a run that exceeds an open capacity. It uses the search's machine code, and so drops the same messages."""
-    capacities = {size for size in open_sizes(model) if size.keyword}
-    if not capacities:
+    """Return a run that exceeds an open size. It uses the search's machine code, and so drops the same messages."""
+    has_real_numbers = space.system.gaps is None
+    sizes = {size for size in open_sizes(model) if size.keyword or (size.is_int and has_real_numbers)}
+    if not sizes:
         return None
     memory = min(memory, budgets.TIMED_RUNS_BYTES)
     walker = TimedWalker(space.automaton, memory, TIMED_STEPS, Random(0), check_deadlines, space.native)
@@ -41,7 +42,7 @@ def overflowing_run(space: ZoneSpace, model: Model, memory: int) -> Trace | None
         return None
 
     trace = _replay(walker, model, min(failures, key=lambda find: find.steps))
-    is_full = trace is not None and isinstance(trace.fault, Overflow) and trace.fault.size in capacities
+    is_full = trace is not None and isinstance(trace.fault, Overflow) and trace.fault.size in sizes
     return trace if is_full else None
 
 
