@@ -2,12 +2,13 @@
 
 import pytest
 
-from conclave import Model, Param, Range, Var, check, invariant, rule
+from conclave import Model, Param, Range, Var, check, invariant, rule, timeout, when
 from conclave.checking.sizes.unrolling import unsized_loops, with_room_for_loops
 from conclave.language.data.loop_sizes import loop_sizes
 from conclave.language.data.sizes import Overflow, resized
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.timer_guards import has_sized_loops
 
 
 class Countdown(Model):
@@ -72,3 +73,42 @@ def test_the_interpreter_counts_iterations_and_overflows_with_the_compiled_step(
     assert interpreter.loop_counts.needed == {name: 3}
     assert isinstance(interpreter.perform((4, 0), Step("advance", ())).fault, Overflow)
     assert loop_sizes(with_room_for_loops(Countdown(), {name: 8})) == {name: 10}
+
+
+class Timers(Model):
+    """The guard of ``never`` is false, which takes up to six iterations to see."""
+
+    x = Var(Range(0, 1000))
+    counted = Var(Range(0, 1000))
+
+    def count(self):
+        done = 0
+        while done != self.x:
+            done += 1
+        return done
+
+    @timeout(after=2)
+    def advance(self):
+        when(self.x < 7)
+        self.counted = self.count()
+        self.x += 1
+
+    @timeout(after=9)
+    def never(self):
+        when(self.count() > self.x)
+        self.counted = 999
+
+    @invariant
+    def follows(self):
+        return self.counted == max(self.x - 1, 0)
+
+
+def test_a_size_applies_to_a_timeout_only_after_its_guards():
+    model = Timers()
+    assert {rule.method: has_sized_loops(model, rule) for rule in model.rules if rule.expiry} == {
+        "advance": True,
+        "never": False,
+    }
+    result = check(model, engine="explorer", threads=1)
+    assert result.holds
+    assert 6 <= min(loop_sizes(result.model).values()) <= 10

@@ -171,7 +171,7 @@ def _compiled(request: Request, width: int) -> TransitionSystem:
 def _compiled_anew(request: Request, model: Model) -> TransitionSystem:
     with interruptible(request.deadline):
         compiled = control_copy(model) if time_method(request).is_by_zones else model
-        system = compile_model(compiled, list(request.selection.states), RecordingTerms())
+        system = compile_model(compiled, list(request.selection.states), RecordingTerms(), lists_mistakes=False)
         for prop, formula in request.selection.temporal:
             parts = []
             with suppress(UsageError):  # the search reports it

@@ -1,8 +1,8 @@
 """The open sizes of ``while`` loops: how many iterations of each one the compiler unrolls in a step.
 
 A loop without a size is unrolled up to ``MAX_WHILE_ITERATIONS``, beyond which it is a model error. One with a smaller
-size overflows there. Sizes do not apply to properties and timeouts, whose guards decide whether timers run: an overflow
-in these could change a run without ending it.
+size overflows there. Sizes do not apply to properties, nor to a timeout with a loop before a guard: that guard decides
+whether the timer runs, so an overflow could change a run without ending it.
 """
 
 from collections.abc import Mapping

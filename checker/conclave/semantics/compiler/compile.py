@@ -25,7 +25,6 @@ from conclave.language.data import types
 from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.data.data_types import WideSetType
 from conclave.language.data.lifted_bounds import chosen_bounds
-from conclave.language.data.loop_sizes import loop_sizes
 from conclave.language.data.variant import variant_of
 from conclave.language.diagnostics.mistakes import combine_mistakes
 from conclave.language.diagnostics.source_positions import is_environment_file
@@ -57,6 +56,7 @@ from conclave.semantics.compiler.dead_counters import DeadCounterRead, DeadCount
 from conclave.semantics.compiler.environment import is_stalled, is_up
 from conclave.semantics.compiler.execute import execute_function
 from conclave.semantics.compiler.kinds import describe, is_none
+from conclave.semantics.compiler.loop_limits import while_sizes_in
 from conclave.semantics.compiler.meter import Meter
 from conclave.semantics.compiler.normal_form import build_normalizer, check_initial_counters, normalize_counters
 from conclave.semantics.compiler.packing import unpack
@@ -119,6 +119,7 @@ def compile_model(
     on_rule: Callable[[Rule, int], None] | None = None,
     meter: Meter | None = None,
     fixed: Mapping[int, Any] | None = None,
+    lists_mistakes: bool = True,
 ) -> TransitionSystem:
     """Return the transition system of a model whose parameters are bound.
 
@@ -131,6 +132,7 @@ def compile_model(
     ``on_rule``: called before each execution, with the rule and its number of instances.
     ``meter``: counts the work, including that on later predicates.
     ``fixed``: if the steps are applied to states that the model may not reach, the cell values that all these share.
+    ``lists_mistakes``: whether to look for more mistakes after the first, which takes as long as compiling.
     """
     if has_drifting_timers(model) and not variant_of(model).is_control:
         raise TooManyTicks(NO_DRIFTING_TICKS)
@@ -143,6 +145,8 @@ def compile_model(
             is_valid = demote_to_warnings(model, mistakes)
             system = Compiler(model, terms, for_search, on_rule, meter, fixed).system(requested) if is_valid else None
         except ModelMistake as mistake:
+            if not lists_mistakes:
+                raise
             system = None
             mistakes = [*mistakes, mistake]
 
@@ -808,7 +812,7 @@ class Compiler:
                 args = [as_rule_value(terms, value) for value in values]
                 context.accesses = accesses  # so far, all was the environment's work
                 context.guards.clear()
-                evaluator.loop_limits.while_sizes = loop_sizes(self.model) if rule.expiry is None else {}
+                evaluator.loop_limits.while_sizes = while_sizes_in(self.model, rule)
                 returned = execute_function(evaluator, rule.function, [SelfReference(), *args], {}, rule.position)
                 evaluator.loop_limits.while_sizes = {}
                 if start_window(evaluator.model):

@@ -11,6 +11,8 @@ from itertools import product
 from typing import Any
 
 from conclave.base.errors import ModelMistake
+from conclave.language.data.loop_sizes import loop_sizes
+from conclave.language.model import Model, Rule
 from conclave.semantics.frontend.core import Node
 from conclave.semantics.transitions.expr import Expr, Op, Terms, cell_of
 
@@ -75,6 +77,16 @@ class NestedLoops:
 
     def leave(self) -> None:
         self._totals.pop()
+
+
+def while_sizes_in(model: Model, rule: Rule) -> Mapping[str, int]:
+    """Return the open sizes of ``while`` loops that apply to the method of a rule."""
+    sizes = loop_sizes(model)
+    if not sizes:
+        return sizes
+    from conclave.semantics.interpreter.timer_guards import has_sized_loops
+
+    return sizes if has_sized_loops(model, rule) else {}
 
 
 class RunningStates:

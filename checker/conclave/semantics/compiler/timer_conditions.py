@@ -24,6 +24,7 @@ from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.execute import execute_function
 from conclave.semantics.compiler.iteration import to_list
 from conclave.semantics.compiler.kinds import is_none, is_sequence
+from conclave.semantics.compiler.loop_limits import while_sizes_in
 from conclave.semantics.compiler.symbolic_values import Opaque, SelfReference, Static, Value
 from conclave.semantics.compiler.typed_values import as_rule_value, constant, integer
 from conclave.semantics.frontend.core import Block
@@ -109,6 +110,7 @@ class TimerConditions:
         for arguments in timer.draws:
             evaluator = self._beside(state, writable=True)
             values = [constant(terms, argument.type, argument.value) for argument in arguments]
+            evaluator.loop_limits.while_sizes = while_sizes_in(evaluator.model, rule)
             statements = self._guarding[timer, arguments] if state.changes else None
             with suppress(Disabled):
                 if rule.actor is not None:

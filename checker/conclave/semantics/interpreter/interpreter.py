@@ -252,6 +252,12 @@ class Interpreter:
             self._ignores_pauses = False
 
     @cached_property
+    def _with_sized_loops(self) -> set[str]:
+        from conclave.semantics.interpreter.timer_guards import has_sized_loops
+
+        return {rule.name for rule in self.model.rules if has_sized_loops(self.model, rule)}
+
+    @cached_property
     def _guards_of(self) -> Callable[[Any], FunctionType]:
         from conclave.semantics.interpreter.timer_guards import up_to_last_guard
 
@@ -395,7 +401,7 @@ class Interpreter:
             raise Disabled
         if self._ignores_pauses and self._skips_effects:
             self._guards_of(rule.function)(model, *values)
-        elif self._code.loops and rule.expiry is None:
+        elif self._code.loops and rule.name in self._with_sized_loops and not self._ignores_pauses:
             self.loop_counts.call(rule.function, model, *values)
         else:
             rule.function(model, *values)

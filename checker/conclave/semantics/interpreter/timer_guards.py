@@ -13,30 +13,61 @@ from types import FunctionType
 
 from conclave.base.errors import ModelMistake
 from conclave.language.classes.referenced_names import helpers_of, names_in, reachable
+from conclave.language.data.variant import variant_of
 from conclave.language.diagnostics.source_positions import is_environment_file
-from conclave.language.model import Model
+from conclave.language.model import Model, Rule
 from conclave.language.rules import when
+from conclave.language.timeouts.parameters import start_window
 from conclave.language.timeouts.restart import restart_timer
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.frontend.source import is_foreign, source_of
-from conclave.semantics.interpreter.instrumented import recompile, user_functions
+from conclave.semantics.interpreter.instrumented import instrumentation, recompile, user_functions
 
 _HOOKS_OF_NETWORKS = ("gets_through", "__may_crash__")
 _BINDINGS = (ast.Assign, ast.AnnAssign, ast.AugAssign, ast.NamedExpr, ast.FunctionDef, ast.For, ast.Match)
 
 
+def has_sized_loops(model: Model, rule: Rule) -> bool:
+    """Return whether the sizes of loops apply to a rule. No overflow may decide whether a timer runs."""
+    if rule.expiry is None and rule.name not in timing_of(model).timeouts:
+        return True
+    has_later_guards = start_window(model) or variant_of(model).barred
+    return not has_later_guards and not _may_loop_before_guard(type(model), rule.function)
+
+
 @lru_cache(maxsize=256)
 def up_to_last_guard(cls: type[Model], method: FunctionType) -> FunctionType:
     """Return a function that a guard disables in the same states as ``method``."""
+    head = _head(cls, method)
+    if head is None:
+        return method
+    code = recompile(method, is_method=True, keeps_assertions=True, prepare=_Truncation(len(head)))
+    shortened = FunctionType(code, method.__globals__, None, method.__defaults__, method.__closure__)
+    shortened.__kwdefaults__ = method.__kwdefaults__
+    return shortened
+
+
+@lru_cache(maxsize=256)
+def _may_loop_before_guard(cls: type[Model], method: FunctionType) -> bool:
+    head = _head(cls, method)
+    if head is None:
+        return True
+    names = {name for statement in head for name in _names_in_statement(statement)}
+    _, functions = reachable(cls, [*names, *helpers_of(method, names), *_unnamed_callees(cls)], _callable_names)
+    nodes = [node for statement in head for node in ast.walk(statement)]
+    for function in functions & instrumentation(cls).codes.keys():
+        nodes += source_of(function).nodes
+    return any(isinstance(node, ast.While) for node in nodes)
+
+
+def _head(cls: type[Model], method: FunctionType) -> list[ast.stmt] | None:
+    """Return the statements up to the last guard, or None if no others are known to follow them."""
     with suppress(ModelMistake):  # the compiler reports it
         tree = source_of(method).tree
-        if isinstance(tree, ast.FunctionDef) and not _has_hidden_guards(cls):
+        if isinstance(tree, ast.FunctionDef) and not _may_guard(cls, _unnamed_callees(cls)):
             count = _guarding_statements(cls, method, tree.body)
-            if count < len(tree.body):
-                code = recompile(method, is_method=True, keeps_assertions=True, prepare=_Truncation(count))
-                shortened = FunctionType(code, method.__globals__, None, method.__defaults__, method.__closure__)
-                shortened.__kwdefaults__ = method.__kwdefaults__
-                return shortened
-    return method
+            return tree.body[:count] if count < len(tree.body) else None
+    return None
 
 
 def _guarding_statements(cls: type[Model], method: FunctionType, body: list[ast.stmt]) -> int:
@@ -55,11 +86,11 @@ def _guarding_statements(cls: type[Model], method: FunctionType, body: list[ast.
 
 
 @lru_cache(maxsize=64)
-def _has_hidden_guards(cls: type[Model]) -> bool:
-    """Return whether a guard may be reached without a name: through a hook, or an operator of a data class."""
+def _unnamed_callees(cls: type[Model]) -> tuple[str | FunctionType, ...]:
+    """Return what a method may call without naming it: hooks, and the methods of data classes."""
     others = (function for function, is_method in user_functions(cls).items() if not is_method)
     of_classes = (function for function in others if "." in function.__qualname__ and _is_authored(function, cls))
-    return _may_guard(cls, [*_HOOKS_OF_NETWORKS, *of_classes])
+    return (*_HOOKS_OF_NETWORKS, *of_classes)
 
 
 def _may_guard(cls: type[Model], roots: Collection[str | FunctionType]) -> bool:
