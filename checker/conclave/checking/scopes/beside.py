@@ -40,6 +40,7 @@ from conclave.checking.time_method import time_method
 from conclave.language.data.variant import copy_model
 from conclave.language.timeouts.parameters import LONGEST_STALL
 from conclave.language.timeouts.waits import has_waits
+from conclave.semantics.compiler.prepared import Prepared, preparing
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.progress import Progress
@@ -98,6 +99,7 @@ class SideSearches:
         self._cluster: ClusterTasks | None = None
         self._found = Answers()
         self._sampled: Sequence[Verdict] = ()
+        self._prepared = Prepared()
         self._shown_lines: set[str] = set()
         self._replayed: set[bytes] = set()
         self._side_runs: list[Answer] = []
@@ -122,7 +124,7 @@ class SideSearches:
         The block is left as soon as their answers are enough.
         """
         try:
-            with self._attempt:
+            with self._attempt, preparing(self._prepared):
                 yield
                 return
             assert self._stop is not None
@@ -406,8 +408,9 @@ class SideSearches:
             .with_tactics(may_fork=False, budget=Budget())
             .with_listener(on_progress=on_progress)
         )
-        for finding in search.work(request, check_scope):
-            yield finding if isinstance(finding, Report) else to_bytes(finding)
+        with preparing(self._prepared, inherits=True):
+            for finding in search.work(request, check_scope):
+                yield finding if isinstance(finding, Report) else to_bytes(finding)
 
     def _values(self) -> Iterator[tuple[SideSearch, Report | bytes]]:
         copies = {} if self._cluster is None else self._cluster.collect()

@@ -21,6 +21,7 @@ from conclave.checking.decision import carried, has_run
 from conclave.checking.evidence import Carries, Relation, StandIn
 from conclave.checking.first_runs.refuting import refutable_claims
 from conclave.checking.scopes.timed_lassos import LassoJudge, formulas_for_runs, with_saturated_gaps
+from conclave.checking.sizes.inherited_sizes import with_inherited_sizes
 from conclave.checking.sizes.sampling import with_room_for_nodes
 from conclave.checking.sizes.saturation import CannotSaturate
 from conclave.checking.sizes.sizing import MAX_CAPACITY, reject_open_iteration
@@ -185,7 +186,7 @@ class TimedRuns:
     def _compile_first(self) -> None:
         """Compile with sizes that most runs get along with, or else with smaller numbers."""
         reject_open_iteration(self._request.model)
-        model = with_room_for_loops(with_room_for_nodes(self._request.model))
+        model = with_inherited_sizes(self._request, with_room_for_loops(with_room_for_nodes(self._request.model)))
         sizes = {size.name: value for size, value in open_sizes(model).items()}
         links = {name: max(sizes[name], _first_capacity(model, name)) for name in sizes if name in model.networks}
         for values in _FIRST_INT_SIZES:

@@ -10,4 +10,5 @@ An ``int`` that grows forever gets saturated gaps: ``growing_numbers.py`` finds 
 Numbers that cannot be as wide as the others, such as an exponent, get their own sizes from ``growing_numbers.py``.
 ``timed_growth.py`` finds the numbers that grow without a short loop, since timers are out of phase.
 If no size suffices for a collection, or a search does not end, ``growth_text.py`` explains why.
+A side search begins with the sizes of the other searches (``inherited_sizes.py``).
 """

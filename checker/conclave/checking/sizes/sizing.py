@@ -25,6 +25,7 @@ from conclave.checking.asking.unknown import all_unknown, stop_with_remedy
 from conclave.checking.questions import has_default_stall
 from conclave.checking.sizes.affordable import affordable, affordable_states, is_too_deep, is_unaffordable
 from conclave.checking.sizes.growth_text import describe_growth
+from conclave.checking.sizes.inherited_sizes import with_inherited_gaps, with_inherited_sizes
 from conclave.checking.sizes.sampling import backlog_of_stalls, keeps_growing, with_room_for_nodes, with_sampled_sizes
 from conclave.checking.sizes.timed_growth import find_timed_growth
 from conclave.checking.sizes.unrolling import with_longer_loops, with_room_for_loops
@@ -156,7 +157,8 @@ def with_guessed_sizes(request: Request, model: Model) -> Model:
         needed = max(needed, (sampled or {}).get(size.name, 0))
         if size.name in _unsized_links(model) and needed > capacities.get(size.name, value):
             capacities[size.name] = needed if has_zones else _round_up(model, size, needed)
-    return with_room_for_loops(resized(model, capacities) if capacities else model, sampled)
+    guessed = with_room_for_loops(resized(model, capacities) if capacities else model, sampled)
+    return with_inherited_sizes(request, guessed)
 
 
 def with_room_after(request: Request, trace: Trace) -> Model:
@@ -180,7 +182,7 @@ def with_room_after(request: Request, trace: Trace) -> Model:
             slot = fullest_slot(trace, size)
         if slot is not None and slot not in chosen_bounds(model):
             return _with_bound(model, slot, size, overflow.needed)
-    return resized(model, {size.name: _round_up(model, size, overflow.needed)})
+    return with_inherited_sizes(request, resized(model, {size.name: _round_up(model, size, overflow.needed)}))
 
 
 def suggest_sizes(request: Request, result: Run) -> Run:
@@ -232,6 +234,8 @@ class _SizeSearch:
     def check(self) -> Run:
         model = self._request.model
         is_follow_up = self._request.question.is_follow_up
+        if self._ends_growth and not is_follow_up and is_saturated(inherited := with_inherited_gaps(model)):
+            model = with_inherited_sizes(self._request, inherited)
         is_untried = self._ends_growth and not is_follow_up and variant_of(model).gap_limit is None
         if is_untried and _values(model).get(INT_SIZE, 0) > _LARGE_INT:
             model = with_gap_limit(model, first_gap(model))
@@ -483,7 +487,7 @@ class _SizeSearch:
         }
 
         with suppress(*self._refusals_of_headroom(overflowed)):
-            return self._search_or_equalize(resized(model, spare))
+            return self._search_or_equalize(with_inherited_sizes(self._request, resized(model, spare)))
         # Another number may be unable to get as large. The search shows again which one has to.
         if separate := self._separate_sizes(model, overflowed):
             with suppress(ModelMistake):

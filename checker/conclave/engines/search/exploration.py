@@ -27,8 +27,10 @@ from conclave.engines.search.search import PersistentSearch, Search, SearchDrive
 from conclave.language.model import Model, Rule, State
 from conclave.language.properties import Property, Scope
 from conclave.language.steps import Step
+from conclave.semantics.compiler.access_log import recording_steps
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.compiler.meter import Meter
+from conclave.semantics.compiler.prepared import Compilation, inherited_system, offer_compilation
 from conclave.semantics.compiler.reuse import keep_system, kept_system
 from conclave.semantics.compiler.size_limits import compile_limits, require_enumerable_initial
 from conclave.semantics.interpreter.subject import Traits
@@ -332,12 +334,17 @@ def compile_for_search(
     require_enumerable_initial(model)
     if may_prune and (kept := kept_system(model, properties)):
         return replace(kept, gaps=request.tactics.gaps)
+    if may_prune and (inherited := inherited_system(model, properties)):
+        keep_system(inherited)
+        return replace(inherited, gaps=request.tactics.gaps)
 
-    with interruptible(request.deadline):
+    with interruptible(request.deadline), recording_steps() as steps:
         compile_system = partial(compile_model, properties=list(properties), for_search=may_prune)
         with compile_limits(model, compile_system, request.deadline):
             system = compile_system(model, on_rule=_compile_reporter(request), meter=meter)
     keep_system(system)
+    if steps and Traits.of(model).has_editable_rules:
+        offer_compilation(Compilation(system, tuple(properties), steps[-1]))
     return system if request.tactics.gaps is None else replace(system, gaps=request.tactics.gaps)
 
 

@@ -5,7 +5,8 @@ Logging builds no expressions, so it does not change the compiled system.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import Any, NamedTuple
 
@@ -64,3 +65,20 @@ class CompiledSteps(NamedTuple):
 
 ON_COMPILED: ContextVar[Callable[[CompiledSteps], None]] = ContextVar("on_compiled", default=lambda _: None)
 """Gets the logs of each compilation, so that no analysis needs one of its own."""
+
+
+@contextmanager
+def recording_steps() -> Iterator[list[CompiledSteps]]:
+    """Yield a list of the compilations in the block. An outer listener still hears of them."""
+    compiled: list[CompiledSteps] = []
+    outer = ON_COMPILED.get()
+
+    def record(steps: CompiledSteps) -> None:
+        compiled.append(steps)
+        outer(steps)
+
+    token = ON_COMPILED.set(record)
+    try:
+        yield compiled
+    finally:
+        ON_COMPILED.reset(token)

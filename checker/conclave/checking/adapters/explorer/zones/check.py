@@ -66,6 +66,7 @@ from conclave.language.timeouts.waits import (
     longest_waits,
     own_timers,
 )
+from conclave.semantics.compiler.prepared import inherited_proof, offer_proof
 from conclave.semantics.frontend.class_body import unchecked_predicates
 from conclave.semantics.native.compiled import NativeSystem, compile_native
 from conclave.semantics.requests.progress import Progress
@@ -250,6 +251,8 @@ class ZoneCheck:
         with interruptible(request.deadline):
             self._automaton = Automaton(control, self.is_folded, final_goal(request))
         self._conditions = Conditions(self._automaton.control, temporal)
+        self._question = request.selection.names, [prop.name for prop, _ in temporal], request.policy.ends_at_goal
+        """What the proof of a reduction depends on, beside the compiled steps."""
         self._left_out = inapplicable_properties(self._states, control)
         self._started = request.deadline.elapsed
         if self.is_folded and not can_fold(self._automaton):
@@ -302,20 +305,26 @@ class ZoneCheck:
         is_promising = budget.has_many_zones and budget.symmetries.get(asked, True)
         wants_renamings = may_rename and is_promising and self._renamings is None
 
+        has_new = False
+        if wants_renamings and (known := inherited_proof(self._control, (SYMMETRY, self._question))) is not None:
+            self._renamings = known
+            has_new = len(known) > 1
+            wants_renamings = False
+
         limit = self._proofs.grant(SYMMETRY) if wants_renamings else 0
         prove = partial(find_renamings, automaton, self._conditions.sets, samples)
         symmetry = Ahead("symmetry", lambda _: attempt(SYMMETRY, limit, prove))
 
-        has_new = False
         if budget.drops_messages and self._ignored is None and automaton.timing.links:
             if limit:
                 symmetry.start(self._background, self._model)
-            has_new = self._prove_obsolete()
+            has_new |= self._prove_obsolete()
         if limit:
             (self._renamings,) = symmetry.results()
             if self._renamings is None:
                 self._proofs.postpone(SYMMETRY, limit)
             else:
+                offer_proof(self._control, (SYMMETRY, self._question), self._renamings)
                 budget.symmetries[asked] = len(self._renamings) > 1
                 has_new |= len(self._renamings) > 1
         return has_new
@@ -324,12 +333,15 @@ class ZoneCheck:
         """Return whether some messages are proved obsolete."""
         from conclave.checking.adapters.explorer.dropping import find_obsolete
 
-        if not (limit := self._proofs.grant(OBSOLETE_MESSAGES)):
-            return False
-        prove = partial(find_obsolete, self._request, self._control, wants_idle=False)
-        if (found := attempt(OBSOLETE_MESSAGES, limit, prove)) is None:
-            self._proofs.postpone(OBSOLETE_MESSAGES, limit)
-            return False
+        question = OBSOLETE_MESSAGES, self._question
+        if (found := inherited_proof(self._control, question)) is None:
+            if not (limit := self._proofs.grant(OBSOLETE_MESSAGES)):
+                return False
+            prove = partial(find_obsolete, self._request, self._control, wants_idle=False)
+            if (found := attempt(OBSOLETE_MESSAGES, limit, prove)) is None:
+                self._proofs.postpone(OBSOLETE_MESSAGES, limit)
+                return False
+            offer_proof(self._control, question, found)
         self._ignored = [link for link in found if _is_usable(link, self._automaton)]
         if self._ignored:
             self._native = None
