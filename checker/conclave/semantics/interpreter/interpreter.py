@@ -261,7 +261,8 @@ class Interpreter:
     def _guards_of(self) -> Callable[[Any], FunctionType]:
         from conclave.semantics.interpreter.timer_guards import up_to_last_guard
 
-        return partial(up_to_last_guard, type(self.model))
+        cls: type = type(self.model)
+        return partial(up_to_last_guard, cls)
 
     def _untimed_obstacle(self, state: State, step: Step) -> Exception | None:
         first, last = self._attempt(state, step, self._code)

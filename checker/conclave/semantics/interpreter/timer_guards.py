@@ -32,11 +32,12 @@ def has_sized_loops(model: Model, rule: Rule) -> bool:
     if rule.expiry is None and rule.name not in timing_of(model).timeouts:
         return True
     has_later_guards = start_window(model) or variant_of(model).barred
-    return not has_later_guards and not _may_loop_before_guard(type(model), rule.function)
+    cls: type = type(model)
+    return not has_later_guards and not _may_loop_before_guard(cls, rule.function)
 
 
 @lru_cache(maxsize=256)
-def up_to_last_guard(cls: type[Model], method: FunctionType) -> FunctionType:
+def up_to_last_guard(cls: type, method: FunctionType) -> FunctionType:
     """Return a function that a guard disables in the same states as ``method``."""
     head = _head(cls, method)
     if head is None:
@@ -48,7 +49,7 @@ def up_to_last_guard(cls: type[Model], method: FunctionType) -> FunctionType:
 
 
 @lru_cache(maxsize=256)
-def _may_loop_before_guard(cls: type[Model], method: FunctionType) -> bool:
+def _may_loop_before_guard(cls: type, method: FunctionType) -> bool:
     head = _head(cls, method)
     if head is None:
         return True
@@ -60,7 +61,7 @@ def _may_loop_before_guard(cls: type[Model], method: FunctionType) -> bool:
     return any(isinstance(node, ast.While) for node in nodes)
 
 
-def _head(cls: type[Model], method: FunctionType) -> list[ast.stmt] | None:
+def _head(cls: type, method: FunctionType) -> list[ast.stmt] | None:
     """Return the statements up to the last guard, or None if no others are known to follow them."""
     with suppress(ModelMistake):  # the compiler reports it
         tree = source_of(method).tree
@@ -70,7 +71,7 @@ def _head(cls: type[Model], method: FunctionType) -> list[ast.stmt] | None:
     return None
 
 
-def _guarding_statements(cls: type[Model], method: FunctionType, body: list[ast.stmt]) -> int:
+def _guarding_statements(cls: type, method: FunctionType, body: list[ast.stmt]) -> int:
     """Return how many of the first statements have to be executed."""
     count = 0
     for k, statement in enumerate(body):
@@ -86,21 +87,21 @@ def _guarding_statements(cls: type[Model], method: FunctionType, body: list[ast.
 
 
 @lru_cache(maxsize=64)
-def _unnamed_callees(cls: type[Model]) -> tuple[str | FunctionType, ...]:
+def _unnamed_callees(cls: type) -> tuple[str | FunctionType, ...]:
     """Return what a method may call without naming it: hooks, and the methods of data classes."""
     others = (function for function, is_method in user_functions(cls).items() if not is_method)
     of_classes = (function for function in others if "." in function.__qualname__ and _is_authored(function, cls))
     return (*_HOOKS_OF_NETWORKS, *of_classes)
 
 
-def _may_guard(cls: type[Model], roots: Collection[str | FunctionType]) -> bool:
+def _may_guard(cls: type, roots: Collection[str | FunctionType]) -> bool:
     names, functions = reachable(cls, roots, _callable_names)
     if when in functions or when.__name__ in names or "getattr" in roots:
         return True
     return any("getattr" in names_in(function.__code__) and _is_authored(function, cls) for function in functions)
 
 
-def _is_authored(function: FunctionType, cls: type[Model]) -> bool:
+def _is_authored(function: FunctionType, cls: type) -> bool:
     return not is_foreign(function, cls) and not is_environment_file(function.__code__.co_filename)
 
 
