@@ -15,7 +15,7 @@ from conclave.base.errors import ModelFault, Position
 from conclave.engines.counterexamples.confirm import Observer, atom_function
 from conclave.engines.counterexamples.questions.listing import Listing
 from conclave.engines.counterexamples.questions.reads import calls_by_node, cells_behind, questions_about
-from conclave.engines.counterexamples.slicing.cells import changed_cells
+from conclave.engines.counterexamples.slicing.cells import cell_name, changed_cells
 from conclave.engines.counterexamples.slicing.events import BranchKind, Cell, Recording, Site, cells_read
 from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.diagnostics.source_positions import position_of
@@ -51,14 +51,14 @@ class BadState:
         else:
             for call, recording in self._recordings:
                 yield from self._of_call(call, recording)
+            yield from self._writes()
 
     @cached_property
     def questions(self) -> list[str]:
         """The last step if that is at fault; else the values that the property reads, the last written first."""
         if self._trace.fault is not None or self._step_property is not None:
             return [f"@{len(self._trace)}"] if len(self._trace) else []
-        cells = [cell for call, recording in self._recordings for cell in self._cells(call, recording)]
-        return questions_about(self._wording, cells, self._at)
+        return questions_about(self._wording, self._read_cells, self._at)
 
     # A state.
 
@@ -85,6 +85,18 @@ class BadState:
         views_at_fault = _VIEWS_AT_FAULT.get(self._target.function)
         calls = self._recorder.call(views_at_fault, self._trace.states[self._at]).result if views_at_fault else None
         return calls or [(self._target.function, ())]
+
+    @cached_property
+    def _read_cells(self) -> list[Cell]:
+        return [*dict.fromkeys(cell for call, recording in self._recordings for cell in self._cells(call, recording))]
+
+    def _writes(self) -> Iterator[Finding]:
+        """Yield the lines that have written these cells, as details: a report marks them in the source."""
+        for cell in self._read_cells:
+            number, write = self._wording.writer(cell, self._at)
+            if write is not None:
+                text = f"step {number} writes {cell_name(self._model, cell)}"
+                yield Finding(text, self._listing.of_effect(write, number), is_detail=True)
 
     def _cells(self, call: _Call, recording: Recording) -> list[Cell]:
         return cells_read(recording.values) or cells_behind(self._wording, self._at, call[0], *call[1])
