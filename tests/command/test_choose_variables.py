@@ -34,8 +34,8 @@ def test_choice(tmp_path: Path, capsys: pytest.CaptureFixture[str], flag: str, n
 
     expected = [name for name in NAMES if (name in names) == (flag == "--show")]
     text = capsys.readouterr().out
-    assert re.findall(r"(?m)^ +(\w+)\[0\].* → ", text) == expected
-    assert re.findall(r"(?m)^ +(\w+)  +all ", text) == expected
+    assert re.findall(r"(\w+)\[0\]\S*: \S+ → ", text) == expected
+    assert re.findall(r"(\w+)(?:  +| = )all ", text) == expected
     (rows,) = re.findall(r'"rows":(.*?)"states"', report.read_text())[:1]
     assert re.findall(r'"name": ?"(\w+)', rows) == expected
 
