@@ -229,8 +229,8 @@ def counters(rng: Random) -> str:
 def backoffs(rng: Random) -> str:
     """Two numbers grow forever beside two small ``int``s, of which ``tries`` cannot be wide. Some of them mix."""
     wait = rng.choice(["2 ** {0} % 11", "(1 << {0}) % 7", "sum(k % 2 for k in range({0}))"]).format("self.tries[0]")
-    stride = rng.choice(["1", "1 + (self.wait[0] == 2)", "2 ** (self.tries[0] // 4)"])
-    gap = rng.choice(["1", "2", "2 ** self.tries[0] % 3"])
+    stride = rng.choice(["1", "1 + (self.wait[0] == 2)", "2 ** (self.tries[0] // 4)", "1 + self.wait[0] // 4"])
+    gap = rng.choice(["1", "2", "2 ** self.tries[0] % 3", "self.wait[0]"])
     return _model(
         "n = Param(2)\nx = Map(Election.Node, int)\ntries = Map(Range(1), int)\nwait = Map(Range(1), int)",
         "flag = Map(Range(1), Range(2))",

@@ -67,6 +67,8 @@ def verdict_of(model):
         middle({"use": "self.wait = 1 << self.tries"}),
         middle({"use": "self.wait = sum(k for k in range(self.tries))"}),
         middle({"use": "self.wait = int(self.tries / (self.wait + 1))"}),
+        middle({"advance": "self.term += self.tries + 1", "use": "pass"}),
+        middle({"advance": "self.term += 2**self.tries"}),
         middle({"advance": "within(self.term < 9); self.term += 1"}),
         middle({"more": "last = Fifo(Note, capacity=1)", "use": "self.last = [Note(self.term, a=self.tries)]"}),
         middle({"more": "pair = Var(tuple[int, int])", "use": "self.pair = self.term, 2**self.tries"}),

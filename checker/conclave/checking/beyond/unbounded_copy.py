@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from conclave.base.errors import ModelMistake
 from conclave.checking.lifted.lifting import extensible_ranges, lift_by
-from conclave.checking.sizes.growing_numbers import analyze, can_saturate
+from conclave.checking.sizes.growing_numbers import analyze, can_saturate, has_shared_size
 from conclave.language.data.lifted_bounds import (
     UNBOUNDED,
     first_gap,
@@ -90,6 +90,8 @@ def _ranges_of(model: Model, bounded: BoundedNumbers) -> dict[str, int] | None:
 
 def _goes_on(request: Request, bounded: BoundedNumbers) -> bool:
     """A constant near the bound, as in ``range(LAST_TERM)``, may be a part of that bound."""
-    found = analyze(request, lambda _, encoding: encoding.type.is_open).uses
+    found = analyze(request, has_shared_size).uses
+    if not bounded.slots <= found.of.keys():
+        return False
     classes = {found.of[slot] for slot in bounded.slots}
     return all(can_saturate(uses) and uses.anchor < max(1, bounded.bound - 1) for uses in classes)

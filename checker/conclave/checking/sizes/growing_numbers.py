@@ -1,6 +1,7 @@
 """Finds the numbers of a model whose gaps can be saturated. It asks a compiled copy with a wide ``int``.
 
-Some numbers cannot be that wide: an exponent, the end of a ``range``, the sixth field of a message. Then each class
+Some numbers cannot be that wide: an exponent, the end of a ``range``, the sixth field of a message, or what a
+term is increased by. Then each class
 that is not like a term gets a size of its own, and stays as small as its values are.
 """
 
@@ -20,7 +21,6 @@ from conclave.language.data.sizes import (
     INITIAL_SIZE,
     INT_SIZE,
     Size,
-    int_size_name,
     open_sizes,
     own_int_name,
     own_int_sizes,
@@ -89,23 +89,27 @@ def _names_of(slots: Set[Slot]) -> set[str]:
 
 
 def analyze(request: Request, is_number: Callable[[Slot, Encoding], bool]) -> Analysis:
-    """Follow some slots through the steps, and all that the request asks of a state. Raises ``ModelMistake``."""
+    """Follow some slots through the steps, and all that the request asks of a state. Raises ``ModelMistake``.
+
+    The model of the result may have more own sizes.
+    """
+    width = max(WIDE_INT, size_overrides(request.model).get(INT_SIZE, 0))
     try:
-        system = _compiled(request, _wide_size(request.model))
+        system = _compiled(request, width)
     except ModelMistake:
-        sizes = separate_sizes(request)
-        if not sizes:
+        if not (sizes := separate_sizes(request)):
             raise
-        system = _compiled(request.about(resized(request.model, sizes)), _wide_size(request.model))
+        system = _compiled(request.about(resized(request.model, sizes)), width)
+    else:
+        if sizes := _sizes_of_addends(request.model, system):
+            with suppress(ModelMistake):
+                system = _compiled(request.about(resized(request.model, sizes)), width)
     return _analysis(system, is_number)
 
 
-def _wide_size(model: Model) -> int:
-    return max(WIDE_INT, size_overrides(model).get(INT_SIZE, 0))
-
-
-def _is_int(_: Slot, encoding: Encoding) -> bool:
-    return encoding.type.is_open
+def has_shared_size(_: Slot, encoding: Encoding) -> bool:
+    """Only these can be saturated. The analysis takes an ``int`` with its own size for a ``Range``."""
+    return encoding.type.is_open and encoding.type.upper_size == INT_SIZE
 
 
 def _analysis(system: TransitionSystem, is_number: Callable[[Slot, Encoding], bool]) -> Analysis:
@@ -118,31 +122,46 @@ def separate_sizes(request: Request) -> dict[str, int]:
     """Return a size for each class that is not like a term, and has none of its own yet. No answer depends on it."""
     for width in _NARROW_INTS:
         with suppress(ModelMistake):
-            return _separate_sizes(request.model, _analysis(_compiled(request, width), _is_int))
+            narrow = _analysis(_compiled(request, width), has_shared_size)
+            return _own_sizes(request.model, narrow, width)
     return {}
 
 
-def _separate_sizes(model: Model, narrow: Analysis) -> dict[str, int]:
-    width = open_sizes(narrow.system.model).get(Size(INT_SIZE), 0)
+def _sizes_of_addends(model: Model, wide: TransitionSystem) -> dict[str, int]:
+    """Return own sizes if they make a class like a term, as one for ``stride`` does in ``term += stride``."""
+    found = _analysis(wide, has_shared_size)
+    computed = [uses for uses in found.uses.classes if uses.slots & found.uses.computed]
+    if len(computed) > 1 and any(_is_like_term(wide, uses.slots) for uses in computed):
+        return _own_sizes(model, found, _NARROW_INTS[0])
+    return {}
 
+
+def _own_sizes(model: Model, found: Analysis, roomy: int) -> dict[str, int]:
+    """``roomy`` is the size for a class whose spare room costs nothing."""
     shared = open_sizes(model).get(Size(INT_SIZE), INITIAL_SIZE)
-
-    def is_enumerated(uses: Uses) -> bool:
-        """A table or a loop compares the number with each of its values."""
-        return width - 2 <= uses.anchor < width
-
-    def is_like_term(uses: Uses) -> bool:
-        return bool(uses.increase) and not is_enumerated(uses) and not uses.slots & narrow.uses.computed
-
-    taken = _names_in(filter(is_like_term, narrow.uses.classes))
+    classes = found.uses.classes
+    taken = _names_in(uses for uses in classes if _is_like_term(found.system, uses.slots))
     sizes = {}
-    for uses in narrow.uses.classes:
-        if names := {name for name in _names_in([uses]) - taken if int_size_name(model, name) == INT_SIZE}:
-            # Spare room would cost code, or delay the overflow that shows a number to grow forever.
-            is_costly = is_enumerated(uses) or uses.increase
-            sizes[own_int_name(names)] = shared if is_costly else max(shared, width)
+    for uses in classes:
+        if names := _names_in([uses]) - taken:
+            # Spare room would cost code, widen the gaps, or delay the overflow that shows a number to grow forever.
+            is_costly = _is_enumerated(found.system, uses) or uses.is_opaque or uses.increase
+            sizes[own_int_name(names)] = shared if is_costly else max(shared, roomy)
             taken |= names
     return sizes
+
+
+def _is_like_term(system: TransitionSystem, slots: Set[Slot]) -> bool:
+    """Guess whether a class can be saturated if it alone is wide."""
+    alone = _analysis(system, lambda slot, _: slot in slots).uses
+    is_increased = any(uses.increase for uses in alone.classes)
+    return is_increased and not alone.computed and not any(_is_enumerated(system, uses) for uses in alone.classes)
+
+
+def _is_enumerated(system: TransitionSystem, uses: Uses) -> bool:
+    """Return whether a table or a loop seems to compare a number with each of its values."""
+    width = open_sizes(system.model)[Size(INT_SIZE)]
+    return width - 2 <= uses.anchor < width
 
 
 def _names_in(classes: Iterable[Uses]) -> set[str]:
@@ -190,7 +209,7 @@ def can_saturate(uses: Uses) -> bool:
 def growing_numbers(request: Request) -> GrowingNumbers | None:
     """Return None if there are none."""
     with suppress(ModelMistake):  # a loop or a table may have an entry for each value of an ``int``
-        system, terms, found = analyze(request, _is_int)
+        system, terms, found = analyze(request, has_shared_size)
         _anchor_initial_values(system, found)
         _hide_named_messages(request, found)
         growing = [uses for uses in found.classes if uses.increase and can_saturate(uses)]
@@ -198,11 +217,10 @@ def growing_numbers(request: Request) -> GrowingNumbers | None:
         if classes:
             blurs_fairness = _blurs_fairness(system, classes)
             classes = [one._replace(slots=matching_slots(one.slots, system.model, request.model)) for one in classes]
-            sharing = [uses for uses in found.classes if _has_shared_size(system.model, uses)]
-            largest = max(uses.anchor for uses in sharing if uses.anchor <= _MAX_ANCHOR)
-            constants = terms.constants if len(growing) < len(sharing) else ()
+            largest = max(uses.anchor for uses in found.classes if uses.anchor <= _MAX_ANCHOR)
+            constants = terms.constants if len(growing) < len(found.classes) else ()
             ceiling = max((constant for constant in constants if constant < MAX_ROOM), default=0)
-            has_other_counter = any(uses.increase and not can_saturate(uses) for uses in sharing)
+            has_other_counter = any(uses.increase and not can_saturate(uses) for uses in found.classes)
             own_sizes = own_int_sizes(system.model)
             return GrowingNumbers(classes, largest, ceiling, blurs_fairness, has_other_counter, own_sizes)
     return None
@@ -211,15 +229,12 @@ def growing_numbers(request: Request) -> GrowingNumbers | None:
 def numbers_in_the_way(request: Request, bounded: Set[str]) -> list[str]:
     """Return the names of the numbers to blame if these have got a bound; none if that is not known."""
     with suppress(ModelMistake):
-        found = analyze(request, _is_int).uses
-        rising = [uses for uses in found.classes if uses.increase and not can_saturate(uses)]
+        system, _, found = analyze(request, lambda _, encoding: encoding.type.is_open)
+        narrow = {slot for slot, encoding in number_slots(system.model).items() if not has_shared_size(slot, encoding)}
+        rising = [uses for uses in found.classes if uses.increase and (uses.slots & narrow or not can_saturate(uses))]
         suspects = [uses for uses in rising if _names_in([uses]) & bounded] or rising
         return sorted({name for uses in suspects for name in _names_of(uses.slots & found.computed or uses.slots)})
     return []
-
-
-def _has_shared_size(model: Model, uses: Uses) -> bool:
-    return any(number_slots(model)[slot].type.upper_size == INT_SIZE for slot in uses.slots)
 
 
 def _anchor_initial_values(system: TransitionSystem, found: NumberUses) -> None:
@@ -229,7 +244,7 @@ def _anchor_initial_values(system: TransitionSystem, found: NumberUses) -> None:
     for place, name in enumerate(model.variables):
         for value in model.initial_values[name] if any(slot.variable == name for slot in found.of) else ():
             for slot, number in slot_values(model, (*first[:place], value, *first[place + 1 :])):
-                if number > 0:
+                if number > 0 and slot in found.of:
                     found.of[slot].anchor = max(found.of[slot].anchor, number)
 
 

@@ -11,7 +11,6 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from itertools import accumulate, product
 
-from conclave.language.data.sizes import INT_SIZE
 from conclave.semantics.interpreter.gaps import NO_ANCHOR
 from conclave.semantics.interpreter.number_slots import Encoding, Slot
 from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, cell_of, is_minimum, postorder, subterms
@@ -162,8 +161,6 @@ class NumberUses:
             cell = system.cells[system.places[slot.variable][1][slot.leaf]]
             # A renaming of the nodes may swap the fields of a map in a message.
             self._unite(slot, namesakes.setdefault((cell.number, slot.name), slot))
-            # Gaps are saturated within the shared size, and only that is wide enough to show each use of a number.
-            self.of[slot].is_opaque |= encoding.type.upper_size != INT_SIZE
             if encoding.type.least:
                 self._meet(slot, max(encoding.type.least, 0))
             number = _Number(encoding.offset, encoding.offset, slot)
