@@ -43,7 +43,7 @@ def test_counters(seeds: range, answers) -> None:
     assert compared["✓"] and compared["◐"], compared
 
 
-@batches(1, middle=6, full=100, first=2)
+@batches(1, middle=6, full=100, first=3)
 def test_counters_beside_small_numbers(seeds: range) -> None:
     compared = compare(backoffs, seeds)
     assert compared["own sizes"] and compared["✓"], compared

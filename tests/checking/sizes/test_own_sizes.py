@@ -3,6 +3,7 @@
 import pytest
 
 from conclave import check
+from conclave.checking.asking.log import recording
 from conclave.checking.sizes.growing_numbers import growing_numbers, numbers_in_the_way
 from conclave.language.data.lifted_bounds import chosen_bounds
 from conclave.language.data.sizes import resized
@@ -116,3 +117,10 @@ def test_a_long_finite_count_does_not_widen_the_exponent(tmp_path):
 )
 def test_the_number_in_the_way_is_named(blanks, culprits, tmp_path):
     assert numbers_in_the_way(Request(backoff(tmp_path, **blanks)), {"term"}) == culprits
+
+
+def test_the_first_runs_make_room_for_negative_numbers(tmp_path):
+    model = backoff(tmp_path, more="n = Param(4)", advance="self.term = 3 - self.n", count="pass", use="pass")
+    with recording() as entries:
+        assert verdict_of(model).is_proof
+    assert not [entry.answer for entry in entries if "too small" in entry.answer]

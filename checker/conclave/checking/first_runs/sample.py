@@ -14,11 +14,11 @@ from conclave.checking.first_runs.refuting import Refuter, predicates_in
 from conclave.checking.lifted.lifting import lift
 from conclave.checking.lifted.schedules import Scheduler
 from conclave.checking.lifted.stepper import OutOfWork, Stepper, Vertex, Walk, Work
-from conclave.language.data.sizes import INITIAL_SIZE, INT_SIZE
+from conclave.language.data.sizes import INITIAL_SIZE, INT_SIZE, NEGATIVE_INT_SIZE
 from conclave.language.election import has_leaders
 from conclave.semantics.compiler.checks import may_interpret_first
 from conclave.semantics.compiler.size_limits import has_many_cells, too_many_initial
-from conclave.semantics.interpreter.number_slots import slot_values
+from conclave.semantics.interpreter.number_slots import number_slots, slot_values
 from conclave.semantics.interpreter.random_states import random_initial_state
 from conclave.semantics.interpreter.timer_waits import leadership
 from conclave.semantics.requests.request import Request
@@ -80,7 +80,8 @@ class Sample:
         """Return how much the runs have used of the links, of ``int``, and of each ``while`` loop."""
         model = self._stepper.model
         states = {vertex.state for walk in self.walks for vertex in walk.vertices}
-        sizes = {INT_SIZE: 1 + max(self._lasting_numbers(), default=0), **self._stepper.loop_iterations}
+        numbers = {0, *self._lasting_numbers()}
+        sizes = {INT_SIZE: 1 + max(numbers), NEGATIVE_INT_SIZE: -min(numbers), **self._stepper.loop_iterations}
         for place, name in enumerate(model.variables):
             if name in model.networks and model.networks[name].keeps_order:
                 sizes[name] = max(len(link) for state in states for row in state[place] for link in row)
@@ -93,8 +94,9 @@ class Sample:
         highest_node = nodes if type(nodes) is int and nodes > INITIAL_SIZE else 0
         for walk in self.walks:
             has_settled = not walk.faults and any(walk is settled for settled in self._settled)
-            values = {value for vertex in walk.vertices for _, value in slot_values(model, vertex.state)}
-            yield from (value for value in values if has_settled or value <= highest_node)
+            held = {pair for vertex in walk.vertices for pair in slot_values(model, vertex.state)}
+            values = (value for slot, value in held if value >= number_slots(model)[slot].type.least)  # else it is None
+            yield from (value for value in values if has_settled or -INITIAL_SIZE <= value <= highest_node)
 
     def _new_walk(self) -> Walk:
         stepper = self._stepper

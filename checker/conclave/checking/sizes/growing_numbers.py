@@ -159,9 +159,9 @@ def _is_like_term(system: TransitionSystem, slots: Set[Slot]) -> bool:
 
 
 def _is_enumerated(system: TransitionSystem, uses: Uses) -> bool:
-    """Return whether a table or a loop seems to compare a number with each of its values."""
+    """Return whether a table or a loop seems to compare a number with values all over its range."""
     width = open_sizes(system.model)[Size(INT_SIZE)]
-    return width - 2 <= uses.anchor < width
+    return len(uses.constants) >= width // 4 and width // 2 <= uses.anchor < width
 
 
 def _names_in(classes: Iterable[Uses]) -> set[str]:

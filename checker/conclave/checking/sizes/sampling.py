@@ -15,10 +15,8 @@ from conclave.base.errors import ModelFault, ModelMistake
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.sizes import (
     INITIAL_SIZE,
-    INT_SIZE,
     INTERPRETER_CAPACITY,
     Overflow,
-    Size,
     open_sizes,
     resized,
     with_large_sizes,
@@ -63,7 +61,7 @@ def with_room_for_nodes(model: Model, sampled: Mapping[str, int] | None = None) 
     ``sampled``: what the first runs of the check have used. Without them, this takes brief runs of its own.
     """
     if sampled is not None:
-        model = _with_sampled_int(model, sampled.get(INT_SIZE, 0))
+        model = _with_sampled_ints(model, sampled)
     nodes = model.parameters.get("n")
     if type(nodes) is not int or nodes <= INITIAL_SIZE or has_many_cells(model):
         return model
@@ -76,10 +74,15 @@ def with_room_for_nodes(model: Model, sampled: Mapping[str, int] | None = None) 
     return with_sampled_sizes(model, _BRIEF_RUNS, _BRIEF_RUN_LENGTH, nodes + 1) if sampled is None else model
 
 
-def _with_sampled_int(model: Model, needed: int) -> Model:
-    if open_sizes(model).get(Size(INT_SIZE), needed) < needed <= _MAX_SIZE:
-        with suppress(ModelMistake):  # a message has only so many bits
-            return resized(model, {INT_SIZE: 1 << (needed - 1).bit_length()})
+def _with_sampled_ints(model: Model, sampled: Mapping[str, int]) -> Model:
+    """Each end of ``int`` that has to move gets headroom, since a few runs rarely meet the extremes."""
+    sizes = {}
+    for size, value in open_sizes(model).items():
+        if size.is_int and value < (needed := sampled.get(size.name, 0)) <= _MAX_SIZE:
+            roomy = 1 << (needed + needed // 2 - 1).bit_length()
+            sizes[size.name] = min(max(roomy, INITIAL_SIZE), _MAX_SIZE)
+    with suppress(ModelMistake):  # a message has only so many bits
+        return resized(model, sizes) if sizes else model
     return model
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from itertools import accumulate, product
 
 from conclave.semantics.interpreter.gaps import NO_ANCHOR
@@ -105,13 +105,14 @@ class _Packed(_Form):
 
 @dataclass(eq=False)
 class Uses:
-    """What a model does with the numbers of a class; see ``NumberClass``."""
+    """What a model does with the numbers of a class; see ``NumberClass``. ``constants`` are those that they meet."""
 
     slots: set[Slot]
     anchor: int = NO_ANCHOR
     increase: int = 0
     reach: int = 0
     is_opaque: bool = False
+    constants: set[int] = field(default_factory=set)
 
 
 class NumberUses:
@@ -183,6 +184,7 @@ class NumberUses:
         kept.reach = max(kept.reach, other.reach, reach)
         if other is not kept:
             kept.slots |= other.slots
+            kept.constants |= other.constants
             kept.anchor = max(kept.anchor, other.anchor)
             kept.increase = max(kept.increase, other.increase)
             kept.is_opaque |= other.is_opaque
@@ -190,6 +192,7 @@ class NumberUses:
 
     def _meet(self, slot: Slot, constant: int) -> None:
         self.of[slot].anchor = max(self.of[slot].anchor, constant)
+        self.of[slot].constants.add(constant)
 
     def _hide(self, forms: Iterable[_Form]) -> None:
         for slot in _slots_in(forms):
