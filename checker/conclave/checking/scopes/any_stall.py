@@ -45,7 +45,7 @@ def any_stall(request: Request, result: Run, kept: FoldedSearch, max_zones: int 
     if ladder.result.interrupted or (kept.result is not None and kept.result.interrupted):
         yield CutShort(is_interrupted=True)
     for proof in proofs:
-        if (wider := ladder.result.verdict(proof.property)) is not proof:
+        if (wider := ladder.result.verdict(proof.property)) != proof:  # an equal copy has gained no scope
             yield Widened(_for_any_stall(result, proof, wider), 1)
     yield from (Ran(replace(folded, unreached=result.unreached)) for folded in ladder.searches)
 
