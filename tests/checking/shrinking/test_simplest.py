@@ -6,6 +6,7 @@ from dataclasses import replace
 import pytest
 
 from conclave.checking.dispatch import dispatch
+from conclave.checking.first_runs.first_runs import FirstRuns
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes import beside
 from conclave.checking.scopes.easier import SHORTER_STALLS
@@ -107,6 +108,8 @@ def test_the_run_of_an_easier_scope_replaces_one_with_a_stall(stalled, is_interr
 
     monkeypatch.setattr(beside, "side_searches", lambda _: [SHORTER_STALLS._replace(need=lambda _: Need.NOW)])
     monkeypatch.setattr("conclave.checking.run_engine.dispatch", ask)
+    # The first runs would find the simpler run before either search.
+    monkeypatch.setattr("conclave.checking.run_engine.take_first_runs", lambda *_: FirstRuns())
     assert faults(run_engine(request)) == SLIP
 
 
