@@ -85,9 +85,9 @@ class Terms(Election):
 def test_the_copy_without_bounds_is_compiled_once_for_its_analyses(monkeypatch):
     copies = []
 
-    def compile_model(model, *arguments, usual=growing_numbers.compile_model):
+    def compile_model(model, *arguments, usual=growing_numbers.compile_model, **options):
         copies.append(variant_of(model).replaces_bounds)
-        return usual(model, *arguments)
+        return usual(model, *arguments, **options)
 
     monkeypatch.setattr(growing_numbers, "compile_model", compile_model)
     assert check(Terms, slow_links=0, properties="uniqueness").holds
