@@ -161,21 +161,22 @@ def test_a_bound_cuts_off_the_end_of_a_pause():
 
 
 class Burst(Sender):
-    """Seven messages at once are more than a loss can reach into."""
+    """Seven messages at once are more than a loss can reach into. Only a search tells that two counts stay equal."""
 
     claims = ("recovery",)
+    stride = Param(1)
+    other_count = Var(Range(4))
 
     @timeout(by=None, after=Sender.period)
     def step(self):
         when(self.count < 3)
         self.count += 1
-        if self.count == self.sends_at and (self.has_heard or self.is_eager):
+        self.other_count = min(self.other_count + self.stride, 3)
+        if self.count != self.other_count:
             for _ in range(7):
                 self.net.send(0, 1, True)
 
-    is_eager = Param(False)
 
-
-@pytest.mark.parametrize(("is_eager", "expected"), [(False, []), (True, [CutoffKind.SIZE])])
-def test_a_loss_in_the_middle_of_a_link(is_eager, expected):
-    assert limits(Burst, "recovery", slow_links=0, losses=1, sends_at=3, is_eager=is_eager) == expected
+@pytest.mark.parametrize(("stride", "expected"), [(1, []), (2, [CutoffKind.SIZE])])
+def test_a_loss_in_the_middle_of_a_link(stride, expected):
+    assert limits(Burst, "recovery", slow_links=0, losses=1, stride=stride) == expected

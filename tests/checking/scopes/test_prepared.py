@@ -138,7 +138,7 @@ def test_a_smaller_scope_begins_with_saturated_gaps():
 
 
 def test_a_size_that_the_model_gives_stays():
-    class Narrow(Ping):
+    class Narrow(Counting):
         net = Network(Election.Node, carries=bool, capacity=1)
 
         @receive(net)
