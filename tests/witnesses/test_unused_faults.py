@@ -85,6 +85,11 @@ def test_a_message_waits(period):
     assert marks(Sender, SAFE, "hears at once", slow_links=2, period=period, sends_at=3, bounded=True) == "◐?"
 
 
+def test_the_proof_assumes_no_length_of_a_stall():
+    (assumed,) = (text for text in check(Sender, properties=SAFE, slow_links=2).assumptions if "stalls" in text)
+    assert assumed.endswith("stalls for any time")
+
+
 class LateSender(Sender):
     """Its message is sent only beyond the horizon."""
 

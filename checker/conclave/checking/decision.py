@@ -41,6 +41,7 @@ from conclave.checking.evidence import (
     Unasked,
     Unreached,
     Vacuous,
+    Weakened,
     Weaker,
     Widened,
 )
@@ -106,6 +107,11 @@ def _with_evidence(result: Run, evidence: Evidence) -> Run:
             return replace(result, notes=notes, unreached=found.unreached)
         case Assumed(name, assumptions):
             return result.with_assumptions(lambda proof: assumptions if proof.property == name else ())
+        case Weakened(name, assumptions):
+            proof = result.verdict(name)
+            weaker = {one.kind: one for one in assumptions}
+            kept = tuple(weaker.get(one.kind, one) for one in proof.assumptions)
+            return result.with_proof(replace(proof, assumptions=kept))
         case LookedBeyond(names, holding, _, search):
             looked = result.looked_beyond.union(names)
             return replace(result, looked_beyond=looked, holding_with_counters=holding, counted=search)

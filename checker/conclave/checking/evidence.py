@@ -136,6 +136,13 @@ class Assumed(NamedTuple):
     assumptions: Sequence[Assumption]
 
 
+class Weakened(NamedTuple):
+    """A proof needs only these assumptions in place of those of the same kinds."""
+
+    name: str
+    assumptions: Sequence[Assumption]
+
+
 class Vacuous(NamedTuple):
     name: str
     reason: str
@@ -232,6 +239,7 @@ Evidence = (
     | Doubt
     | Guarded
     | Assumed
+    | Weakened
     | SkippedNearTies
     | Vacuous
     | Unasked

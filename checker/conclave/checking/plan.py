@@ -29,7 +29,7 @@ from conclave.checking.evidence import Answer, Evidence
 from conclave.checking.further.remarks import remarks
 from conclave.checking.further.shared_counterexamples import shared_counterexamples
 from conclave.checking.knowledge.assumptions import watching_compiler
-from conclave.checking.questions import asks_about_rivals, starves_as_given
+from conclave.checking.questions import asks_about_rivals, has_default_stall, starves_as_given
 from conclave.checking.timing.urgency import has_clock
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.reuse import reusing_systems
@@ -121,6 +121,10 @@ def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask, folded:
             as_given = check.result = _as_given(check)
             _ask_further_questions(check, as_given)
             check.result = with_cutoffs(decide(check.result, remarks(check, compiled)))
+            if has_default_stall(request.model):
+                from conclave.checking.timing.assumptions import unlimited_stalls
+
+                check.result = decide(check.result, unlimited_stalls(check.result))
             if request.question.wider > 1:
                 _widen(check, run_check)
             try:

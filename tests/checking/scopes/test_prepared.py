@@ -11,6 +11,7 @@ from conclave.checking.dispatch import dispatch
 from conclave.checking.questions import longest_stall, with_longer_stall
 from conclave.checking.sizes import sizing
 from conclave.language.data.sizes import resized, size_overrides
+from conclave.language.data.variant import variant_of
 from conclave.semantics.compiler.prepared import Prepared, preparing
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
@@ -74,7 +75,7 @@ def test_other_steps_are_compiled(faults):
     first = Ping(**faults) if "pauses" in faults else Ping()
     assert search(first, prepared).violated
     assert search(with_stall(Ping(**faults), 400), prepared).holds
-    assert len(prepared.compilations) == 2
+    assert [variant_of(one.system.model).is_control for one in prepared.compilations] == [True, True]
 
 
 def test_another_class_inherits_nothing():

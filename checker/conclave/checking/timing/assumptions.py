@@ -5,7 +5,8 @@ from collections.abc import Collection, Iterator
 from conclave.base.numerals import plural
 from conclave.base.text import Context, Phrase, Text, join_clauses
 from conclave.checking.asking.search import Check
-from conclave.checking.evidence import Assumed, Evidence
+from conclave.checking.cutoffs import stall_cutoffs
+from conclave.checking.evidence import Assumed, Evidence, Weakened
 from conclave.language.faults.clocks import Clocks
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
@@ -39,6 +40,15 @@ def assumed_timing(check: Check) -> Iterator[Evidence]:
     linear = {prop.name for prop, formula in check.request.selection.temporal if not is_ctl(formula)}
     for name in (proof.property for proof in check.proofs if rests_on_timing(proof)):
         yield Assumed(name, [*timing_assumptions(model, check.early_timeouts.get(name, budget), name in linear)])
+
+
+def unlimited_stalls(result: Run) -> Iterator[Evidence]:
+    """A proof whose runs have no stall and no pause assumes nothing about their length."""
+    model = result.model
+    if any(stall_cutoffs(model)):
+        for proof in result.verdicts:
+            if proof.is_proof and not any(stall_cutoffs(model, proof=proof)):
+                yield Weakened(proof.property, [*assumptions_on_links(model, has_any_stall=True)])
 
 
 def timing_assumptions(model: Model, checked: int, is_linear: bool) -> Iterator[Assumption]:
@@ -132,22 +142,22 @@ def assumptions_on_links(
     hint = "" if LONGEST_STALL in open_names else f" (see {LONGEST_STALL}=)"
 
     text = f"messages take at most {shown_latency}" if shown_latency else "messages arrive at once (latency=0)"
-    if has_any_stall:
+    if has_any_stall and slow_links:
         text += ", except on a slow link, which stalls for any time"
     elif slow_links:
         stalls = Phrase(f"stalls for up to {shown_stall}{hint}", {Context.STALL_STATED: "may stall"})
         text = Text(text, ", except on a slow link, which ", stalls)
-    if clock.pauses:
+    if clock.pauses and not has_any_stall:
         text = join_clauses(text, f"a node is paused or hung for up to {shown_stall}")
 
     delay = LATENCY if LATENCY in open_names else with_unit(model, latency)
     length = LONGEST_STALL if LONGEST_STALL in open_names else with_unit(model, stall)
     brief = f"messages take at most {delay}" if shown_latency else "messages arrive at once"
-    if has_any_stall:
+    if has_any_stall and slow_links:
         brief += " unless a link stalls, for any time"
     elif slow_links:
         brief = Text(brief, " unless a link stalls", Phrase(f", for up to {length}", {Context.STALL_STATED: ""}))
-    if clock.pauses:
+    if clock.pauses and not has_any_stall:
         brief = Text(brief, Phrase(f"; pauses last up to {length}", {Context.STALL_STATED: ""}))
 
     yield Assumption(AssumptionKind.LATENCY, covered=latency, text=text, brief=brief)
