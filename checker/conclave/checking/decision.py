@@ -165,10 +165,9 @@ def _revised(verdict: Verdict, evidence: Evidence) -> Verdict:
 
 def _resting_on(verdict: Verdict, *others: Verdict) -> Verdict:
     """A proof may also cover the runs of other proofs, so a rule is unused only if it is so in each."""
-    if not verdict.unused_rules:
-        return verdict
-    unused = (other.unused_rules for other in others if other.is_proof or other.lacks_witness)
-    return replace(verdict, unused_rules=verdict.unused_rules.intersection(*unused))
+    claims = (other for other in others if other.is_proof or other.lacks_witness)
+    unused = verdict.unused_rules.intersection(*(claim.unused_rules for claim in claims))
+    return verdict if unused == verdict.unused_rules else replace(verdict, unused_rules=unused)
 
 
 # Stand-ins.

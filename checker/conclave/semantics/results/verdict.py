@@ -225,7 +225,7 @@ class Verdict:
     statements: tuple[Statement, ...] = ()
     """The facts of the run and the results of trials, of which ``why`` is the text."""
     unused_rules: frozenset[str] = field(default=frozenset(), compare=False, repr=False)
-    """The rules that no run takes of those which a proof covers, as far as its searches tell."""
+    """The rules that are enabled nowhere in the complete searches on which a proof rests."""
 
     def with_statements(self, statements: Iterable[Statement]) -> Verdict:
         told = tuple(statements)
