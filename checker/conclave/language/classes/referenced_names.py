@@ -72,11 +72,16 @@ def _all_helpers(function: FunctionType) -> list[FunctionType]:
 def helpers_of(function: FunctionType, names: set[str]) -> list[FunctionType]:
     """Return the functions behind some names of a function, also in tables and the user's modules, classes, objects."""
     values = [global_value(function.__globals__, name) for name in names]
-    values += function.__defaults__ or ()
+    values += [*(function.__defaults__ or ()), *(function.__kwdefaults__ or {}).values()]
     for cell in function.__closure__ or ():
         with suppress(ValueError):  # it has no value yet
             values.append(cell.cell_contents)
+    return functions_behind(values, names)
 
+
+def functions_behind(holders: Iterable[object], names: set[str]) -> list[FunctionType]:
+    """Return the functions among some values and in their tables, and those that ``names`` select in the user's."""
+    values = list(holders)
     opened = set()
     for value in values:  # the list grows during the loop
         if id(value) in opened:

@@ -12,7 +12,7 @@ from functools import lru_cache
 from types import FunctionType
 
 from conclave.base.errors import ModelMistake
-from conclave.language.classes.referenced_names import helpers_of, names_in, reachable
+from conclave.language.classes.referenced_names import functions_behind, helpers_of, is_users, names_in, reachable
 from conclave.language.data.variant import variant_of
 from conclave.language.diagnostics.source_positions import is_environment_file
 from conclave.language.model import Model, Rule
@@ -24,7 +24,7 @@ from conclave.semantics.frontend.source import is_foreign, source_of
 from conclave.semantics.interpreter.instrumented import instrumentation, recompile, user_functions
 
 _HOOKS_OF_NETWORKS = ("gets_through", "__may_crash__")
-_BINDINGS = (ast.Assign, ast.AnnAssign, ast.AugAssign, ast.NamedExpr, ast.FunctionDef, ast.For, ast.Match)
+_BINDINGS = (ast.Assign, ast.AnnAssign, ast.AugAssign, ast.NamedExpr, ast.FunctionDef, ast.Lambda, ast.For, ast.Match)
 
 
 def has_sized_loops(model: Model, rule: Rule) -> bool:
@@ -77,8 +77,8 @@ def _guarding_statements(cls: type, method: FunctionType, body: list[ast.stmt]) 
     for k, statement in enumerate(body):
         names = _names_in_statement(statement)
         if _may_guard(cls, [*names, *helpers_of(method, names)]):
-            if any(isinstance(node, _BINDINGS) for node in ast.walk(statement)):
-                return len(body)  # a later statement may call what this one binds
+            if _may_store_guard(cls, method, statement):
+                return len(body)  # a later statement may call it
             count = k + 1
 
     # To look beyond a failed assertion, the interpreter strips it from the method, and not from a copy.
@@ -86,12 +86,31 @@ def _guarding_statements(cls: type, method: FunctionType, body: list[ast.stmt]) 
     return len(body) if has_assertion else count
 
 
+def _may_store_guard(cls: type, method: FunctionType, statement: ast.stmt) -> bool:
+    """Return whether a statement that may guard binds a name, or may put a guarding function into a local list."""
+    nodes = list(ast.walk(statement))
+    if any(isinstance(node, _BINDINGS) for node in nodes):
+        return True
+
+    code = method.__code__
+    local_names = {*code.co_varnames, *code.co_cellvars} - {*code.co_varnames[: code.co_argcount]}
+    callees = {node.func for node in nodes if isinstance(node, ast.Call)}
+    is_when_passed = any(isinstance(node, ast.Name) and node.id == when.__name__ for node in {*nodes} - callees)
+    names = _names_in_statement(statement) - (set() if is_when_passed else {when.__name__})
+    return not names.isdisjoint(local_names) and _may_guard(cls, [*names, *helpers_of(method, names)])
+
+
 @lru_cache(maxsize=64)
 def _unnamed_callees(cls: type) -> tuple[str | FunctionType, ...]:
-    """Return what a method may call without naming it: hooks, and the methods of data classes."""
-    others = (function for function, is_method in user_functions(cls).items() if not is_method)
+    """Return what a method may call without naming it: hooks, methods of data classes, and what attributes hold."""
+    functions = user_functions(cls)
+    others = (function for function, is_method in functions.items() if not is_method)
     of_classes = (function for function in others if "." in function.__qualname__ and _is_authored(function, cls))
-    return (*_HOOKS_OF_NETWORKS, *of_classes)
+
+    members = (member for base in filter(is_users, cls.__mro__) for member in vars(base).values())
+    holders = (member for member in members if not isinstance(member, FunctionType))
+    names = {name for function in functions for name in names_in(function.__code__)}
+    return (*_HOOKS_OF_NETWORKS, *of_classes, *functions_behind(holders, names))
 
 
 def _may_guard(cls: type, roots: Collection[str | FunctionType]) -> bool:
