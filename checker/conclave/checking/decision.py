@@ -14,9 +14,12 @@ Most searches are of a *stand-in*, which has more runs than the model, fewer, or
 carries over from each.
 """
 
+from __future__ import annotations
+
 from collections.abc import Iterable
 from dataclasses import replace
 from functools import reduce
+from typing import TYPE_CHECKING
 
 from conclave.checking.evidence import (
     Answer,
@@ -51,8 +54,10 @@ from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.limits import Limit
 from conclave.semantics.results.missing_run import stop_for_missing_run
 from conclave.semantics.results.notes import NeverEnabledNote
-from conclave.semantics.results.outage import Failover
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
+
+if TYPE_CHECKING:
+    from conclave.semantics.results.outage import Failover
 
 
 def covered(answered: Run) -> Run:
