@@ -178,7 +178,7 @@ def test_an_uncheckable_configuration_is_an_error(tmp_path: Path, capsys: pytest
 
 
 def test_the_memory_limit_ends_a_run_as_unknown(capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["run", "chang-roberts", "n=14", FOURTEEN, "--memory", "10M"]) == 1
+    assert main(["run", "chang-roberts", "n=14", FOURTEEN, "--memory", "10M", "--verbose"]) == 1
     assert "out of memory after" in capsys.readouterr().out
 
 

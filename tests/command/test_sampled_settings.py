@@ -199,9 +199,9 @@ def test_a_safe_sample_beside_an_unsafe_setting_has_its_scope() -> None:
     assert "the bowl is never empty" in output
 
 
-def test_each_assumption_has_a_line() -> None:
-    lines = [line.strip() for line in settings(Watchdog, "patience=4321..4322")[1].splitlines()]
-    assert {"the bowl is never empty", "nobody else feeds it"} <= {*lines}
+def test_the_assumptions_are_kept_apart() -> None:
+    output = settings(Watchdog, "patience=4321..4322")[1]
+    assert "; the bowl is never empty; nobody else feeds it" in " ".join(output.split())
 
 
 def test_the_check_with_faults_keeps_the_time_and_the_memory() -> None:

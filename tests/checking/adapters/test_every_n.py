@@ -167,7 +167,7 @@ def test_a_false_claim_gets_the_counterexample_with_the_fewest_nodes(seed: int) 
 
     run = check_small(statements, ["uniqueness"], queue)
 
-    assert f"violated for n={n} in 2 steps" in verdicts_text(simplify_traces(run))
+    assert f"violated for n={n} in 2 steps" in verdicts_text(simplify_traces(run), verbose=True)
     assert f"n={n}" in run.verdict("uniqueness").scope
 
 

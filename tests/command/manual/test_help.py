@@ -149,7 +149,7 @@ def test_the_section_of_a_definition(word: str, source: str, ask: Ask) -> None:
         ("shortest", "fewer steps"),
         ("claimed", "not checked"),
         ("checkpoint", "resume"),
-        ("Why", "causes"),
+        ("Why", "deciding lines"),
         ("sizes that suffice", "enlarges"),
         ("random", "ties"),
         ("as before", "cache"),

@@ -286,7 +286,7 @@ def test_growth_in_a_library_is_not_blamed_on_a_part_that_stays_the_same(tmp_pat
     """
     behavior = find_model(str(program(tmp_path, body)))(n=1)._tables.behavior
     reason = describe_growth(behavior, max(behavior.states.values(), key=lambda local: local.depth))
-    assert "library" in reason and "takes the most" not in reason
+    assert "an actor gets into ever new states. " in reason and "takes the most" not in reason
 
 
 @pytest.mark.middle
