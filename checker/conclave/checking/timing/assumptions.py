@@ -1,4 +1,8 @@
-"""Names the timing that each *holds* of a model with timeouts assumes."""
+"""Names the timing that each *holds* of a model with timeouts assumes.
+
+Start with ``assumed_timing``, which gathers the assumptions on the timers, the wall clocks, the links and the ties.
+``unlimited_stalls`` takes the length of a stall out of them, where no run of a proof has one.
+"""
 
 from collections.abc import Collection, Iterator
 
