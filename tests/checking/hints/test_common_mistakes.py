@@ -135,7 +135,7 @@ class InRecord(Election):
     ("model", "place"),
     [(Terms, "epoch[i]"), (Counted, "epoch[i]"), (Unnamed, "promised[i]"), (InRecord, "state[i].ballot")],
 )
-def test_leaders_of_different_terms_point_to_term_of(model, place):
+def test_leaders_of_different_terms_point_to_term_of(model, place, trials):
     assert any(f"def term_of(self, i): return self.{place}" in note for note in check(model, n=2).notes)
 
 

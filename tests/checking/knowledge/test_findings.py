@@ -267,7 +267,8 @@ class Resigns(Election):
         return self.leader[i]
 """
     run = check(load_class(source), n=2)
-    assert any("no longer leads, for which suspects is false" in note for note in run.notes)
+    trace = run.verdict("recovery").trace
+    assert [trace.view(trace.states[-1], "leader_of", i) for i in (0, 1)] == [None, 0]
     (line,) = run.assumptions
     assert line.startswith("a perfect failure detector, in take_over") and "after=" in line
 

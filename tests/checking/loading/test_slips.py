@@ -11,7 +11,6 @@ from pathlib import Path
 
 import pytest
 
-from conclave import check
 from conclave.base.errors import ModelMistake
 from conclave.checking.loading.find_model import find_model, unload_edited
 from conclave.command.main import main
@@ -209,17 +208,18 @@ def test_another_encoding_is_named(encoding, complaint):
     assert complaint(text) is None
 
 
-def test_a_crashed_leader_that_all_still_follow_is_told_of_heartbeats(tmp_path):
-    def notes(text):
+def test_a_crashed_leader_that_all_still_follow_is_named_with_the_guard_that_stops_them(tmp_path, capsys):
+    def output(text):
         file = tmp_path / f"vote{len(text)}.py"
         file.write_text(text.replace("< 3", "< 2"))
-        run = check(find_model(str(file)), engine="explorer", properties=["recovery"], n=3, crashes=1, early_timeouts=0)
-        return " ".join(run.notes)
+        main(["run", str(file), "n=3", "crashes=1", "early_timeouts=0", "--engine=explorer", "--property=recovery"])
+        return " ".join(capsys.readouterr().out.split())
 
-    assert "restart_timer on each heartbeat" in notes(TERMS)
-    assert "restart_timer on each heartbeat" not in notes(
-        TERMS.replace("is None)", "is None or self.suspects(i, self.leader[i]))")
-    )
+    facts = ["which is down, forever", "stopped: (self.leader[i] is None) is false"]
+    without_detector = output(TERMS)
+    with_detector = output(TERMS.replace("is None)", "is None or self.suspects(i, self.leader[i]))"))
+    assert [fact for fact in facts if fact in without_detector] == facts
+    assert [fact for fact in facts if fact in with_detector] == []
 
 
 def test_the_remedy_for_random_fits_an_election(complaint):

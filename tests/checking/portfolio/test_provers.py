@@ -36,11 +36,11 @@ def test_the_summary_says_every_n_only_if_all_proofs_are_for_every_n(capsys: pyt
     for_three = run_engine(request.for_properties(["no model error"]), "explorer")
 
     show_run(for_every_n)
-    assert "interleavings, every n" in capsys.readouterr().out
+    assert "every order of events, with every n" in capsys.readouterr().out
 
     show_run(replace(for_every_n, verdicts=(*for_every_n.verdicts, *for_three.verdicts)), asked=["no model error"])
     out = capsys.readouterr().out
-    assert "every n (one works)" in out and "n=3 (no model error)" in out and "interleavings, every n" not in out
+    assert "every n (one works)" in out and "n=3 (no model error)" in out and "events, with every n" not in out
 
 
 def test_a_violation_with_another_number_of_nodes_is_not_reported() -> None:
