@@ -1,10 +1,13 @@
 """A check does not search with a capacity that a timed run exceeds, and does not repeat its preparations."""
 
+from pathlib import Path
+
 import pytest
 
 from conclave import Election, Map, Network, Param, check, receive, timeout, when, within
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking.asking.log import recording
+from conclave.checking.loading.find_model import find_model
 from conclave.checking.sizes import growing_numbers
 from conclave.checking.sizes.sizing import check_with_sizing
 from conclave.engines.zones.search import ZoneSearch
@@ -92,3 +95,14 @@ def test_the_copy_without_bounds_is_compiled_once_for_its_analyses(monkeypatch):
     monkeypatch.setattr(growing_numbers, "compile_model", compile_model)
     assert check(Terms, slow_links=0, properties="uniqueness").holds
     assert copies.count(True) == 1
+
+
+@pytest.mark.middle
+def test_a_round_that_grows_by_ties_is_saturated_at_its_first_overflow():
+    """The loop of ties raises the round only every other time, so it is no pump."""
+    ring = find_model(str(Path(__file__).parents[3] / "benchmarks/drafts/itai_retry.py"))
+    with recording() as entries:
+        result = check(ring, n=3, slow_links=0, properties=["uniqueness"], threads=1)
+    searches = [entry for entry in entries if entry.question == "as given"]
+    assert [entry.variant.gap_limit is not None for entry in searches] == [False, True]
+    assert result.verdict("uniqueness").is_proof

@@ -87,6 +87,8 @@ _ROOM_FOR_ELECTIONS = 20
 """The elections that a stall causes add to its backlog. In eight models, links needed two to three times as much."""
 _LARGE_INT = 64
 """If some ``int`` needs more, a growing one would overflow too late to be noticed."""
+_LONG_RISE = 12
+"""A count of nodes, votes or hops rises less often in a model that can be searched."""
 _FIRST_TIMESTAMPS = 2
 _LINK_BITS = 63
 """A link whose messages have at most this many bits takes one word of the state."""
@@ -332,6 +334,7 @@ class _SizeSearch:
                 is_moot = is_metered() and bool(overflow.size.keyword) and overflow.needed > MAX_CAPACITY
                 may_pump = not is_growing and not is_moot and not self._is_first_backlog(trace, overflow)
                 growth = find_pump(trace, overflow) if may_pump else PumpingResult()
+                is_growing = is_growing or (is_int and _outgrows_constants(self._request, trace, overflow, growth))
             if self._call is not None and overflow.size.is_own_int:
                 growth = self._growth_beside_gaps(trace, overflow, growth)
             pump = growth.pump
@@ -649,6 +652,26 @@ def _seems_to_grow(request: Request, trace: Trace, overflow: Overflow) -> bool:
     # A number that has not passed its constants yet may end at one.
     numbers = growing_numbers(request.about(with_gap_limit(trace.model, 1)))
     return numbers is not None and any(one.anchor + one.increase < overflow.needed - 1 for one in numbers.classes)
+
+
+def _outgrows_constants(request: Request, trace: Trace, overflow: Overflow, growth: PumpingResult) -> bool:
+    """Guess whether an ``int`` grows forever, since a loop of the run that is no pump raises it far past its constants.
+
+    Such a loop may raise the number only every other time, or a timer may interrupt it.
+    """
+    risen = {slot: peak for slot, peak in growth.int_peaks.items() if peak >= overflow.needed + _LONG_RISE}
+    if not request.question.is_single or not risen or growth.pump is not None:
+        return False
+    climb = growth.climb
+    may_go_on = time_method(request).is_by_zones if climb is None else (climb.end or 0) <= risen.get(climb.slot, 0)
+    if not may_go_on:
+        return False
+    from conclave.checking.sizes.growing_numbers import growing_numbers
+
+    numbers = growing_numbers(request.about(with_gap_limit(trace.model, 1)))
+    classes = [] if numbers is None else numbers.classes
+    passed = {slot.name: one.anchor + _LONG_RISE * one.increase for one in classes for slot in one.slots}
+    return all(slot in passed and peak > passed[slot] for slot, peak in risen.items())
 
 
 def _may_guess(request: Request) -> bool:

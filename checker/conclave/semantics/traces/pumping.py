@@ -120,11 +120,15 @@ class Climb(NamedTuple):
 
 @dataclass
 class PumpingResult:
-    """Lower bounds on the needed sizes, and a pump or a climb if one was found."""
+    """Lower bounds on the needed sizes, and a pump or a climb if one was found.
+
+    int_peaks: how much of the shared size of ``int`` each variable or field has needed.
+    """
 
     needed: dict[str, int] = field(default_factory=dict)
     pump: Pump | None = None
     climb: Climb | None = None
+    int_peaks: dict[str, int] = field(default_factory=dict)
 
 
 def find_pump(trace: Trace, overflow: Overflow) -> PumpingResult:
@@ -370,8 +374,11 @@ class _PumpSearch:
 
     def _record_usage(self, state: State) -> None:
         needed = self._result.needed
+        peaks = self._result.int_peaks
         for part, number in self._usage(state).items():
             needed[part.size.name] = max(number, needed.get(part.size.name, 0))
+            if part.size.name == INT_SIZE:
+                peaks[part.slot] = max(number, peaks.get(part.slot, 0))
 
     def _bounded_part(self, state: State) -> list[Plain]:
         recurring = (typ for name, typ in self._model.variables.items() if name != START_OF_RUN)
