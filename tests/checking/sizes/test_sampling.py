@@ -53,5 +53,5 @@ def test_one_search_is_enough(n: int, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_the_model_needs_several_searches_without_the_guess(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(sizing, "with_room_for_nodes", lambda model: model)
+    monkeypatch.setattr(sizing, "with_room_for_nodes", lambda model, sampled: model)
     assert searches(5, monkeypatch) == 3

@@ -58,7 +58,8 @@ _MAX_SIZE = 16
 def with_room_for_nodes(model: Model, sampled: Mapping[str, int] | None = None) -> Model:
     """Guess quickly which sizes grow with n: an ``int`` that holds a node, and a list in a message.
 
-    ``sampled``: what the first runs of the check have used. Without them, this takes brief runs of its own.
+    ``sampled``: what the first runs of the check have used. They measure no list, nor the numbers in one, so
+    brief runs do that.
     """
     if sampled is not None:
         model = _with_sampled_ints(model, sampled)
@@ -71,7 +72,10 @@ def with_room_for_nodes(model: Model, sampled: Mapping[str, int] | None = None) 
     lists = {size.name: nodes for size, value in sizes if size.name.startswith(in_messages) and value < nodes}
     with suppress(ModelMistake):  # a message has only so many bits
         model = resized(model, lists) if lists else model
-    return with_sampled_sizes(model, _BRIEF_RUNS, _BRIEF_RUN_LENGTH, nodes + 1) if sampled is None else model
+    has_lists = any(size.is_in_state and not size.is_int and size.name not in model.networks for size, _ in sizes)
+    if sampled is None or has_lists:
+        return with_sampled_sizes(model, _BRIEF_RUNS, _BRIEF_RUN_LENGTH, nodes + 1)
+    return model
 
 
 def _with_sampled_ints(model: Model, sampled: Mapping[str, int]) -> Model:
