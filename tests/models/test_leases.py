@@ -108,9 +108,9 @@ def test_the_borders_of_tikv():
     ("model", "words"),
     [
         ("client-go", "take at most response=0"),
-        ("read-lease", "never transferred"),
-        ("row-lease", "without rounding"),
-        ("kubernetes", "the lease is whole seconds"),
+        ("read-lease", "no leader transfer"),
+        ("row-lease", "store exact times"),
+        ("kubernetes", "times are whole seconds"),
     ],
 )
 def test_a_proof_names_what_the_model_leaves_out(model, words, capsys):

@@ -188,7 +188,7 @@ def test_faults_of_shipped_models() -> None:
 def test_run_points_to_faults(words: str, is_pointed: bool, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["run", "bully", *words.split(), "--report", "page.html"]) == 0
     printed = capsys.readouterr()
-    assert ("conclave faults bully n=2" in printed.out) is is_pointed
+    assert ("no fault was tried: conclave run bully n=2 crashes=1" in printed.out) is is_pointed
     assert printed.err == "wrote page.html\n"
 
 
