@@ -25,6 +25,7 @@ The same diagrams tell which messages are *idle*; ``engines/search/memory/kernel
 """
 
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial, reduce
 from operator import or_, xor
@@ -35,7 +36,7 @@ from conclave.base.thresholds import threshold
 from conclave.engines.bdd.encoding import links_of
 from conclave.engines.confluence.abstract_steps import Abstraction, AbstractStep
 from conclave.engines.confluence.orders import for_all_gaps
-from conclave.engines.confluence.variables import SECOND, Preimage, Variables
+from conclave.engines.confluence.variables import SECOND, Preimage, Variables, is_large
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.types import Type
 from conclave.language.rules import FairnessGroup, Pace
@@ -115,6 +116,9 @@ class _Proof:
         """Each with the link from which it receives."""
         self._shifts = [] if system.normalizer is None else list(self._abstraction.shifts(system.normalizer()))
         self._is_message = {link: self._valid_codes(link) for link in self.variables.links}
+        self._projections: dict[tuple[AbstractStep, frozenset[int], Bdd], _Move] = {}
+        """The links of one receiver mostly have the same local cells."""
+        self._may_project = True
 
     def obsolete(self, link: int) -> Bdd:
         variables = self.variables
@@ -211,10 +215,28 @@ class _Proof:
             if link in step.links:
                 states &= ~step.links[link].clears
 
-            states = aside(states)
             pairs = (zip(variables.bits[cell], step.scalars[cell], strict=True) for cell in written)
-            effect = variables.preimage({bit: aside(value) for cell in pairs for bit, value in cell}, states)
-            yield states & effect(in_range), effect
+            values = {bit: value for cell in pairs for bit, value in cell}
+            if (move := self._projected(step, local, values, states)) is None:
+                states = aside(states)
+                move = states, variables.preimage({bit: aside(value) for bit, value in values.items()}, states)
+            is_possible, effect = move
+            yield is_possible & effect(in_range), effect
+
+    def _projected(self, step: AbstractStep, local: set[int], values: Mapping[int, Bdd], states: Bdd) -> _Move | None:
+        """Return a complex step as a move of the ``local`` cells alone, so that no fixpoint carries its message."""
+        key = step, frozenset(local), states
+        if key not in self._projections and self._may_project and any(map(is_large, values.values())):
+            variables = self.variables
+            move = None
+            with suppress(MemoryError):
+                move = variables.projected(values, states, [bit for cell in local for bit in variables.of(cell)])
+            variables.begin_task()
+            if move is None:
+                self._may_project = False
+            else:
+                self._projections[key] = move
+        return self._projections.get(key)
 
     def _shift_with_message(self, shift: AbstractStep, link: int) -> _Move:
         if link not in shift.links:

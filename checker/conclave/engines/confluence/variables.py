@@ -49,6 +49,9 @@ _MAX_DECISIONS = 500_000
 """A node may become two decisions, one for its complement; ``semantics/native/eager.py`` has 20 bits for them."""
 _MAX_SUBSTITUTED = 64
 """Nodes of a value that is substituted directly."""
+_MAX_RELATION = 300_000
+_MAX_PROJECTED = 20_000
+"""Nodes of the relation of a step, before and after its projection. A copy between distant cells exceeds them."""
 _FLAGS_PER_LINK = 8
 """Variables that are set aside beside each link, for what steps ask about its messages."""
 _MAX_FAULT_BITS = 24
@@ -188,8 +191,7 @@ class Variables:
         Substitution works bottom-up, and makes many times the nodes of its result if the values are large. These are
         therefore replaced by their ``NEXT`` copies, which a relational product eliminates top-down.
         """
-        max_nodes = threshold(_MAX_SUBSTITUTED, low=4)
-        large = [bit for bit, value in values.items() if bit in self._copied and value.node_count() > max_nodes]
+        large = [bit for bit, value in values.items() if bit in self._copied and is_large(value)]
         copies = {bit: self.manager.var(bit + NEXT) for bit in sorted(large, reverse=True)}
         substitution = Bdd.make_substitution({**values, **copies}.items())
         if not copies:
@@ -203,6 +205,23 @@ class Variables:
             return function if renamed == function else renamed.apply_exists(AND, relation, cube)
 
         return before
+
+    def projected(self, values: Mapping[int, Bdd], care: Bdd, kept: Sequence[Bdd]) -> tuple[Bdd, Preimage] | None:
+        """Return a move that gives some of the ``kept`` variables new values, and reads no others.
+
+        It relates them to their ``NEXT`` copies, for any values of the others in ``care``. None: it is too large.
+        """
+        copies = {bit: self.manager.var(bit + NEXT) for bit in sorted(values, reverse=True)}
+        relation = care
+        for bit, copy in copies.items():
+            self.check_effort()
+            relation &= copy.equiv(values[bit])
+            if relation.node_count() > _MAX_RELATION:
+                return None
+        relation = relation.exists(self.all_but([*kept, *copies.values()]))
+        if relation.node_count() > _MAX_PROJECTED:
+            return None
+        return relation, methodcaller("substitute", Bdd.make_substitution(copies.items()))
 
     def greatest_stable(self, states: Bdd, moves: Sequence[tuple[Bdd, Preimage]], hidden: Bdd) -> Bdd:
         """Return the greatest subset of ``states`` that no move leaves, whatever the ``hidden`` variables are.
@@ -258,6 +277,11 @@ class Variables:
         """Replace one copy of the variables of some cells by another."""
         pairs = [(bit + source, self.manager.var(bit + target)) for cell in cells for bit in self.bits[cell]]
         return function.substitute(Bdd.make_substitution(pairs))
+
+
+def is_large(value: Bdd) -> bool:
+    """Return whether a new value is too large to be substituted directly."""
+    return value.node_count() > threshold(_MAX_SUBSTITUTED, low=4)
 
 
 def _children(node: Bdd) -> tuple[Bdd, Bdd]:
