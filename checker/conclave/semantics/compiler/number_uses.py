@@ -7,16 +7,19 @@ Whatever the forms cannot express makes the numbers in it *opaque*, so that an u
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import accumulate, product
+from operator import attrgetter
 
 from conclave.semantics.interpreter.gaps import NO_ANCHOR
 from conclave.semantics.interpreter.number_slots import Encoding, Slot
-from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, cell_of, is_minimum, postorder, subterms
+from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, cell_of, is_minimum, subterms
 from conclave.semantics.transitions.system import TransitionSystem
 
 _MAX_TURNS = 256
+_SUMS = (Op.ADD, Op.SUB)
+_CONNECTIVES = (Op.AND, Op.OR, Op.NOT)
 
 
 class LongRange(Exception):
@@ -84,6 +87,9 @@ class _Form:
     high: int
 
 
+_TRUTH = frozenset([_Form(0, 1)])
+
+
 @dataclass(frozen=True)
 class _Number(_Form):
     slot: Slot
@@ -125,13 +131,15 @@ class NumberUses:
         self.of = {slot: Uses({slot}) for slot in slots}
         self._hidden: set[Slot] = set()
         self._forms: dict[Expr, frozenset[_Form]] = {}
+        self._forms_of_operation: dict[object, frozenset[_Form]] = {}
         self._cells: dict[int | None, _Form] = {}
         self._declare(system, slots)
 
-        for step in system.instances:
-            self._visit([step.guard, step.error, *step.own_updates.values()])
-            for cell, value in step.own_updates.items():
-                self._store(self._cells.get(cell), self._forms[value])
+        updates = [update for step in system.instances for update in step.own_updates.items()]
+        conditions_of_steps = [condition for step in system.instances for condition in (step.guard, step.error)]
+        self._visit([*conditions_of_steps, *(value for _, value in updates)])
+        for cell, form in dict.fromkeys((cell, form) for cell, value in updates for form in self._forms[value]):
+            self._store(self._cells.get(cell), [form])
         for predicate in (*system.predicates, *system.later_predicates):
             self._visit([predicate.value, predicate.error])
         self._visit(step.condition for step in system.cut_off)
@@ -202,10 +210,22 @@ class NumberUses:
     # The expressions.
 
     def _visit(self, roots: Iterable[Expr]) -> None:
-        for expr in postorder(roots, self._forms):
-            self._forms[expr] = frozenset(self._forms_of(expr, [self._forms[arg] for arg in expr.args]))
+        # Expressions are numbered as they are created, so this order has arguments first.
+        for expr in sorted(subterms(roots), key=attrgetter("number")):
+            if expr.op in _CONNECTIVES:  # no number flows through them
+                self._forms[expr] = _TRUTH
+            if expr in self._forms:
+                continue
+            operands = tuple(map(self._forms.__getitem__, expr.args))
+            # Most expressions repeat an operation on the same forms, which tells nothing new about the classes.
+            reads_arguments = expr.op in _SUMS or is_minimum(expr)
+            operation = expr if reads_arguments else (expr.op, expr.data, expr.low, expr.high, operands)
+            forms = self._forms_of_operation.get(operation)
+            if forms is None:
+                forms = self._forms_of_operation[operation] = frozenset(self._forms_of(expr, operands))
+            self._forms[expr] = forms
 
-    def _forms_of(self, expr: Expr, operands: list[frozenset[_Form]]) -> Iterable[_Form]:
+    def _forms_of(self, expr: Expr, operands: Sequence[frozenset[_Form]]) -> Iterable[_Form]:
         plain = [_Form(expr.low, expr.high)]
         match expr.op:
             case Op.CELL | Op.FIFO_CELL if cell_of(expr) in self._cells:
@@ -305,7 +325,7 @@ class NumberUses:
                 self._hide([form] if target is None else [form, target])
 
 
-def _is_capped_number(expr: Expr, operands: list[frozenset[_Form]]) -> bool:
+def _is_capped_number(expr: Expr, operands: Sequence[frozenset[_Form]]) -> bool:
     """A difference has no lowest value, so a cap leaves it unbounded."""
     if not is_minimum(expr) or not any(arg.is_const for arg in expr.args):
         return False
