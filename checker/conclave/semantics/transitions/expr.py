@@ -111,6 +111,7 @@ class Terms:
         self._interned: dict[tuple[Any, ...], Expr] = {}
         self._numbers: dict[builtins.int, Expr] = {}
         self._junctions: dict[tuple[Op, tuple[Expr, ...]], Expr] = {}
+        self._lengths: dict[Expr, Expr] = {}
         self.false = self._make(Op.CONST, Sort.BOOL, (), 0, 0, 0)
         self.true = self._make(Op.CONST, Sort.BOOL, (), 1, 1, 1)
 
@@ -519,7 +520,10 @@ class Terms:
         if queue.op is Op.FIFO_EMPTY:
             return self.int(0)
         if queue.op is Op.ITE:
-            return self.ite(queue.args[0], self.length(queue.args[1]), self.length(queue.args[2]))
+            if queue not in self._lengths:  # both sides share the queue before the branch, so the paths multiply
+                condition, then, otherwise = queue.args
+                self._lengths[queue] = self.ite(condition, self.length(then), self.length(otherwise))
+            return self._lengths[queue]
         return self._make(Op.LENGTH, Sort.INT, (queue,), None, 0, self.max_length(queue))
 
     def max_length(self, queue: Expr) -> builtins.int:

@@ -149,15 +149,22 @@ class Instance(LabeledStep):
         return queue in self.own_updates and not _keeps_head(self.own_updates[queue], queue)
 
 
-def _keeps_head(queue: Expr, cell: int, may_be_empty: bool = True) -> bool:
-    """Return whether ``queue`` is the queue in ``cell`` with zero or more items appended, or else is empty."""
-    if queue.op is Op.ITE:
-        return all(_keeps_head(side, cell, may_be_empty) for side in queue.args[1:])
-    if queue.op is Op.PUSH:
-        return _keeps_head(queue.args[0], cell, may_be_empty=False)
-    if queue.op is Op.FIFO_EMPTY:
-        return may_be_empty
-    return cell_of(queue) == cell
+def _keeps_head(update: Expr, cell: int) -> bool:
+    """Return whether ``update`` is the queue in ``cell`` with zero or more items appended, or else is empty."""
+    seen: set[tuple[Expr, bool]] = set()
+    stack = [(update, True)]
+    while stack:
+        queue, may_be_empty = case = stack.pop()
+        if case in seen:
+            continue
+        seen.add(case)
+        if queue.op is Op.ITE:
+            stack += [(side, may_be_empty) for side in queue.args[1:]]
+        elif queue.op is Op.PUSH:
+            stack.append((queue.args[0], False))
+        elif not (may_be_empty if queue.op is Op.FIFO_EMPTY else cell_of(queue) == cell):
+            return False
+    return True
 
 
 @dataclass(frozen=True)

@@ -171,9 +171,13 @@ def _only_pushed(queues: Mapping[int, Expr], other_exprs: Sequence[Expr]) -> int
 def _pushed_terms(cell: int, update: Expr) -> list[Expr] | None:
     """Return the messages that ``update`` appends and their conditions, or None if it does more than append."""
     terms: list[Expr] = []
+    seen: set[Expr] = set()
     stack = [update]
     while stack:
         queue = stack.pop()
+        if queue in seen:
+            continue
+        seen.add(queue)
         if queue.op is Op.PUSH:
             stack.append(queue.args[0])
             terms.append(queue.args[1])
