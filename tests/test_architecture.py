@@ -215,9 +215,11 @@ def test_only_the_decision_revises_the_answer_of_an_engine() -> None:
 
 def test_the_decision_asks_no_engine_and_no_clock() -> None:
     allowed = (
+        "__future__.",
         "collections.",
         "dataclasses.",
         "functools.",
+        "typing.",
         "conclave.checking.evidence.",
         "conclave.semantics.results.",
     )

@@ -141,4 +141,4 @@ def test_such_messages_are_named_in_explanations(tmp_path, capsys, carries, mess
     body += "        self.got += 1\n    got = Var(int)\n    @invariant\n    def once(self): return self.got < 2\n"
     (tmp_path / "m.py").write_text(f"{HEAD}class M(Model):\n    Node = Range(2){body}")
     assert main(["run", str(tmp_path / "m.py")]) == 1
-    assert f"{words} from node 0 to node 1 is duplicated" in " ".join(capsys.readouterr().out.split())
+    assert f"{words.capitalize()} from node 0 to node 1 is duplicated" in " ".join(capsys.readouterr().out.split())
