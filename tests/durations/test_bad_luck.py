@@ -4,6 +4,8 @@ import pytest
 
 from conclave import Election, Network, Var, check, receive, restart_timer, timeout, when
 
+OTHER_DURATIONS = "replay from the loop with other random durations"
+
 
 def drawn(shortest, longest):
     return {"after": (shortest, longest), "random": True}
@@ -52,9 +54,9 @@ def race(stale, fresh, can_win=True):
 def test_a_loop_has_probability_0_only_if_chance_ends_it(model, is_unlucky, ticks) -> None:
     result = check(model, n=2, slow_links=0, latency=1, properties="termination", **ticks)
     assert "termination" in result.violated
-    assert any("probability 0" in note for note in result.notes) == is_unlucky
+    assert (OTHER_DURATIONS in result.verdict("termination").why) == is_unlucky
 
 
 def test_rivals_that_alternate_need_bad_luck_too() -> None:
     result = check(race(drawn(150, 300), drawn(150, 300)), n=3, slow_links=0, latency=1, properties="termination")
-    assert any("probability 0" in note for note in result.notes)
+    assert OTHER_DURATIONS in result.verdict("termination").why

@@ -158,9 +158,8 @@ def test_rounding_keeps_no_saved_run_alive(tmp_path) -> None:
 
 
 def test_why_counts_a_timeout_on_its_own_clock() -> None:
-    _, text = command(
-        "run", f"{__file__}:UnreadInstant", "hold=9802", "wait=10000", "drift_rate=1%", "--property", "uniqueness"
-    )
+    words = ["hold=9802", "wait=10000", "drift_rate=1%", "--property", "uniqueness", "--why", "leads[0]"]
+    _, text = command("run", f"{__file__}:UnreadInstant", *words)
     assert "9802 of 9802" in text
 
 

@@ -52,8 +52,8 @@ def test_a_grid_names_the_delays(capsys: pytest.CaptureFixture[str]) -> None:
 def test_a_formula_gives_no_value_to_a_delay_with_a_range(capsys: pytest.CaptureFixture[str]) -> None:
     statement, _, assumed = printed(f"settings {WATCHDOG} overrun=0..5", capsys).partition(" assumed ")
     assert "that is for delays up to demotion=60 (real" in statement
-    assert "at most overrun," in assumed
-    assert "within demotion=60 " in assumed
+    assert "at most overrun late" in assumed
+    assert "within demotion=60;" in assumed
 
 
 @pytest.mark.middle
