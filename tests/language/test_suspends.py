@@ -301,6 +301,7 @@ class Countdown(Election):
         return self.leads[i]
 
 
-def test_a_sum_of_waits_tells_a_suspend_from_the_timer_that_it_stops(capsys):
+def test_the_remedy_counts_a_suspend_beside_the_timer_that_it_stops(capsys, trials):
     main(["run", f"{__file__}:Countdown", "suspends=1", "suspend_length=3500", "lease=2500"])
-    assert "can take 6000 (suspend 3500 + step_down 2500)" in " ".join(capsys.readouterr().out.split())
+    longest_lease = 5000 + 1000 - 3500 - 1  # it must end before the row has expired and the rival has waited
+    assert f"With lease={longest_lease}, uniqueness holds." in " ".join(capsys.readouterr().out.split())
