@@ -26,7 +26,7 @@ OF_THE_TRACE = {"trace", "position", "beyond", "is_hint"}
 LOST = {"preamble", "vacuous", "is_met_initially", "is_leaderless", "certificate", "why", "false_parts", "overflow"}
 LOST |= {"assumptions", "failover", "is_proved_beyond", "bounded_by", "narrower", "deciding_lines", "brief_why"}
 LOST |= {"statements", "next_question"}
-LOST |= {"may_be_vacuous", "counterexamples"}
+LOST |= {"may_be_vacuous", "counterexamples", "unused_rules"}
 
 
 def full_verdict(outcome: Outcome) -> Verdict:

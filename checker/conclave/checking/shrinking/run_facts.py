@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
+from conclave.base.numerals import plural
 from conclave.engines.counterexamples.blame import FaultEvents
 from conclave.engines.counterexamples.why_violated import event_fact
 from conclave.language.election import Election
@@ -45,7 +46,7 @@ def _missing_majority(trace: Trace, name: str) -> Iterator[Fact]:
 
     most_up = max(sum(faults.query(state, "is_alive", node) is True for node in trace.nodes) for state in lasting)
     nodes = len(trace.nodes)
-    condition = f"up ({most_up} of {nodes} nodes)" if 2 * most_up <= nodes else "up and linked to one node"
+    condition = f"up ({most_up} of {plural(nodes, 'node')})" if 2 * most_up <= nodes else "up and linked to one node"
 
     line = Advisor.of(model).majority_declaration()
     if line and any(faults.query(state, "can_elect") for state in lasting):

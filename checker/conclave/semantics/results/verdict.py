@@ -385,6 +385,7 @@ class Verdict:
             failover=None,
             is_proved_beyond=False,
             bounded_by=(),
+            unused_rules=frozenset(),
             narrower=None,
             scope=Text(self.scope, self.extent.horizon_suffix if self.is_proved_beyond else ""),
         )
