@@ -11,6 +11,7 @@ from conclave import restart_timer as postpone
 from conclave import when as require
 from conclave.engines.counterexamples.slicing.wording import Wording
 from tests.engines.counterexamples.asking import outputs
+from tests.engines.counterexamples.test_false_causes import race
 from tests.engines.counterexamples.test_recording import Watch, history_of
 
 Node = Election.Node
@@ -130,8 +131,8 @@ def test_a_timer_runs_on_during_a_pause() -> None:
 
 
 def test_a_sum_does_not_count_a_pause_as_the_duration_of_a_timeout() -> None:
-    assert "(beat)" not in explanation(Standby, "uniqueness", pauses=1)
-    assert "can take 200 (resume)" in explanation(Standby, "uniqueness", pauses=1, longest_stall=200)
+    assert "(beat)" not in race(Standby, n=2, pauses=1)
+    assert "can take 200 (resume)" in race(Standby, n=2, pauses=1, longest_stall=200)
 
 
 class NeverStepsDown(Election):

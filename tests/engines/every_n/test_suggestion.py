@@ -38,5 +38,5 @@ def test_shipped_models_need_no_trial_translation(name):
 @pytest.mark.parametrize(("guard", "is_suggested"), [("i == 0", True), ("bin(i) == bin(0)", False)])
 def test_a_model_that_cannot_be_translated_gets_no_suggestion(guard, is_suggested, tmp_path, capsys):
     (tmp_path / "mine.py").write_text(SOURCE.format(guard=guard))
-    assert main(["run", str(tmp_path / "mine.py"), "n=2", "--property", "uniqueness"]) == 0
-    assert ("--engine every-n" in capsys.readouterr().out) == is_suggested
+    assert main(["run", str(tmp_path / "mine.py"), "n=2", "--property", "uniqueness", "--verbose"]) == 0
+    assert ("--engine every-n" in " ".join(capsys.readouterr().out.split())) == is_suggested
