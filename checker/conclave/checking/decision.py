@@ -115,8 +115,8 @@ def _with_evidence(result: Run, evidence: Evidence) -> Run:
         case Weakened(name, assumptions):
             proof = result.verdict(name)
             weaker = {one.kind: one for one in assumptions}
-            kept = tuple(weaker.get(one.kind, one) for one in proof.assumptions)
-            return result.with_proof(replace(proof, assumptions=kept))
+            weakened = tuple(weaker.get(one.kind, one) for one in proof.assumptions)
+            return result.with_proof(replace(proof, assumptions=weakened))
         case LookedBeyond(names, holding, _, search):
             looked = result.looked_beyond.union(names)
             return replace(result, looked_beyond=looked, holding_with_counters=holding, counted=search)
