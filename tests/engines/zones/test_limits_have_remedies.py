@@ -49,7 +49,7 @@ class InGuard(Lease):
 
 class InLeader(Lease):
     def is_leader(self, i):
-        return self.now(i) < self.began + self.ttl  # the cause
+        return i == 0 and self.now(i) < self.began + self.ttl  # the cause
 
 
 class InInvariant(Lease):
