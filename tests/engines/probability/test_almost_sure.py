@@ -176,7 +176,7 @@ def test_without_the_claim_the_notes_give_the_probabilities() -> None:
     result = check(SureCoins, n=2, crashes=1)
     assert {*result.violated} == {"termination", "recovery"}
     assert "under every fair scheduler, recovery holds with probability 1" in result.notes
-    assert sum("which has probability 0" in note for note in result.notes) == 1
+    assert "choose the same value, False, infinitely often" in result.verdict("recovery").why
     assert not any("with_probability_1" in note for note in result.notes)
 
 
