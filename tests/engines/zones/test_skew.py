@@ -137,7 +137,7 @@ def test_a_result_and_a_suite_name_the_limit(tmp_path, capsys) -> None:
     main(["run", f"{__file__}:Row", "skew=500", "clock_steps=1"])
     output = " ".join(capsys.readouterr().out.split())
     assert "holds for the clock offsets 0 and 500" in output
-    assert "wall clocks up to 500 apart, at most 1 clock step" in output
+    assert "clocks up to 500 apart and at most 1 clock step" in output
     assert "no effect" not in output
 
     suite.write_text(f"model = '{__file__}:Row'\n[[configuration]]\nname = 'skew'\nparameters = {{ skew = 500 }}\n")
