@@ -38,12 +38,6 @@ class TimeAxis:
         time = f"time {self.times[step.number]}"
         return time if step.number in self.ticks else f"{time}: {text}"
 
-    def first_of(self, number: int) -> int:
-        """Return the number of the first step for which the row of a step stands."""
-        while number - 1 in self.merged:
-            number -= 1
-        return number
-
 
 def _is_notable(trace: Trace, tick: TraceStep) -> bool:
     """A tick keeps its row if a loop follows, or if a ``Timer`` expires, changes who leads, or is to be shown."""
