@@ -138,7 +138,7 @@ def model_page(name: str, exhibits: Exhibits) -> str:
 
 def _run(question: Question, exhibit: Exhibit) -> Iterator[str]:
     is_bounded = any(marked.startswith(BOUNDED_SIGN) for marked in exhibit.verdicts)
-    yield "That command has these verdicts" + (
+    yield f"`{question.command}` has these verdicts" + (
         f", and may widen the limits of a {BOUNDED_SIGN}:" if is_bounded else ":"
     )
     yield "\n".join(f"- {cell(marked)}: {cell(outcome)}" for marked, outcome in exhibit.verdicts.items())

@@ -13,7 +13,7 @@ from conclave.checking.loading.find_model import find_model, shipped_mistakes, s
 from conclave.command.common import EXIT_OK
 from conclave.command.main import main
 from conclave.command.manual.gallery import model_sections, model_text
-from conclave.command.manual.gallery_suites import first_question_of
+from conclave.command.manual.gallery_suites import recommended_question_of
 from conclave.command.manual.gallery_verdicts import recorded_verdicts
 from conclave.language.parameter_text import instantiate, parse_parameters
 from conclave.regression.suites.suite import read_suite
@@ -57,9 +57,22 @@ def test_each_text_has_its_parts_and_links_to_shipped_names(sections: dict[str, 
 
 def test_the_command_of_each_text_is_valid(sections: dict[str, dict[str, str]]) -> None:
     for name in shipped_models():
-        question = first_question_of(name)
+        question = recommended_question_of(name)
         assert f"\n{question.command}\n" in sections[name][name]
         instantiate(find_model(name), parse_parameters(find_model(name), question.parameters))
+
+
+def test_the_command_has_the_faults_that_the_model_should_survive(sections: dict[str, dict[str, str]]) -> None:
+    introductions = (sections[name][name] for name in shipped_models())
+    found = [re.search("meant to survive `(.*?)`.*\n(conclave run .*?)\n", text, re.S) for text in introductions]
+    commands = {one[2]: one[1].split() for one in found if one}
+    assert len(commands) > 20
+    assert [command for command, faults in commands.items() if not {*faults} <= {*command.split()}] == []
+
+
+def test_the_command_of_client_go_finds_an_unsafe_lease() -> None:
+    words = recommended_question_of("client-go").command.split()[1:]
+    assert main([*words, "lease=11s", "--property", "uniqueness"]) == 1
 
 
 def test_a_model_and_its_relatives_link_to_each_other(sections: dict[str, dict[str, str]]) -> None:

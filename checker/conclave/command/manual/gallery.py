@@ -35,7 +35,7 @@ from conclave.command.manual.gallery_relatives import (
     short_form_of,
     variants_of,
 )
-from conclave.command.manual.gallery_suites import configurations_of, first_question_of
+from conclave.command.manual.gallery_suites import configurations_of, recommended_question_of
 from conclave.command.manual.gallery_verdicts import cell, recorded_verdicts
 from conclave.semantics.results.verdict import BOUNDED_SIGN, VACUOUS_SIGN, Outcome
 
@@ -91,7 +91,7 @@ def _introduction(name: str, entry: dict[str, Any]) -> str:
         lines.append(f"It is meant to survive `{assignments(entry['survives'])}`.")
     elif entry["survives"] is not None:
         lines.append("It is not meant to survive any fault.")
-    return "\n".join([*lines, "", "```sh", first_question_of(name).command, "```"])
+    return "\n".join([*lines, "", "```sh", recommended_question_of(name).command, "```"])
 
 
 def _description(name: str) -> list[str]:

@@ -1,11 +1,12 @@
-"""The recorded configurations of a shipped model, and the small one with which its page shows it."""
+"""The recorded configurations of a shipped model, and the checks that its page shows and recommends."""
 
 import shlex
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache
 from typing import Any
 
-from conclave.command.manual.gallery_relatives import PLAIN, family_of, mistakes
+from conclave.command.manual.gallery_relatives import PLAIN, family_of, mistakes, shipped
+from conclave.language.faults.survived import survived_faults
 from conclave.regression.suites.suite import Configuration, read_suite, suite_files
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.verdict import Outcome
@@ -51,6 +52,18 @@ def first_question_of(name: str) -> Question:
         return Question(name)
     chosen = min(quick, key=_complexity)
     return Question(name, parameters_of(chosen), chosen.only)
+
+
+def recommended_question_of(name: str) -> Question:
+    """Return the check to try first: that of ``first_question_of``, with the faults that the model should survive."""
+    first = first_question_of(name)
+    faults = None if name in mistakes() else survived_faults(shipped()[name])
+    if not faults:
+        return first
+    settings = dict(parameter.split("=", 1) for parameter in first.parameters)
+    if "crashes" not in faults:  # the model need not survive a crash together with its faults
+        settings.pop("crashes", None)
+    return replace(first, parameters=tuple(f"{key}={value}" for key, value in (settings | faults).items()))
 
 
 def _is_small(configuration: Configuration) -> bool:
