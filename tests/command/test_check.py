@@ -86,12 +86,14 @@ def test_an_interruption_explains_how_to_continue(capsys: pytest.CaptureFixture[
     assert capsys.readouterr().err == "120 of 307 are done; the same command continues there\n"
 
 
-@pytest.mark.parametrize(("text", "seconds"), [("90", 90), ("90s", 90), ("10m", 600), ("1.5 h", 5400), ("0.5S", 0.5)])
+@pytest.mark.parametrize(
+    ("text", "seconds"), [("90", 90), ("90s", 90), ("10m", 600), ("1.5 h", 5400), ("0.5S", 0.5), ("1m30s", 90)]
+)
 def test_units_of_times(text: str, seconds: float) -> None:
     assert parse_duration(text, "--budget") == seconds
 
 
-@pytest.mark.parametrize("text", ["", "0", "-3", "ten", "5 parsecs", "1m30s"])
+@pytest.mark.parametrize("text", ["", "0", "-3", "ten", "5 parsecs", "nan", "inf"])
 def test_invalid_durations(text: str) -> None:
     with pytest.raises(UsageError, match="--budget takes a time"):
         parse_duration(text, "--budget")

@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 
 from conclave.checking.verdicts.states import exploration_result
-from conclave.command.main import main
+from conclave.command.main import build_parser, main
 
 COIN = Path(__file__).parents[1] / "examples" / "coin.py"
 FOURTEEN = "identities=" + ",".join(str(3 * i % 14 + 1) for i in range(14))
@@ -93,6 +93,28 @@ def test_list(capsys: pytest.CaptureFixture[str]) -> None:
         (["run", "chang-roberts", "-n", "3"], "a parameter of a model has no dashes: n=3"),
         (["run", "chang-roberts", "--propery", "uniqueness"], "--propery uniqueness; did you mean --property?\n"),
         (["run", "chang-roberts", "--engine", "simulat"], "did you mean simulate?\nsee conclave run --help\n"),
+        (["run", "client-go", "--lease", "15s"], "15s; a parameter of a model has no dashes: lease=15s\n"),
+        (["run", "bully", "--n", "3", "--crashes", "1"], "has no dashes: n=3 crashes=1\n"),
+        (["run", "etcd", "--heartbeat-interval=100"], "has no dashes: heartbeat_interval=100\n"),
+        (["run", "bully", "--timeout", "10"], "did you mean --seconds, or the parameter timeout=10?"),
+        (["run", "bully", "--processes", "2"], "did you mean --threads?"),
+        (["run", "bully", "threads=2"], "the option is written --threads 2"),
+        (["run", "bully", "--seconds", "soon"], "--seconds: give a time such as 90, 90s, 10m or 1h, not soon"),
+        (["run", "bully", "n=2..3", "--count-messages"], "--count-messages (or --bounds) is about one configuration"),
+        (["run", "client-go", "lease=15,000"], "'15,000'; write one number without commas, as lease=15000\n"),
+        (["run", "client-go", "lease=1,500"], "as lease=1500; conclave run takes a range as lease=1..500\n"),
+        (["run", "client-go", "lease=10s-15s"], "takes a range as lease=10s..15s:1s\n"),
+        (["run", "bully", "n=2,3,4"], "takes a range as n=2..4\n"),
+        (["run", "bully", "n=5-3"], "not '5-3'\n"),
+        (["run", "kubernetes", "lease_duration=15s"], "the model client-go takes real times"),
+        (["run", "kubernetes", "lease=15s"], "the model client-go has it: "),
+        (["run", "kubernetes", "RenewDeadline=10s"], "the model client-go has it as deadline: "),
+        (["run", "raft", "election_timeout=1s"], "the model etcd has it: "),
+        (["run", "client-go", "lease_duration=15s"], "did you mean lease?"),
+        (["run", "client-go", "leader_elect_retry_period=2s"], "did you mean retry?"),
+        (["check", "bully", "--threads", "1"], "--threads 1; did you mean --processes?"),
+        (["check", "bully", "--crashes", "1"], "--crashes 1\n"),
+        (["check", "bully", "n=3"], "n=3 is a parameter, but a suite has its own"),
         (["chek"], "did you mean check?\nusage: conclave"),
         (["run"], "the following arguments are required: model\n"),
         (["fly"], "invalid choice: 'fly'"),
@@ -108,6 +130,19 @@ def test_usage_errors_have_no_traceback(words: list[str], message: str, capsys: 
     captured = capsys.readouterr()
     assert message in captured.err and "Traceback" not in captured.err
     assert captured.out == ""
+
+
+@pytest.mark.parametrize(("text", "seconds"), [("1.5", 1.5), ("1m", 60), ("1m30s", 90), ("500ms", 0.5)])
+def test_every_time_limit_takes_a_unit(text: str, seconds: float) -> None:
+    _, commands = build_parser()
+    limits = [one for command in commands.values() for one in command._actions if one.dest == "seconds"]
+    assert {limit.type(text) for limit in limits} == {seconds}
+
+
+@pytest.mark.parametrize("words", [[], ["--mistakes"], ["plain-bully"]])
+def test_the_list_of_models_has_no_markup(words: list[str], capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["list", *words]) == 0
+    assert "``" not in capsys.readouterr().out
 
 
 def test_a_mistake_in_a_model_names_its_line(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

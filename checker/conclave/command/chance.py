@@ -5,7 +5,7 @@ import json
 from pathlib import Path
 
 from conclave.base.deadline import Deadline
-from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration
+from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration, parse_seconds
 from conclave.command.write_reports import add_outputs, announce_report, check_targets, with_example, write_run
 
 
@@ -24,7 +24,7 @@ def add_to(commands: Subcommands) -> None:
         metavar="NAME",
         help="the goal: a method of the model, or elected for any live leader (default: agreement on a leader)",
     )
-    command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds")
+    command.add_argument("--seconds", type=parse_seconds, metavar="S", help="time limit in seconds")
     command.add_argument("--memory", metavar="SIZE", help="memory limit, such as 2G (default: most of the free memory)")
     command.add_argument(
         "--umb", type=Path, metavar="FILE.umb", help="write the states and their probabilities for Storm and others"

@@ -10,9 +10,10 @@ from __future__ import annotations
 
 import argparse
 import json
-import re
+import math
 import time
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -20,7 +21,7 @@ from typing import TYPE_CHECKING
 from conclave.base.cores import usable_cores
 from conclave.base.errors import UsageError
 from conclave.checking.engine import engines
-from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands, add_cluster
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands, add_cluster, parse_seconds
 from conclave.command.progress import ProgressCounter
 from conclave.command.since_last import PreviousCheck, add_watch, summarize
 from conclave.command.write_reports import add_outputs, announce_report, check_targets, write_suites
@@ -269,12 +270,9 @@ def _print_list(title: str, lines: Sequence[str]) -> None:
         print("\n".join(["", title, *(f"  {line}" for line in lines)]))
 
 
-_UNITS = {"": 1, "s": 1, "m": 60, "h": 3600}
-
-
 def parse_duration(text: str, option: str) -> float:
     """Parse a duration such as ``90s``, ``10m`` or ``1h`` into seconds. A bare number means seconds."""
-    match = re.fullmatch(r"(\d+(?:\.\d+)?)\s*([smh]?)", text.strip().lower())
-    if not match or float(match[1]) <= 0:
-        raise UsageError(f"{option} takes a time such as 90s, 10m or 1h, not {text}")
-    return float(match[1]) * _UNITS[match[2]]
+    with suppress(argparse.ArgumentTypeError):
+        if 0 < (seconds := parse_seconds(text)) < math.inf:
+            return seconds
+    raise UsageError(f"{option} takes a time such as 90s, 10m or 1h, not {text}")

@@ -4,7 +4,7 @@ import argparse
 import sys
 from argparse import ArgumentParser
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from typing import TypeAlias
 
 Subcommands: TypeAlias = "argparse._SubParsersAction[ArgumentParser]"
@@ -18,6 +18,18 @@ EXIT_USAGE = 2
 """A usage error, or an invalid model."""
 EXIT_BUG = 3
 """A bug in Conclave."""
+
+
+def parse_seconds(text: str) -> float:
+    """Parse the value of ``--seconds`` or ``--budget``: a number of seconds, or a time such as ``10m`` or ``1m30s``."""
+    with suppress(ValueError):
+        return float(text)
+    from conclave.language.units import seconds_in
+
+    seconds = seconds_in(text.lower())
+    if seconds is None:
+        raise argparse.ArgumentTypeError(f"give a time such as 90, 90s, 10m or 1h, not {text}")
+    return float(seconds)
 
 
 def add_model(command: ArgumentParser) -> None:

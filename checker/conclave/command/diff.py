@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.numerals import plural
-from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands, parse_seconds
 from conclave.language.timeouts.waits import without_fine_ticks
 
 if TYPE_CHECKING:
@@ -67,7 +67,9 @@ def add_to(commands: Subcommands) -> None:
         default="messages,properties",
         help="what counts as visible: messages, properties, names of variables (default: messages,properties)",
     )
-    command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds for each configuration")
+    command.add_argument(
+        "--seconds", type=parse_seconds, metavar="S", help="time limit in seconds for each configuration"
+    )
     command.add_argument("--large", action="store_true", help="also compare the large configurations of the suite")
     command.add_argument("--all", action="store_true", help="draw all runs, in every configuration that has changed")
     command.add_argument("--summary", metavar="FILE.md", help="write the result in Markdown, for a pull request")

@@ -1,4 +1,8 @@
-"""``conclave faults MODEL [name=value ...]``: check a model without faults, and with one of each."""
+"""``conclave faults MODEL [name=value ...]``: check a model without faults, and with one of each.
+
+``checking/faults/`` chooses the rows and checks them, and ``show_faults.py`` prints the table. This module reads the
+arguments, and writes the files that they ask for.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +16,15 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
 from conclave.base.version import VERSION
-from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands, add_configuration, add_verbose
+from conclave.command.common import (
+    EXIT_FAILED,
+    EXIT_OK,
+    EXIT_USAGE,
+    Subcommands,
+    add_configuration,
+    add_verbose,
+    parse_seconds,
+)
 from conclave.command.write_reports import announce_report, check_targets, is_writable, write_file
 from conclave.semantics.results.verdict import Outcome
 
@@ -39,7 +51,10 @@ def add_to(commands: Subcommands) -> None:
         "--property", action="append", default=[], metavar="NAME", help="check this property only (may be repeated)"
     )
     command.add_argument(
-        "--seconds", type=float, metavar="S", help="time limit of all rows together (default: 60; with --pairs, 300)"
+        "--seconds",
+        type=parse_seconds,
+        metavar="S",
+        help="time limit of all rows together (default: 60; with --pairs, 300)",
     )
     command.add_argument("--memory", metavar="SIZE", help="memory limit, such as 2G (default: most of the free memory)")
     command.add_argument("--threads", type=int, metavar="K", help="cores that the rows share (default: all)")

@@ -42,13 +42,17 @@ def run(args: argparse.Namespace) -> int:
     else:
         width = max(len(entry["name"]) for entry in entries)
         for entry in entries:
-            print(f"{entry['name']:<{width}}  {entry['summary']}")
+            print(f"{entry['name']:<{width}}  {_without_markup(entry['summary'])}")
 
         if args.mistakes:
             print("\nconclave run NAME --diagram shows what comes of one; conclave list NAME says where it was made.")
         else:
             print("\nconclave list NAME shows the parameters of one; conclave run NAME n=3 crashes=1 checks it.")
     return EXIT_OK
+
+
+def _without_markup(docstring: str) -> str:
+    return docstring.replace("``", "")
 
 
 def _show_every_n(models: Mapping[str, type[Any]]) -> None:
@@ -81,7 +85,7 @@ def _show_model(entry: dict[str, Any], model: type[Any]) -> None:
     from conclave.semantics.traces.trace_text import printable
 
     print(f"{entry['name']} ({entry['class']} in {entry['file']})\n")
-    print(printable("\n\n".join(facts.paragraphs_of(model))))
+    print(printable(_without_markup("\n\n".join(facts.paragraphs_of(model)))))
 
     if violated_by_mistake(model):
         print(f"\nIt violates {model.shows} where {facts.assignments(facts.failing_parameters(model))}.")

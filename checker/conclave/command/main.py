@@ -11,6 +11,7 @@ import atexit
 import contextlib
 import errno
 import gc
+import itertools
 import os
 import re
 import signal
@@ -46,28 +47,12 @@ class _Parser(argparse.ArgumentParser):
         super().__init__(allow_abbrev=False, formatter_class=_Formatter, **options)
 
     def error(self, message: str) -> None:  # type: ignore[override]
+        from conclave.command.option_hints import hint_for
+
         usage = self.format_usage().rstrip()
         if usage.count("\n") > 3:  # a long usage would bury the message
             usage = f"see {self.prog} --help"
-        raise UsageError(f"{message}{self._hint(message)}\n{usage}")
-
-    def _hint(self, message: str) -> str:
-        """Suggest a correction for a mistyped option, command or parameter."""
-        import difflib
-
-        typo = re.match(r"unrecognized arguments: (-[\w-]+)|.*invalid choice: '(.*?)'", message)
-        if typo and self.prog == "conclave" and (typo[2] or "").endswith((".py", ".toml")):
-            return f"; write conclave {'run' if typo[2].endswith('.py') else 'check'} {typo[2]}"
-        if typo:
-            valid = [*self._option_string_actions, *(name for a in self._actions for name in a.choices or ())]
-            close = difflib.get_close_matches(typo[1] or typo[2], valid, n=1, cutoff=0.8)
-            if close:
-                return f"; did you mean {close[0]}?"
-
-        dashed = re.fullmatch(r"unrecognized arguments: --?(\w+)[= ](\S+)", message)
-        if dashed:
-            return f"; a parameter of a model has no dashes: {dashed[1]}={dashed[2]}"
-        return ""
+        raise UsageError(f"{message}{hint_for(self, message)}\n{usage}")
 
 
 _MODULES = {
@@ -247,10 +232,12 @@ def _parse_subcommand(parser: argparse.ArgumentParser, arguments: list[str]) -> 
     args, unknown = parser.parse_known_intermixed_args(arguments)
 
     # Newer Pythons take the value of an unknown option for a positional argument, but the hint needs both.
-    if len(unknown) == 1 and unknown[0] in arguments[:-1] and re.fullmatch(r"--?[\w-]+", unknown[0]):
-        value = arguments[arguments.index(unknown[0]) + 1]
-        if value in getattr(args, "parameters", ()) and "=" not in value:
-            unknown.append(value)
+    for option, value in itertools.pairwise(arguments):
+        is_positional = value in getattr(args, "parameters", ()) and "=" not in value
+        if is_positional and option in unknown and re.fullmatch(r"--?[\w-]+", option):
+            after = unknown.index(option) + 1
+            if unknown[after : after + 1] != [value]:
+                unknown.insert(after, value)
 
     if unknown:
         parser.error(f"unrecognized arguments: {' '.join(unknown)}")

@@ -5,7 +5,7 @@ from contextlib import suppress
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
-from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_cluster
+from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_cluster, parse_seconds
 
 
 def add_to(commands: Subcommands) -> None:
@@ -21,7 +21,7 @@ def add_to(commands: Subcommands) -> None:
     command.add_argument("model", metavar="MODEL", help="a shipped name, or path/to/file.py:Class")
     command.add_argument("parameters", nargs="*", metavar="name=value", help="one configuration instead of the suite")
     command.add_argument("--suite", metavar="SUITE", help="a shipped suite, or a .toml file (default: the model's)")
-    command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds")
+    command.add_argument("--seconds", type=parse_seconds, metavar="S", help="time limit in seconds")
     add_cluster(command)
     command.set_defaults(action=run)
 

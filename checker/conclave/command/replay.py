@@ -20,7 +20,7 @@ from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
 from conclave.command.ask_why import answer_questions, parse_questions, print_replies, replies_as_dict
 from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
-from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands, add_why
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands, add_why, parse_seconds
 from conclave.command.write_reports import announce_report, check_targets, write_run
 
 if TYPE_CHECKING:
@@ -47,7 +47,9 @@ def add_to(commands: Subcommands) -> None:
     )
     command.add_argument("--all", action="store_true", help="print the counterexample step by step")
     add_why(command)
-    command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds for --why and --show")
+    command.add_argument(
+        "--seconds", type=parse_seconds, metavar="S", help="time limit in seconds for --why and --show"
+    )
     command.add_argument("--memory", metavar="SIZE", help="memory limit for --why and --show, such as 2G")
     command.add_argument("--json", action="store_true", help="print the result as JSON")
     command.add_argument("--diagram", action="store_true", help="print a sequence diagram")

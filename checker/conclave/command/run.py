@@ -34,6 +34,7 @@ from conclave.command.common import (
     add_configuration,
     add_verbose,
     add_why,
+    parse_seconds,
 )
 from conclave.command.since_last import PreviousCheck, add_watch, summarize
 from conclave.command.write_reports import (
@@ -83,7 +84,7 @@ def add_to(commands: Subcommands) -> None:
     command.add_argument(
         "--property", action="append", default=[], metavar="NAME", help="check this property only (may be repeated)"
     )
-    command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds")
+    command.add_argument("--seconds", type=parse_seconds, metavar="S", help="time limit, such as 90 (seconds) or 10m")
     command.add_argument("--memory", metavar="SIZE", help="memory limit, such as 2G (default: most of the free memory)")
     command.add_argument("--threads", type=int, metavar="K", help="threads of the search (default: all cores)")
     command.add_argument(

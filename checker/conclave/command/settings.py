@@ -9,7 +9,7 @@ import json
 
 from conclave.base.deadline import Deadline, GaveUp, time_limit
 from conclave.base.errors import UsageError
-from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration, add_verbose
+from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration, add_verbose, parse_seconds
 from conclave.command.write_reports import announce_report, check_targets, write_file
 
 
@@ -31,7 +31,7 @@ def add_to(commands: Subcommands) -> None:
         metavar="NAME",
         help="a property that must hold (may be repeated; default: uniqueness, or else the model's invariants)",
     )
-    command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds (default: 60)")
+    command.add_argument("--seconds", type=parse_seconds, metavar="S", help="time limit in seconds (default: 60)")
     command.add_argument("--memory", metavar="SIZE", help="memory limit, such as 2G (default: most of the free memory)")
     command.add_argument("--require-proof", action="store_true", help="fail if a proof has limits (◐)")
     command.add_argument("--json", action="store_true", help="print the result as JSON")

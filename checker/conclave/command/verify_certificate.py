@@ -3,7 +3,7 @@
 import argparse
 from pathlib import Path
 
-from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands
+from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, parse_seconds
 from conclave.command.terminal import wrap_text
 
 
@@ -22,7 +22,7 @@ def add_to(commands: Subcommands) -> None:
         metavar="MODEL",
         help="where the model is now (default: where the certificate says, seen from its folder)",
     )
-    command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds for the solvers")
+    command.add_argument("--seconds", type=parse_seconds, metavar="S", help="time limit in seconds for the solvers")
     command.add_argument(
         "--solver",
         choices=("z3", "cvc5"),

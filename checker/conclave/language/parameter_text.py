@@ -5,8 +5,6 @@ import sys
 from collections.abc import Mapping, Sequence
 from contextlib import redirect_stdout
 from dataclasses import is_dataclass
-from importlib import import_module
-from importlib.util import find_spec
 from typing import Any
 
 from conclave.base.errors import ModelMistake, UsageError
@@ -18,7 +16,7 @@ from conclave.language.params import Parameter, exact_number
 from conclave.language.time_values import explaining_units, plain_value, without_units
 from conclave.language.timeouts.rates import DRIFT_RATE, RATE_UNITS, has_rate_parameter
 
-_OPTIONS = ("property", "engine", "seconds", "report")
+_OPTIONS = ("property", "engine", "seconds", "memory", "threads", "report")
 """Options of the command line that are easily taken for parameters."""
 
 
@@ -90,9 +88,8 @@ def _parameter(model: type[Model], name: str) -> Parameter:
     hint = did_you_mean(name.lower(), declared)
     if (short := name.lower().removeprefix("max_").removeprefix("clock_")) in declared:
         hint = f"; did you mean {short}?"
-    for parameter in declared.values():
-        if parameter.doc.lower().startswith(f"{name.lower()}: "):  # its name in the real system
-            hint = f"; did you mean {parameter.name}?"
+    if meant := _parameter_for(model, name):
+        hint = f"; did you mean {meant}?"
     if name == "leader_within":
         hint = "; in a Program, declare leader_within = Param(3); in an Election, give the timeouts after="
     if name in ("start_within", "drift_rate"):
@@ -101,21 +98,33 @@ def _parameter(model: type[Model], name: str) -> Parameter:
         hint = _why_no_suspends(model, name)
     if name in ("skew", "clock_steps") and not hint and not hasattr(model, "__conclave_facets__"):
         hint = "; it needs an Election that reads self.now(i), and has no other use for the names now and skew"
-    if timed := _timed_variant_with(model, name):
-        hint += f"\n    the model {timed} has it: conclave list {timed}"
+    hint += _hint_at_timed_variant(model, name)
     listed = ", ".join(f"{p.name}={p.show(p.default)}" for p in declared.values()) or "none"
     raise UsageError(f"{model.__name__} has no parameter {name}{hint}\n    its parameters and defaults: {listed}")
 
 
-def _timed_variant_with(model: type[Model], parameter: str) -> str | None:
-    """Return a name such as ``bully-timed``, if a shipped model has such a variant, and that has the parameter."""
-    package, _, file = model.__module__.rpartition(".")
-    module = f"{model.__module__}_timed"
-    if package != "conclave.models" or find_spec(module) is None:
-        return None
-    variant = getattr(import_module(module), f"{model.__name__}Timed", None)
-    has_parameter = variant is not None and parameter in variant.declared_parameters
-    return f"{file.replace('_', '-')}-timed" if has_parameter else None
+def _parameter_for(model: type[Model], name: str) -> str | None:
+    """Return the parameter whose description begins with ``name``, which is then its name in the real system.
+
+    Case and separators do not count, so ``lease_duration`` finds "LeaseDuration: ...".
+    """
+    letters = re.sub("[-_]", "", name.lower()).removeprefix("leaderelect")  # as in the flags of Kubernetes
+    for parameter in model.declared_parameters.values():
+        if re.sub("[-_]", "", parameter.doc.lower()).startswith(f"{letters}: "):
+            return parameter.name
+    return None
+
+
+def _hint_at_timed_variant(model: type[Model], name: str) -> str:
+    """Return a line that names a variant with this parameter, such as ``bully-timed``; empty if there is none."""
+    from conclave.language.timed_variants import timed_variants
+
+    for timed, variant in timed_variants(model).items():
+        if name in variant.declared_parameters:
+            return f"\n    the model {timed} has it: conclave list {timed}"
+        if other := _parameter_for(variant, name):
+            return f"\n    the model {timed} has it as {other}: conclave list {timed}"
+    return ""
 
 
 def instantiate(model: type[Model], values: Mapping[str, Any]) -> Model:

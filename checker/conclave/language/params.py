@@ -176,8 +176,7 @@ class Parameter(Expression):
                 raise ValueError  # -1 could be meant otherwise, so require "unlimited".
             return number
         except (KeyError, ValueError):
-            ends = re.fullmatch(r"(\d+)(?:[-,:](\d+))+", token) if type(default) is int else None
-            hint = f"; conclave run takes a range as {self.name}={ends[1]}..{ends[2]}" if ends else ""
+            hint = _several_numbers_hint(self.name, token) if type(default) is int else ""
             raise UsageError(f"parameter {self.name} takes {self.describe_values()}, not {text!r}{hint}") from None
 
     def show(self, value: Any) -> str:
@@ -191,6 +190,19 @@ class Parameter(Expression):
         if self.unlimited and value == UNLIMITED:
             return "unlimited"
         return exact_text(exact(value) if isinstance(value, Fraction) and abs(value) < INT_LIMIT else value)
+
+
+def _several_numbers_hint(name: str, text: str) -> str:
+    """Return a suffix for the error about a text such as ``15,000``, ``2-5`` or ``10s-15s``."""
+    hint = ""
+    if re.fullmatch(r"[1-9]\d{0,2}(,\d{3})+", text):
+        hint = f"; write one number without commas, as {name}={text.replace(',', '')}"
+    number = r"(0|[1-9]\d{0,17})"
+    ends = re.fullmatch(rf"{number}([a-z]*)(?:[-,:]{number}\2)+", text)
+    if ends and int(ends[1]) < int(ends[3]):
+        unit = ends[2]
+        hint += f"; conclave run takes a range as {name}={ends[1]}{unit}..{ends[3]}{unit}{f':1{unit}' if unit else ''}"
+    return hint
 
 
 def exact_number(value: Any) -> Fraction | None:

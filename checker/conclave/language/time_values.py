@@ -120,7 +120,10 @@ def _lack_of_unit(cls: Any) -> str:
     model = cls.__name__
     declared = getattr(cls, TIME_UNIT, None)
     if not is_user_class(cls) or hasattr(cls, "__conclave_facets__"):
-        return f"{model} has no unit of time: give a bare number, as conclave list describes it"
+        from conclave.language.timed_variants import timed_variants
+
+        hints = (f"\n    the model {name} takes real times: conclave list {name}" for name in timed_variants(cls))
+        return f"{model} has no unit of time: give a bare number, as conclave list describes it{''.join(hints)}"
     if declared is None:
         return f'{model} declares none: give a bare number, or write {TIME_UNIT} = "ms" (or "s") in the class'
     if not isinstance(declared, str) or declared not in SECONDS:

@@ -25,7 +25,9 @@ def assumed_reachable(model: Model) -> Iterator[Assumption]:
         if links_fail and not has_party_cuts(model):
             yield _reachable(party.title, "when links between nodes fail; party_cuts=1 cuts a node off from it")
         elif has_party_cuts(model) and all(links.excludes(member) for links in model.networks.values()):
-            circumstances = "for steps that do not ask reaches(i, party), since it has no network"
+            circumstances = (
+                "in every step that does not call reaches(i, party): a cut blocks only messages and such steps"
+            )
             brief = (
                 "a cut stops all calls"
                 if is_shipped_model(type(model))

@@ -297,7 +297,8 @@ def _renamed_default_entries(configuration: Configuration, result: Run, gone: Ma
         if others:
             yield replace(entry, actual=f"{entry.actual}, but {others}")
         elif configuration.sizes:
-            yield replace(entry, status=Status.EXCUSED, excuse="only the sizes guard what has replaced a parameter")
+            excuse = "the parameter is gone, so a change of its value shows only in the numbers of states"
+            yield replace(entry, status=Status.EXCUSED, excuse=excuse)
         else:
             yield entry
 

@@ -264,6 +264,8 @@ def find_suite(name: str) -> Path:
         raise UsageError(f"{name} is a folder, not a suite; conclave check {name} checks the suites in it")
 
     by_name = {file.stem: file for file in suite_files()}
+    if name not in by_name and name.partition("=")[0].isidentifier() and "=" in name:
+        raise UsageError(f"{name} is a parameter, but a suite has its own: give it to conclave run MODEL")
     if name not in by_name:
         remedy = f"shipped are {', '.join(by_name)}; a suite of your own is a .toml file"
         raise UsageError(f"there is no suite {name or repr(name)}; {remedy}")
