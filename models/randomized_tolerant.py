@@ -42,8 +42,9 @@ from conclave import (
 class RandomizedTolerant(Election, survives="crashes=1"):
     """The live node with the highest random number leads; a node without a leader begins a new round on a timeout.
 
-    Leaves out: heartbeats and durations. A failure detector tells every node which others are down, and a timeout waits
-    for the messages in transit, unless it is one of the ``early_timeouts``. A node keeps its round in a crash.
+    Leaves out: heartbeats and durations, which ``randomized-timed`` has. A failure detector tells every node which
+    others are down, and a timeout waits for the messages in transit, unless it is one of the ``early_timeouts``. A node
+    keeps its round in a crash.
     """
 
     claims = with_probability_1("termination", "recovery")

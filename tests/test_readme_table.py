@@ -28,6 +28,7 @@ TITLES = {
     "chang-roberts": "Chang and Roberts",
     "chang-roberts-tolerant": "Chang and Roberts with retries",
     "randomized": "Randomized",
+    "randomized-timed": "Randomized with heartbeats",
     "randomized-tolerant": "Randomized with retries",
     "raft-timed": "Raft with heartbeats",
 }
@@ -43,7 +44,7 @@ def phrase(assumption: Assumption) -> str:
             return "every timeout expires eventually"
         case AssumptionKind.EARLY_TIMEOUTS if assumption.covered:
             return ""  # the cell has their number
-    text = assumption.phrase or str(assumption)
+    text = (assumption.phrase or str(assumption)).partition(" (prompt=True)")[0]
     return for_terminal(text).replace(" (see longest_stall=)", "").replace(" (see start_within=)", "")
 
 

@@ -5,7 +5,8 @@ the holder of the highest number leads, or after a tie all choose again. A node 
 so rounds are counted modulo 2.
 
 The election ends with probability 1. It assumes no crashes and no lost or duplicated messages; ``randomized-tolerant``
-recovers from these. The model ``randomized`` adds the source and the proofs.
+recovers from these, and ``randomized-timed`` from crashes without a failure detector. The model ``randomized`` adds
+the source and the proofs.
 """
 
 from enum import Enum

@@ -30,6 +30,7 @@ TIMED = [
     "raft_timed,n=2,slow_links=0",
     "raft_timed,n=2,slow_links=1",
     "raft_timed,n=3,slow_links=0,crashes=1",
+    "randomized_timed,n=2,crashes=1",
 ]
 """The subjects that have durations."""
 
