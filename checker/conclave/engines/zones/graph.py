@@ -173,6 +173,12 @@ class Components:
         """Keep the components that have one of the vertices."""
         return self.with_transition(vertices[self.zones.sources[self.inner]])
 
+    def without(self, is_removed: BoolArray) -> "Components":
+        """Return the components that remain without some inner transitions."""
+        is_kept = np.zeros(self.zones.graph.transitions, np.bool_)
+        is_kept[self.inner[~is_removed]] = True
+        return self.zones.components(self.vertices, np.ones(self.zones.space.groups.size, np.bool_), is_kept)
+
     def repeats_without_folding(self) -> BoolArray:
         """Return the inner transitions that take a further copy of a message which their component never folds."""
         space = self.zones.space

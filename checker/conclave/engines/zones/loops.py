@@ -3,15 +3,20 @@
 Such a run ends in a strongly connected component of the zone graph in which no clock with a deadline goes on forever,
 and no fair step is neglected. Covers and renamings make up components, so each is searched again: first without
 renamings, and then also without covers. A loop counts only once it has a schedule.
+
+If runs of probability 0 do not count, each component is refined into its end components (``draws.py``).
 """
 
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cache
 from itertools import chain, pairwise, product
+from typing import TYPE_CHECKING
 
 import numpy as np
 
+from conclave.base.deadline import check_deadlines
 from conclave.engines.liveness.graph.csr import BoolArray, Int64Array
 from conclave.engines.liveness.graph.shortest_paths import paths_from
 from conclave.engines.zones.automaton import Kind, Move
@@ -24,6 +29,9 @@ from conclave.language.rules import Fairness
 from conclave.language.timeouts.expansion import fairness_for_starvation
 from conclave.language.timers import has_instants
 from conclave.semantics.transitions.expr import Expr
+
+if TYPE_CHECKING:
+    from conclave.engines.zones.draws import Draws
 
 _MAX_EXACT_WORK = 200_000_000
 """About two seconds. Without covers, timers that drift apart have a zone for each distance."""
@@ -39,23 +47,25 @@ _TRANSITIONS_OF_ATTEMPTS = 3_000_000
 
 @dataclass(frozen=True)
 class LoopQuery:
-    """The runs that in the end take only some ``labels``, and meet each ``recurring`` condition infinitely often."""
+    """The runs that in the end take only some ``labels``, and meet each ``recurring`` condition infinitely often.
+
+    With ``draws``, these runs count as absent if they have probability 0 under every scheduler.
+    """
 
     labels: BoolArray
     recurring: Sequence[Expr] = ()
     is_fair: bool = True
+    draws: "Draws | None" = None
 
     def suspects(self, zones: ZoneGraph, vertices: BoolArray | None = None) -> Components:
         """Return components such that each of these runs that stays among the vertices ends in one."""
         vertices = np.ones_like(zones.is_urgent) if vertices is None else vertices
         if zones.space.automaton.is_folded:  # each stall ends, though it has no clock
             vertices = vertices & ~zones.values([zones.space.automaton.clocks.is_stalled])[0]
-        found = zones.components(vertices, self.labels)
-        found = found.without_lasting(zones.kept_clocks(found.inner))
-        if self.is_fair:
-            found = found.without_lasting(zones.neglected_groups(found.inner))
-        for wanted in self._wanted_vertices(zones) if found else ():
-            found = found.with_vertex(wanted)
+        found = self._meeting_demands(zones.components(vertices, self.labels))
+        while self.draws is not None and (may_leave := self.draws.lack_outcomes(zones, found.inner)).any():
+            check_deadlines()
+            found = self._meeting_demands(found.without(may_leave))
         if found and (strong := self._strong_groups(zones)):
             # A run that never takes such a step eventually avoids the locations that enable it.
             is_unfair = _enabled_groups(found) & strong & ~found.collected(_taken_groups(found)) != 0
@@ -68,8 +78,10 @@ class LoopQuery:
     def find(self, zones: ZoneGraph, vertices: BoolArray) -> Schedule | None:
         """Return a non-Zeno lasso of this query whose loop stays among the vertices, or None if there is none.
 
-        Raise ``Undecided`` if a loop is neither found nor ruled out.
+        Raise ``Undecided`` if a loop is neither found nor ruled out. With ``draws``, a lasso may have probability 0.
         """
+        if self.draws is not None:
+            return self._find_despite_chance(zones, vertices, self.draws)
         suspects = self.suspects(zones, vertices)
         region = zones.region(suspects.vertices)
         is_symmetric = zones.search.fields.is_symmetric
@@ -104,6 +116,32 @@ class LoopQuery:
                 return False
             around = tied.suspects(tied._searched_again(calm, region, is_exact))
         return bool(_loops_among_ties(untied, around, ties))
+
+    def _meeting_demands(self, found: Components) -> Components:
+        """Keep the components in which time can grow, no fair step is neglected, and each condition is met."""
+        zones = found.zones
+        found = found.without_lasting(zones.kept_clocks(found.inner))
+        if self.is_fair:
+            found = found.without_lasting(zones.neglected_groups(found.inner))
+        for wanted in self._wanted_vertices(zones) if found else ():
+            found = found.with_vertex(wanted)
+        return found
+
+    def _find_despite_chance(self, zones: ZoneGraph, vertices: BoolArray, draws: "Draws") -> Schedule | None:
+        """Return None if no end component is left. Otherwise prefer a loop without draws, which chance cannot end."""
+        suspects = self.suspects(zones, vertices)
+        if not suspects:
+            return None
+        region = zones.region(suspects.vertices)
+        with suppress(Undecided):
+            if schedule := replace(self, labels=self.labels & ~draws.labels, draws=None).find(zones, vertices):
+                return schedule
+        with suppress(Undecided):
+            for is_exact in (False, True):
+                suspects = self.suspects(self._searched_again(suspects, region, is_exact))
+                if not suspects:
+                    return None
+        return replace(self, draws=None).find(zones, vertices)
 
     def _strong_groups(self, zones: ZoneGraph) -> int:
         """Return the bits of the groups that count as strongly fair. That needs steps without durations or renaming."""
@@ -213,22 +251,33 @@ def may_stop_time(zones: ZoneGraph) -> bool:
     Something is due all along such a run. Fairness removes a due timer or message, unless a step releases it again and
     again. So what remains is a cycle of urgent locations.
     """
+    instant = zones.space.labels_of(_may_recur_at_once)
+    suspects = _zeno_suspects(zones, instant)
+    if suspects.any() and zones.search.fields.is_symmetric:  # a renaming hides which step a cycle neglects
+        search = zones.search_again(instant, region=zones.region(suspects), is_plain=True)
+        plain = ZoneGraph(search.from_zones(zones.search, zones.zones[suspects]).finished())
+        suspects = _zeno_suspects(plain, instant)
+    return bool(suspects.any())
+
+
+def _zeno_suspects(zones: ZoneGraph, instant: BoolArray) -> BoolArray:
+    """Return the mask of the vertices among which a fair run may take steps of these labels forever, in one instant."""
     space = zones.space
-    instant = space.labels_of(_may_recur_at_once)
     without_wait = _without_wait(zones, instant)
     cycles = zones.components(np.ones_like(zones.is_urgent), instant, without_wait)
     if space.automaton.is_folded and cycles.with_vertex(_has_marks(zones)):  # a further copy may be what is due
-        return True
+        return cycles.vertices
     urgent = zones.components(cycles.vertices & zones.is_urgent, instant, without_wait)
     repairs = fairness_for_starvation(space.system.model)  # a fault may outlast any instant
     needs_no_time = space.labels_of(lambda move: move.rule.expiry is None and move.rule.name not in repairs)
     releasing = cycles.with_transition(space.column(Edge.releases, zones.edges[cycles.inner]) != 0)
+    suspects = np.zeros_like(zones.is_urgent)
     # An edge tells only whether it releases the oldest clock of a link.
     for found in (urgent, cycles if space.automaton.clocks.selective else releasing):
         found = found.without_lasting(zones.neglected_groups(found.inner, needs_no_time))
-        if found and found.without_lasting(_neglected_timers(zones, found.inner)):
-            return True
-    return False
+        if found:
+            suspects |= found.without_lasting(_neglected_timers(zones, found.inner)).vertices
+    return suspects
 
 
 def _neglected_timers(zones: ZoneGraph, inner: Int64Array) -> Int64Array:

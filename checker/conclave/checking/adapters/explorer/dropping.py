@@ -132,6 +132,8 @@ def reduced_system(exploration: Exploration) -> TransitionSystem | None:
     """Return a system that drops them, if it answers the same request with fewer states."""
     request = exploration.request
     system = exploration.compiled.system
+    if any(prop.is_almost_sure for prop, _ in request.selection.temporal):  # only zones need no exact graph for these
+        return None
     if not (links := find_obsolete(request, system, wants_idle=True)):
         return None
 
@@ -155,8 +157,6 @@ def _preserves(system: TransitionSystem, prop: TemporalProperty, formula: Formul
     for atom in (atom for part in formulas for atom in atoms_of(part).values()):
         system.compile_predicate(atom.name, atom.predicate, atom.arguments)  # this adds to ``inspected_networks``
 
-    if prop.is_almost_sure:
-        return False
     if prop.function is no_dead_end:
         return _only_environment_prevents_elections(system)
     parts = (part for whole in formulas for part in whole.walk())

@@ -38,6 +38,7 @@ from conclave.language.diagnostics.source_positions import definition_of
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty, is_checked_if_enabled
+from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.limits import limit_of_races, without_bars
@@ -181,7 +182,7 @@ class ZoneFindings:
         self.verdicts[NO_MODEL_ERROR.name] = builder.build(NO_MODEL_ERROR, Outcome.HOLDS)
 
         request = self._request
-        if request.question.asks_about_starvation and NO_STARVED_TIMEOUT.name not in request.properties:
+        if self._asks_about_starvation:
             with suppress(Undecided), self._limited():
                 self.verdicts[NO_STARVED_TIMEOUT.name] = runs.passing_of_time(builder)
         for prop in self._states:
@@ -193,6 +194,19 @@ class ZoneFindings:
                 if temporal.name in self.verdicts and self.verdicts[temporal.name].is_proof:
                     decide = partial(runs.verdict, temporal, formula, builder)
                     self.lasting_leader = unless_spurious(self._space.system, builder, temporal, decide)
+
+    @property
+    def _asks_about_starvation(self) -> bool:
+        """Whether to show in passing that time cannot stop, as any proof of liveness does.
+
+        A claim with probability 1 may stay open, and the invariants should not have to wait for another search then.
+        """
+        request = self._request
+        if NO_STARVED_TIMEOUT.name in request.properties:
+            return False
+        has_claim = any(prop.is_almost_sure for prop, _ in request.selection.temporal)
+        is_exact_in_time = not self._space.automaton.timing.waits_for_halts and not has_unstated_budget(request.model)
+        return request.question.asks_about_starvation or (has_claim and is_exact_in_time)
 
     @property
     def _is_last(self) -> bool:

@@ -62,6 +62,7 @@ class Horizon:
         restless = is_calm_cut & is_settled & reached_after(part, has_room & is_settled, self._rounds)
         restless |= is_calm_cut & reached_after(part, np.isin(zones.locations, self._undisturbed), self._rounds)
 
+        # A loop that chance ends counts, too: the run may come back to it from beyond the horizon.
         steady = LoopQuery(labels).suspects(zones, vertices).vertices
         return restless | (is_cut & reached_from(graph.part(vertices, labels | self._ties), steady))
 

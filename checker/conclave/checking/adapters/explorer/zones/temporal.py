@@ -2,13 +2,14 @@
 
 A proof needs all of this: time cannot stop, no fair loop violates the property, chance stops the ties that it assumes
 to stop, and no bound hides a loop. Each test errs on the side of ``Undecided``.
+A claim with probability 1 is not violated by a loop that chance ends (``engines/zones/draws.py``).
 """
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import numpy as np
 
@@ -61,7 +62,7 @@ from conclave.semantics.results.outage import Failover
 from conclave.semantics.results.reasons import WIDER, with_remedies
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder, horizon_of
-from conclave.semantics.traces.random_loops import needs_trap, random_rules_in_loop
+from conclave.semantics.traces.random_loops import chooses_at_random, needs_trap, random_rules_in_loop
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT, none_starves
 from conclave.semantics.traces.trace import Trace
@@ -70,6 +71,9 @@ from conclave.semantics.transitions.state_formulas import StateFormulas
 from conclave.semantics.transitions.system import TransitionSystem
 from conclave.specs.election import elected, has_equal_terms, recovery, uniqueness
 from conclave.specs.operation import followed_by_all, no_deposal, stability, stays_in_office
+
+if TYPE_CHECKING:
+    from conclave.engines.zones.draws import Draws
 
 _FAILOVER = "failover time"
 
@@ -249,7 +253,9 @@ class ZoneRuns:
         self._require_passing_time()
         verdict = self._with_vacuity(prop, formula, verdict)
         has_figure = prop.function is recovery and self._space.automaton.timing.has_durations
-        return replace(verdict, failover=self._failover) if has_figure else verdict
+        if not has_figure:
+            return verdict
+        return replace(verdict, failover=self._failover_if_known if prop.is_almost_sure else self._failover)
 
     def _violation(self, verdict: Verdict, trace: Trace, prop: TemporalProperty, formula: Formula) -> Verdict:
         """Confirm a run. If chance may end its loop, a claim with probability 1 needs another."""
@@ -287,6 +293,16 @@ class ZoneRuns:
             self._require_avoidable_ties()
         return figure
 
+    @cached_property
+    def _failover_if_known(self) -> Failover | None:
+        """An unlucky loop may be too long to confirm. The proof stands without the figure, unless ties need that."""
+        try:
+            return self._failover
+        except Undecided:
+            if self._draws is None or self._ties.any():
+                raise
+            return None
+
     # Counterexamples.
 
     def _counterexamples(self, prop: TemporalProperty, formula: Formula) -> Iterator[Schedule | None]:
@@ -301,20 +317,20 @@ class ZoneRuns:
             yield from self._deposed(~self._faults)
         for shape in map(shape_of, conjuncts(formula)):
             if shape is not None and not shape.forbidden:
-                yield self._run_of_shape(shape)
+                yield self._run_of_shape(shape, self._draws if prop.is_almost_sure else None)
             elif prop.function is not stability:
                 remedy = "write it with always, eventually or leads_to over state predicates"
                 raise Undecided("zones do not decide a formula of this form", remedy)
 
-    def _run_of_shape(self, shape: FormulaShape) -> Schedule | None:
-        """Return a run with the shape of a violation, or None if there is none."""
+    def _run_of_shape(self, shape: FormulaShape, draws: "Draws | None") -> Schedule | None:
+        """Return a run with the shape of a violation, or None if there is none. ``draws`` is as for ``LoopQuery``."""
         zones = self.zones
         if shape.is_safety and shape.trigger is not None:
             return self._schedule_to(zones, self._where(shape.trigger))
 
         ceasing = self._ceasing(shape)
         spent = self._space.labels_of(lambda move: move.is_fault and move.rule.is_bounded)
-        query = LoopQuery(~ceasing & ~spent, [*map(self._conditions.of, shape.recur)])
+        query = LoopQuery(~ceasing & ~spent, [*map(self._conditions.of, shape.recur)], draws=draws)
         ties = ceasing & self._ties
         if shape.hold == TRUE and shape.first == TRUE and shape.trigger is None:
             return self._loop_among(zones, self._where(shape.lasting), query, ties)
@@ -392,6 +408,7 @@ class ZoneRuns:
         """Return a run to a state from which the goal of an ``AG EF`` formula is unreachable, or None.
 
         A goal is out of reach if no path leads there, and within reach if each run without faults and ties does.
+        It suffices that they do so with probability 1.
         """
         self._require_passing_time()
         goal = reachability_goal(formula)
@@ -409,16 +426,17 @@ class ZoneRuns:
 
         untied = ~self._faults & ~self._ties
         on_the_way = is_open & (paths_from(self.graph.part(is_open, ~self._faults), np.flatnonzero(asked)).depth >= 0)
+        query = LoopQuery(untied, draws=self._draws)
         can_leave = False
-        if phases is not None and (loops := LoopQuery(untied).suspects(self.zones, on_the_way)):
+        if phases is not None and (loops := query.suspects(self.zones, on_the_way)):
             from conclave.engines.zones.ways_out import can_always_leave
 
             # A fair run that misses the goal gets to one of these loops, and lets time pass there.
             can_leave = can_always_leave(self.zones, loops.vertices & ~self.zones.is_urgent, is_open, untied)
-        if not can_leave and LoopQuery(untied).find(self.zones, on_the_way):
+        if not can_leave and query.find(self.zones, on_the_way):
             raise Undecided("zones do not tell whether a loop can be left")
         self._require_avoidable_ties()
-        self._require_room(self.zones, on_the_way, LoopQuery(untied))
+        self._require_room(self.zones, on_the_way, query)
         return None
 
     def _where(self, formula: Formula, zones: ZoneGraph | None = None) -> BoolArray:
@@ -435,6 +453,14 @@ class ZoneRuns:
         return run_of(self._space, self.model, schedule).trace()
 
     # What a proof needs.
+
+    @cached_property
+    def _draws(self) -> "Draws | None":
+        if not any(map(chooses_at_random, self.model.rules)):
+            return None
+        from conclave.engines.zones.draws import Draws
+
+        return Draws(self.zones)
 
     @cached_property
     def _may_stop_time(self) -> bool:

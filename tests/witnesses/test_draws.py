@@ -1,0 +1,171 @@
+"""Zones prove a claim with probability 1 only if chance, and not the scheduler, ends each loop."""
+
+import pytest
+
+from conclave import (
+    Counter,
+    Election,
+    Map,
+    Optional,
+    Param,
+    Range,
+    Uniform,
+    Var,
+    check,
+    rule,
+    timeout,
+    when,
+    with_probability_1,
+)
+from conclave.base.errors import ModelMistake
+from tests.witnesses.marks import marks
+
+pytestmark = pytest.mark.soundness
+
+
+def is_proved_by_zones(model, name: str) -> bool:
+    verdict = check(model, properties=[name], threads=1).verdict(name)
+    return verdict.sign == "✓" and verdict.extent.unit == "zone"
+
+
+class Coin(Election):
+    """A coin is tossed after each wait, until it shows heads."""
+
+    claims = with_probability_1("termination", "recovery")
+    n = Param(1)
+    is_due = Var(bool)
+    has_won = Var(bool)
+
+    @timeout(by=None, after=(22, 23))
+    def wait(self):
+        when(not self.has_won and not self.is_due)
+        self.is_due = True
+
+    @rule(by=None, heads=Uniform(bool), prompt=True)
+    def toss(self, heads):
+        self.settle(heads)
+
+    def settle(self, wins):
+        when(self.is_due)
+        self.is_due = False
+        self.has_won = wins
+
+    def is_leader(self, i):
+        return self.has_won and i == 0
+
+
+def test_chance_ends_a_loop_that_one_outcome_leaves():
+    assert is_proved_by_zones(Coin, "termination")
+    assert is_proved_by_zones(Coin, "recovery")
+
+
+def test_without_the_claim_the_unlucky_run_counts():
+    class Sure(Coin):
+        claims = Election.claims
+
+    assert marks(Sure, "termination") == "✗"
+
+
+def test_the_scheduler_does_not_know_the_next_outcome():
+    class Guess(Coin):
+        @rule(by=None, guess=bool, heads=Uniform(bool), prompt=True)
+        def toss(self, guess, heads):
+            self.settle(heads == guess)
+
+    assert is_proved_by_zones(Guess, "termination")
+
+
+def test_the_scheduler_knows_the_last_outcome():
+    class LateGuess(Coin):
+        shown = Var(Optional(bool))
+
+        @rule(by=None, heads=Uniform(bool), prompt=True)
+        def toss(self, heads):
+            when(self.is_due and self.shown is None)
+            self.shown = heads
+
+        @rule(by=None, guess=bool, prompt=True)
+        def bet(self, guess):
+            when(self.shown is not None)
+            self.settle(self.shown == guess)
+            self.shown = None
+
+    assert marks(LateGuess, "termination") == "✗"
+
+
+def test_a_choice_of_the_scheduler_is_no_outcome():
+    class Veto(Coin):
+        @rule(by=None, veto=bool, heads=Uniform(bool), prompt=True)
+        def toss(self, veto, heads):
+            self.settle(heads and not veto)
+
+    assert marks(Veto, "termination") == "✗"
+
+
+def test_an_outcome_that_the_guard_refuses_is_no_way_out():
+    class Loaded(Coin):
+        """Heads is enabled only in the first toss."""
+
+        has_tossed = Var(bool)
+
+        @rule(by=None, heads=Uniform(bool), prompt=True)
+        def toss(self, heads):
+            when(not (heads and self.has_tossed))
+            self.has_tossed = True
+            self.settle(heads)
+
+    with pytest.raises(ModelMistake, match="enabled for some of the values"):
+        marks(Loaded, "termination")
+
+
+class Players(Coin):
+    """One node tosses. The scheduler decides for the rigged one, whose single steps are those of the other."""
+
+    n = Param(2)
+    rigged = Param(0)
+    player = Var(Optional(Election.Node))
+
+    @rule(i=Election.Node, prompt=True)
+    def volunteer(self, i):
+        when(self.player is None)
+        self.player = i
+
+    @rule(i=Election.Node, wish=bool, heads=Uniform(bool), prompt=True)
+    def toss(self, i, wish, heads):
+        when(self.player == i)
+        self.settle(wish if i == self.rigged else heads)
+
+    def is_leader(self, i):
+        return self.has_won and i == self.player
+
+
+@pytest.mark.usefixtures("low_thresholds")
+def test_a_symmetry_of_single_steps_may_tear_a_draw_apart():
+    assert [marks(Players, "termination", rigged=node) for node in (0, 1)] == ["✗", "✗"]
+
+
+class Beyond(Coin):
+    """The leader uses up the spread, and steps down. After heads, a step beyond the spread returns to the coin."""
+
+    n = Param(2)
+    term = Map(Election.Node, Counter(spread=3))
+    stage = Var(Range(3))
+
+    @timeout(by=None, after=(22, 23))
+    def wait(self):
+        when(self.stage != 1)
+        self.term[0] += 1
+        if self.term[0] >= self.term[1] + 3:
+            self.stage = 1
+
+    @timeout(by=None, heads=Uniform(bool), after=23)
+    def toss(self, heads):
+        when(self.stage == 1)
+        self.stage = 2 if heads else 1
+
+    def is_leader(self, i):
+        return self.stage == 0 and i == 0
+
+
+def test_an_outcome_that_leads_only_to_the_horizon_is_no_way_out():
+    assert marks(Beyond, "recovery") in "?✗"
