@@ -17,7 +17,6 @@ from conclave import (
     when,
     with_probability_1,
 )
-from conclave.base.errors import ModelMistake
 from tests.witnesses.marks import marks
 
 pytestmark = pytest.mark.soundness
@@ -114,8 +113,7 @@ def test_an_outcome_that_the_guard_refuses_is_no_way_out():
             self.has_tossed = True
             self.settle(heads)
 
-    with pytest.raises(ModelMistake, match="enabled for some of the values"):
-        marks(Loaded, "termination")
+    assert marks(Loaded, "termination") == "✗"
 
 
 class Players(Coin):

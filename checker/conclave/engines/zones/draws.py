@@ -28,7 +28,7 @@ outcomes of a rule unless the rule meets these conditions:
 * Each renaming maps a draw to a draw. The proof of a symmetry compares only single steps.
 * The label and the location determine the step. They do not if it also takes an element from a bag.
 
-The converse fails: a run may be unable to reach an end component, or to stay in it. So one that remains refutes nothing.
+The converse fails: an end component may lack a run that stays in it. So one that remains refutes nothing.
 """
 
 from collections.abc import Hashable, Iterable
