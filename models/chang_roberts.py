@@ -21,8 +21,8 @@ Message complexity, without faults and if all nodes are candidates: 2n - 1 to n(
 
 from __future__ import annotations
 
-from conclave import ANY, UNLIMITED, Election, Map, Network, Param, Range, when, within
-from conclave.models.identities import Identities
+from conclave import ANY, UNLIMITED, Election, Map, Network, Param, when, within
+from conclave.models.identities import IdentityOrElected, Initiators, negated
 from conclave.models.plain.chang_roberts import PlainChangRoberts
 from conclave.models.plain.chang_roberts import Status as Status
 from conclave.specs.proofs import ENDS as ENDS  # for the lemmas of subclasses
@@ -36,7 +36,7 @@ def need_room(m: ChangRoberts, i: int) -> None:
         within(m.net.count(i, (i + 1) % m.n) < m.n + max(m.restarts, 0) + max(m.duplicates, 0))
 
 
-class ChangRoberts(Identities, PlainChangRoberts, survives=""):
+class ChangRoberts(Initiators, PlainChangRoberts, survives=""):
     """Each node forwards larger identities only; the largest returns to its node, which then leads.
 
     Leaves out: timeouts and failure detection, which ``chang-roberts-tolerant`` has. No message is sent again, and a
@@ -49,7 +49,7 @@ class ChangRoberts(Identities, PlainChangRoberts, survives=""):
 
     # A positive number is a candidate's identity; -c announces that c is elected. An identity is in transit at most
     # once per candidacy, and a node is a candidate at most once between restarts.
-    Candidate = Range(lambda m: -m.n if m.announcement else 1, Election.n + 1)
+    Candidate = IdentityOrElected("ELECTION", announces=lambda m: m.announcement)
     net = Network(
         Election.Node,
         carries=Candidate,
@@ -61,13 +61,13 @@ class ChangRoberts(Identities, PlainChangRoberts, survives=""):
 
     def stand(self, i: int) -> None:
         """A node notices that there is no leader."""
-        when(self.status[i] == Status.NONPARTICIPANT and self.leader[i] is None)
+        when(self.status[i] == Status.NONPARTICIPANT and self.leader[i] is None and self.initiates(i))
         self.take_part(i, self.identity[i])
 
     def on_identity(self, i: int, sender: int, candidate: int) -> None:
-        """An identity arrives: the own one, one that beats it, or one that it beats; -c is the news that c has won."""
+        """An identity arrives: the own one, one that beats it, or one that it beats; or the news of who has won."""
         if candidate < 0:
-            self.hear_of(i, -candidate)
+            self.hear_of(i, negated(self, candidate))
         else:
             super().on_identity(i, sender, candidate)
 
@@ -82,14 +82,14 @@ class ChangRoberts(Identities, PlainChangRoberts, survives=""):
         if self.announcement:
             self.leader[i] = self.identity[i]
             need_room(self, i)
-            self.net.send(i, (i + 1) % self.n, -self.identity[i])
+            self.net.send(i, (i + 1) % self.n, negated(self, self.identity[i]))
 
     def hear_of(self, i: int, elected: int) -> None:
         """Record and forward an announcement, unless it has returned to the leader."""
         if elected != self.identity[i]:
             self.leader[i] = elected
             need_room(self, i)
-            self.net.send(i, (i + 1) % self.n, -elected)
+            self.net.send(i, (i + 1) % self.n, negated(self, elected))
 
     def forget(self, i: int) -> None:
         """Reset everything but the node's identity."""

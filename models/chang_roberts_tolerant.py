@@ -23,7 +23,7 @@ about the runs in which timeouts eventually stop expiring early.
 from enum import Enum
 
 from conclave import Election, Map, Network, Record, receive, rule, timeout, when
-from conclave.models.identities import Identities
+from conclave.models.identities import Identities, Initiators
 
 
 class Kind(Enum):
@@ -31,7 +31,7 @@ class Kind(Enum):
     ELECTED = 1
 
 
-class ChangRobertsTolerant(Identities, Election, survives="crashes=1"):
+class ChangRobertsTolerant(Initiators, Election, survives="crashes=1"):
     """Chang and Roberts' election, which skips crashed nodes, announces the leader, and starts again on a timeout.
 
     Leaves out: heartbeats and durations. A failure detector tells every node which others are down, and a timeout waits
@@ -46,7 +46,7 @@ class ChangRobertsTolerant(Identities, Election, survives="crashes=1"):
     @rule(i=Election.Node)
     def stand(self, i: int) -> None:
         """A node notices that there is no leader, or that its leader is down."""
-        when(not self.participant[i])
+        when(not self.participant[i] and self.initiates(i))
         leader = self.leader_of(i)
         when(leader is None or self.suspects(i, leader))
         self.take_part(i, self.identity[i])

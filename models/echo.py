@@ -26,10 +26,10 @@ from __future__ import annotations
 from conclave import Election, Map, Network, Optional, Param, Range, initial, receive, rule, when
 from conclave.errors import UsageError
 from conclave.language.partitions import Topology
-from conclave.models.identities import Identities
+from conclave.models.identities import Identities, IdentityOrElected, Initiators, negated
 
 
-class Echo(Identities, Election, survives=""):
+class Echo(Initiators, Election, survives=""):
     """Every node floods the network with its identity; only the wave of the largest returns from everywhere.
 
     Leaves out: timeouts and failure detection. No message is sent again, and a node waits for every neighbor, even for
@@ -46,7 +46,7 @@ class Echo(Identities, Election, survives=""):
     # A positive number is the wave of this identity; -c announces that c is elected.
     net = Network(
         Election.Node,
-        carries=Range(-Election.n, Election.n + 1),
+        carries=IdentityOrElected("WAVE"),
         order=Election.order,
         capacity=lambda m: (m.n + 1) * (1 + max(m.restarts, 0)) + max(m.duplicates, 0),
         losses=Election.losses,
@@ -94,7 +94,7 @@ class Echo(Identities, Election, survives=""):
     @rule(i=Election.Node)
     def stand(self, i: int) -> None:
         """A node that has seen no wave starts its own."""
-        when(self.wave[i] is None)
+        when(self.wave[i] is None and self.initiates(i))
         self.stood[i] = True
         self.join(i, None, self.identity[i])
         self.echo(i, self.identity[i])
@@ -103,7 +103,7 @@ class Echo(Identities, Election, survives=""):
     def on_message(self, i: int, sender: int, message: int) -> None:
         """A wave arrives; it ends here if the node has seen a larger one."""
         if message < 0:
-            self.hear_of(i, -message)
+            self.hear_of(i, negated(self, message))
             return
         wave = self.wave[i]
         if wave is None or message > wave:
@@ -136,7 +136,7 @@ class Echo(Identities, Election, survives=""):
             self.leader[i] = elected
             for j in self.Node:
                 if self.are_linked(i, j):
-                    self.net.send(i, j, -elected)
+                    self.net.send(i, j, negated(self, elected))
 
     def forget(self, i: int) -> None:
         """Reset everything but the node's identity."""

@@ -23,8 +23,8 @@ from __future__ import annotations
 
 from enum import Enum
 
-from conclave import Election, Map, Network, Optional, Range, receive, rule, when
-from conclave.models.identities import BothWays
+from conclave import Election, Map, Network, Optional, receive, rule, when
+from conclave.models.identities import BothWays, IdentityOrElected, Initiators, negated
 
 
 class Status(Enum):
@@ -35,11 +35,11 @@ class Status(Enum):
     PASSIVE = 2
 
 
-class Franklin(BothWays, Election, survives=""):
+class Franklin(Initiators, BothWays, Election, survives=""):
     """A node whose identity is larger than those of the next active nodes on both sides enters the next round.
 
     Leaves out: timeouts and failure detection, so no message is sent again, and the ring is never repaired. A message
-    does not wake an idle node: it waits until that node takes part.
+    wakes only a node that is none of the ``initiators``: at another, it waits until that node takes part.
     """
 
     status = Map(Election.Node, Status)
@@ -49,7 +49,7 @@ class Franklin(BothWays, Election, survives=""):
     # A positive number is the identity of an active node; -c announces that c is elected.
     net = Network(
         Election.Node,
-        carries=Range(-Election.n, Election.n + 1),
+        carries=IdentityOrElected("ELECTION"),
         order=Election.order,
         capacity=lambda m: m.n + max(m.restarts, 0) + max(m.duplicates, 0),
         losses=Election.losses,
@@ -59,7 +59,7 @@ class Franklin(BothWays, Election, survives=""):
     @rule(i=Election.Node)
     def stand(self, i: int) -> None:
         """A node takes part."""
-        when(self.status[i] == Status.IDLE)
+        when(self.status[i] == Status.IDLE and self.initiates(i))
         self.status[i] = Status.ACTIVE
         self.begin_round(i)
 
@@ -70,10 +70,13 @@ class Franklin(BothWays, Election, survives=""):
 
     @receive(net)
     def on_message(self, i: int, sender: int, message: int) -> None:
-        """A message arrives; it waits for a node that is idle, or still needs one from the other side."""
+        """A message arrives; it waits for an idle initiator, or a node that still needs one from the other side."""
+        if not self.initiates(i) and self.status[i] == Status.IDLE:
+            self.status[i] = Status.ACTIVE
+            self.begin_round(i)
         when(self.status[i] != Status.IDLE and self.heard[i] != sender)
         if message < 0 or message == self.identity[i]:
-            self.hear_of(i, sender, abs(message))
+            self.hear_of(i, sender, max(message, negated(self, message)))
         elif self.status[i] == Status.PASSIVE:
             self.pass_on(i, sender, message)
         elif self.heard[i] is None:
@@ -95,7 +98,7 @@ class Franklin(BothWays, Election, survives=""):
         """Record the leader and forward the announcement, unless a leader is already known."""
         if self.leader[i] is None:
             self.leader[i] = elected
-            self.pass_on(i, sender, -elected)
+            self.pass_on(i, sender, negated(self, elected))
 
     def pass_on(self, i: int, sender: int, message: int) -> None:
         """Forward a message to the neighbor opposite ``sender``."""

@@ -7,7 +7,7 @@ Every node has a unique identity and sends to both neighbors. A candidate probes
 within one hop on both sides, then within two, four, and so on. Nodes with smaller identities forward the probe and
 learn that they have lost. The last node in range, or the first larger node, replies. A candidate doubles its range only
 after a YES from both sides. A node that receives its own probe has the largest identity. The paper ends there; here the
-leader also announces itself.
+leader also announces itself. A node that is none of the ``initiators`` becomes a candidate when it rejects a probe.
 
 The algorithm assumes distinct identities, no message loss and no crashes. Messages may be reordered. Without these
 assumptions:
@@ -26,7 +26,7 @@ from __future__ import annotations
 from enum import Enum
 
 from conclave import Election, Map, Network, Range, Record, receive, rule, when
-from conclave.models.identities import BothWays
+from conclave.models.identities import BothWays, Initiators
 from conclave.specs.proofs import ProofIn
 
 
@@ -47,7 +47,7 @@ class Kind(Enum):
     ELECTED = 3
 
 
-class HirschbergSinclair(BothWays, Election, survives=""):
+class HirschbergSinclair(Initiators, BothWays, Election, survives=""):
     """A node with the largest identity within 1, 2, 4... hops on both sides probes twice as far.
 
     Leaves out: timeouts and failure detection, so no message is sent again, and the ring is never repaired. The range
@@ -72,7 +72,7 @@ class HirschbergSinclair(BothWays, Election, survives=""):
     @rule(i=Election.Node)
     def stand(self, i: int) -> None:
         """A node runs for election."""
-        when(self.status[i] == Status.IDLE)
+        when(self.status[i] == Status.IDLE and self.initiates(i))
         self.status[i] = Status.CANDIDATE
         self.look(i, 1)
 
@@ -102,6 +102,9 @@ class HirschbergSinclair(BothWays, Election, survives=""):
             self.hear_of(i, sender, probe.identity)
         elif probe.identity < self.identity[i]:
             self.net.send(i, sender, self.Message(kind=Kind.NO, identity=probe.identity, steps=1))
+            if not self.initiates(i) and self.status[i] == Status.IDLE:  # or else no candidate might be left
+                self.status[i] = Status.CANDIDATE
+                self.look(i, 1)
         else:
             self.lose(i)
             if probe.steps > 1:

@@ -30,8 +30,8 @@ from __future__ import annotations
 
 from enum import Enum
 
-from conclave import Election, Map, Network, Optional, Param, Range, receive, rule, when
-from conclave.models.identities import Identities
+from conclave import Election, Map, Network, Optional, Param, receive, rule, when
+from conclave.models.identities import Identities, IdentityOrElected, Initiators, negated
 
 
 class Form(Enum):
@@ -51,24 +51,25 @@ class Status(Enum):
     RELAY = 2
 
 
-class Peterson(Identities, Election, survives=""):
+class Peterson(Initiators, Election, survives=""):
     """Active nodes forward their numbers; a number stays if it is larger than those before and after.
 
     Leaves out: timeouts and failure detection, so no message is sent again, and the ring is never repaired. A message
-    does not wake an idle node: it waits until that node takes part. Peterson's second algorithm is not modeled.
+    wakes only a node that is none of the ``initiators``: at another, it waits until that node takes part. Peterson's
+    second algorithm is not modeled.
     """
 
     form = Param(Form.PETERSON, "which algorithm")
 
     Number = Identities.Identity
     status = Map(Election.Node, Status)
-    number = Map(Election.Node, Number)  # of an active node; otherwise 1
+    number = Map(Election.Node, Number, initial=1)  # of an active node; otherwise 1
     heard = Map(Election.Node, Optional(Number))  # the active predecessor's number in this phase
 
     # A positive number is still in the running; -c announces that c is elected.
     net = Network(
         Election.Node,
-        carries=Range(-Election.n, Election.n + 1),
+        carries=IdentityOrElected("NUMBER"),
         order=Election.order,
         capacity=lambda m: m.n + max(m.restarts, 0) + max(m.duplicates, 0),
         losses=Election.losses,
@@ -78,7 +79,7 @@ class Peterson(Identities, Election, survives=""):
     @rule(i=Election.Node)
     def stand(self, i: int) -> None:
         """A node takes part."""
-        when(self.status[i] == Status.IDLE)
+        when(self.status[i] == Status.IDLE and self.initiates(i))
         self.status[i] = Status.ACTIVE
         self.begin_phase(i, self.identity[i])
 
@@ -93,10 +94,13 @@ class Peterson(Identities, Election, survives=""):
 
     @receive(net)
     def on_message(self, i: int, sender: int, message: int) -> None:
-        """A message arrives; it waits for a node that is idle."""
+        """A message arrives; it waits for an idle initiator, and wakes any other node."""
+        if not self.initiates(i) and self.status[i] == Status.IDLE:
+            self.status[i] = Status.ACTIVE
+            self.begin_phase(i, self.identity[i])
         when(self.status[i] != Status.IDLE)
         if message < 0 or self.is_found(i, message):
-            self.hear_of(i, abs(message))
+            self.hear_of(i, max(message, negated(self, message)))
         elif self.status[i] == Status.RELAY:
             self.pass_on(i, message)
         else:
@@ -129,7 +133,7 @@ class Peterson(Identities, Election, survives=""):
         """Record the leader and forward the announcement, unless a leader is already known."""
         if self.leader[i] is None:
             self.leader[i] = elected
-            self.pass_on(i, -elected)
+            self.pass_on(i, negated(self, elected))
 
     def forget(self, i: int) -> None:
         """Reset everything but the node's identity."""

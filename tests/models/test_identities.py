@@ -21,13 +21,18 @@ from tests.random_cases import some
     [
         ({"n": 3, "identities": (1, 2)}, "names 2 nodes, but n=3"),
         ({"n": 3, "identities": (1, 2, 2)}, "2 stands there 2 times"),
-        ({"n": 3, "identities": (1, 2, 4)}, "4 is not between 1 and 3"),
-        ({"n": 3, "identities": (0, 1, 2)}, "0 is not between 1 and 3"),
+        ({"identities": (-1, -2)}, "-1 is not between 0 and 999999"),
+        ({"identities": (1, 2**40)}, "is not between 0 and 999999"),
+        ({"identities": (1, "a")}, "a is not between"),
+        ({"identities": (1, 3, 2), "initiators": (0,)}, r"no node has the identity 0.*\(node 0 has the identity 1\)"),
+        ({"n": 3, "initiators": (0,)}, "which are 1, 2, 3$"),
+        ({"identities": (4, 9), "initiators": (9, 9)}, "name each initiator once"),
+        ({"n": 3, "identities": (0, 12, 4)}, None),
         ({"n": 4}, None),
         ({"n": 3, "identities": (3, 1, 2)}, None),
     ],
 )
-def test_identities_must_be_a_permutation(given: dict[str, Any], words: str | None) -> None:
+def test_identities_must_be_distinct_and_initiators_among_them(given: dict[str, Any], words: str | None) -> None:
     if words is None:
         ChangRoberts(**given)
         return

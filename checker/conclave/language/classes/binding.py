@@ -141,9 +141,17 @@ def parameter_values(cls: type[Declarations], given: Mapping[str, Any]) -> dict[
     return {name: parameter.accept(given.get(name, parameter.default)) for name, parameter in declared.items()}
 
 
+def _with_implied_n(cls: type[Declarations], given: Mapping[str, Any]) -> Mapping[str, Any]:
+    """If ``n`` is left out, take it from the parameter ``__gives_n__``, which has one value for each node."""
+    values = given.get(getattr(cls, "__gives_n__", ""))
+    if "n" in given or not isinstance(values, tuple | list) or not values:
+        return given
+    return {"n": len(values), **given}
+
+
 def _bind_parameters(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int], variant: Variant) -> None:
     declared = model.declared_parameters
-    given = declared.without_former_name(given)
+    given = _with_implied_n(type(model), declared.without_former_name(given))
     open_values = {name: value for name, value in given.items() if isinstance(value, OpenNumber)}
     fixed = {name: value for name, value in given.items() if name not in open_values}
     values = declared.with_former_name(parameter_values(type(model), fixed) | open_values)

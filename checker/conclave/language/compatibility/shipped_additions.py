@@ -21,8 +21,12 @@ from conclave.base.syntax import first_line
 from conclave.language.classes.referenced_names import names_in
 from conclave.language.params import TIME_UNIT
 
-GAINED: dict[str, dict[str, int | None]] = {
+_Neutral = int | tuple[()] | None
+
+GAINED: dict[str, dict[str, _Neutral]] = {
     "conclave.models.bully": {"cut_links": 0},
+    "conclave.models.chang_roberts": {"initiates": None},
+    "conclave.models.chang_roberts_tolerant": {"initiates": None},
     "conclave.models.client_go": {
         "demotion": 0,
         "has_acquired": False,
@@ -32,7 +36,12 @@ GAINED: dict[str, dict[str, int | None]] = {
         "response": 0,
         "stop_sooner": None,
     },
+    "conclave.models.echo": {"initiates": None},
+    "conclave.models.franklin": {"initiates": None},
+    "conclave.models.hirschberg_sinclair": {"initiates": None},
+    "conclave.models.identities": {"initiates": None, "initiators": ()},
     "conclave.models.patroni_timed": {"overrun": 0, "takeover_delay": 0},
+    "conclave.models.peterson": {"initiates": None},
     "conclave.models.raft": {"was_wished": False},
     "conclave.models.raft_members": {"removed_stand": False},
     "conclave.models.read_lease": {"takeover_delay": 0},
@@ -98,7 +107,7 @@ class _Guards(ast.NodeTransformer):
     class_name: the class whose methods are called if a subclass has taken their names.
     """
 
-    def __init__(self, model: str, names: Mapping[str, int | None], class_name: str) -> None:
+    def __init__(self, model: str, names: Mapping[str, _Neutral], class_name: str) -> None:
         self._model = model
         self._names = names
         self._class_name = class_name

@@ -101,7 +101,7 @@ def _declare_number_kind(ctx: Evaluator, declared: Domain[Any]) -> ScalarKind:
     elif type(declared) is Ticks:
         kind = ScalarKind("timer", z3.IntSort(), z3.IntVal(0), bound(ctx, declared.most, declared) + 1)
         vocabulary.timers.append(kind)
-    elif type(declared) is domains.Range:
+    elif isinstance(declared, domains.Range):
         low, high = (bound(ctx, limit, declared) for limit in (declared.low, declared.high))
         kind = ScalarKind(declared.name or "number", z3.IntSort(), low, high)
     else:
