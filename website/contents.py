@@ -4,7 +4,7 @@ from functools import partial
 from pathlib import Path
 
 from conclave.command.manual.pages import GROUPS
-from website.gallery import page_of_source, write_gallery
+from website.gallery import page_of_source, with_invitation, write_gallery
 from website.manual import Manual
 from website.reference import page_of_schema, write_reference
 
@@ -23,6 +23,8 @@ def conclave_manual(top: Path, *, pictures: bool) -> Manual:
 def _generate(source: Path, files: Path, pictures: bool) -> None:
     write_reference(source, files)
     write_gallery(source, files, pictures=pictures)
+    front_page = source / "index.md"
+    front_page.write_text(with_invitation(front_page.read_text("utf-8"), pictures=pictures), "utf-8")
 
 
 def _generated_page(path: str) -> str | None:

@@ -55,6 +55,9 @@ _HEADLINES = ("uniqueness", "termination", "recovery")
 _COMPARED = {"no fault": ("n=3",), "one crash": ("n=3", "crashes=1")}
 """The columns in which the index compares the five algorithms."""
 
+_PLACE_OF_INVITATION = "<!-- the site links a playable run here -->"
+"""A line of the README, which cannot itself link to a generated page."""
+
 _STYLE = '<link rel="stylesheet" href="gallery.css">'
 
 
@@ -74,6 +77,18 @@ def write_gallery(source: Path, files: Path, *, pictures: bool = True) -> None:
     for name in shipped():
         (source / "gallery" / f"{name}.md").write_text(model_page(name, exhibits), "utf-8")
     write_exhibits(files / "gallery", exhibits)
+
+
+def with_invitation(front_page: str, *, pictures: bool) -> str:
+    """Return the README with links to the first challenge, if the site has its page, and to the gallery."""
+    question, task = CHALLENGES[0]
+    play = (
+        f"**[Play this election in your browser](docs/gallery/{play_file(question)})**, with nothing to install: "
+        f"let a node crash and restart, and try to {task}. "
+    )
+    return front_page.replace(
+        _PLACE_OF_INVITATION, f"{play if pictures else ''}The [gallery](docs/gallery/index.md) shows every model."
+    )
 
 
 def write_exhibits(folder: Path, exhibits: Exhibits) -> None:

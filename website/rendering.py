@@ -105,7 +105,17 @@ def _finish_page(app: Sphinx, page: str, template: str, context: dict[str, Any],
         app.add_js_file("../sections.js")
         app.add_js_file("excerpts.js")
     if "body" in context:
-        context["body"] = re.sub(r"<pre>.*?</pre>", lambda block: _in_cells(block[0]), context["body"], flags=re.S)
+        context["body"] = re.sub(r"<pre>.*?</pre>", lambda block: _finish_code(block[0]), context["body"], flags=re.S)
+
+
+def _finish_code(html: str) -> str:
+    """Mark what may wrap in a console: the commands, and their output unless it has a diagram, which scrolls."""
+    html = re.sub(r"(?<=[> ])--[\w-]+", r'<span class="option">\g<0></span>', html)
+    if re.search("[│┃─╌]", html):
+        html = re.sub(r'<span class="gp">\$ </span>.*', r'<span class="command">\g<0></span>', html)
+    elif '<span class="gp">$ ' in html:
+        html = html.replace("<pre>", '<pre class="wraps">', 1)
+    return _in_cells(html)
 
 
 def _in_cells(html: str) -> str:

@@ -78,6 +78,13 @@ def test_the_index_keeps_the_marks_and_limits_of_the_five_algorithms(stand_ins: 
     assert first.count("✗ with no fault: ") == 1 and first.count("✗ with one crash: ") == 3
 
 
+def test_the_front_page_has_a_result_and_a_playable_run_before_the_set_up() -> None:
+    readme = (MODELS.parent / "README.md").read_text()
+    top = gallery.with_invitation(readme, pictures=True).partition("pip install")[0]
+    assert "✓ uniqueness" in top and f"](docs/gallery/{play_file(PLAYED['bully'])})" in top
+    assert "/runs/" not in gallery.with_invitation(readme, pictures=False)
+
+
 def test_no_two_checks_share_a_file(stand_ins: dict[Question, Exhibit]) -> None:
     assert len({*map(play_file, stand_ins)}) == len(stand_ins)
 

@@ -71,6 +71,40 @@ def test_search_finds_a_mark(chromium: Browser, site: Path) -> None:
     assert search(chromium, site, "(qqzzqq[") == []
 
 
+def test_search_finds_uniqueness_for_split_brain(chromium: Browser, site: Path) -> None:
+    assert search(chromium, site, "split brain")[0] == ["glossary.html#properties", "split brain"]
+
+
+@pytest.mark.parametrize("width", [1300, 375])
+def test_no_command_is_cut_off(chromium: Browser, site: Path, width: int) -> None:
+    cut_off = []
+    for page in [*site.glob("*.html"), site / "gallery" / "raft-timed.html"]:
+        visit(chromium, page, width)
+        cut_off += chromium.js("""
+            const commands = [];
+            const blocks = ':is(.highlight-console, .highlight-bash, .highlight-sh) pre';
+            for (const block of document.querySelectorAll(blocks)) {
+                const hasDiagram = /[│┃─╌]/.test(block.innerText);  // its output may scroll
+                const texts = document.createTreeWalker(block, NodeFilter.SHOW_TEXT);
+                while (texts.nextNode()) {
+                    const range = new Range();
+                    range.selectNode(texts.currentNode);
+                    const mustFit = !hasDiagram || !texts.currentNode.parentNode.closest('.go');
+                    const isHidden = range.getBoundingClientRect().right > block.getBoundingClientRect().right;
+                    if (mustFit && isHidden && texts.currentNode.data.trim()) commands.push(texts.currentNode.data);
+                }
+            }
+            return commands""")
+    assert cut_off == []
+
+
+def test_each_entry_of_the_reference_links_to_its_description(chromium: Browser, site: Path) -> None:
+    visit(chromium, site / "reference.html")
+    links = chromium.js("return [...document.querySelectorAll('article li')].map(li => li.querySelector('a')?.href)")
+    assert len({*links}) == len(links) > 50 and all("/names.html#" in link for link in links)
+    assert {"conclave-verify-certificate", "timeout", "next_"} <= {link.partition("#")[2] for link in links}
+
+
 def test_no_page_is_wider_than_a_phone(chromium: Browser, site: Path) -> None:
     pages = [*site.glob("*.html"), *site.glob("source/examples/raft*"), *sorted(site.glob("gallery/*.html"))[::8]]
     assert len(pages) > 30

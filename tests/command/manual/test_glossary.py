@@ -126,6 +126,7 @@ def test_entries_are_sorted_and_short_and_lead_on() -> None:
         ("stall", "Read on: `conclave help time stalls`"),
         ("stalls", "It begins when a message is due"),
         ("room", "From actors.md"),
+        ("split brain", "Uniqueness says"),
         ("├╌╌✗", f"{ENTRY_OF['╌']}\n"),
         ("verdicts other-terms", "## Words"),
     ],
