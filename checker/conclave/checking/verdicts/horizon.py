@@ -142,7 +142,7 @@ def downgrade_without_evidence(runs: RunGraph, formula: Formula, valuation: Valu
 
 
 def downgrade_if_flapping(runs: RunGraph, formula: Formula, valuation: Valuation, verdict: Verdict) -> Verdict:
-    """Return "unknown" if a run that the last tick ends has twice lost what has to last, after its last fault.
+    """Return "unknown" if a run that the last tick ends has twice lost a goal that must last, after its last fault.
 
     The time of day never repeats, so such a run has no loop that could refute the formula.
     """
@@ -258,7 +258,7 @@ def _all_end_at_horizon(verdict: Verdict, which: str) -> str:
 
 
 def _lasting_goal(verdict: Verdict) -> str:
-    return detail("what has to last", "the leader" if verdict.property == "recovery" else "the goal")
+    return "the leader" if verdict.property == "recovery" else "the goal"
 
 
 def _lasting_goals(formula: Formula) -> list[Formula]:
