@@ -32,8 +32,11 @@ class Beginnings(Model):
     alive = Map(
         Election.Node,
         bool,
-        initial=lambda m: [m.beginning != Beginning.FAILED_LEADER or i < m.n - 1 for i in range(m.n)],
+        initial=lambda m: [m.beginning != Beginning.FAILED_LEADER or i != m.__highest__() for i in range(m.n)],
     )
+
+    def __highest__(self) -> int:
+        return self.n - 1
 
     def check_parameters(self) -> None:
         for i in self.initiators:

@@ -4,7 +4,8 @@ Sources: G. Le Lann, *Distributed systems: towards a formal approach*, IFIP Cong
 Tanenbaum and M. van Steen, *Distributed Systems*, for the form with a list.
 
 Concurrent elections collect the same list and have the same result. An election takes 2n messages. The order of the
-list is irrelevant, so the model uses a set.
+list is irrelevant, so the model uses a set. With ``identities``, the highest node is the one with the largest identity,
+and ``initiators`` names identities.
 
 Properties, and the assumptions they need:
 
@@ -28,6 +29,7 @@ from conclave.errors import UsageError
 from conclave.language.partitions import Topology
 from conclave.models.beginnings import Beginning as Beginning
 from conclave.models.beginnings import Beginnings
+from conclave.models.identities import check_identities, check_initiators
 from conclave.models.plain.ring import Kind as Kind
 from conclave.models.plain.ring import PlainRing
 from conclave.specs.proofs import ProofIn
@@ -42,6 +44,13 @@ class Removal(Enum):
     """Only the node that held the election."""
 
 
+class _Starter(Range):
+    """A node, which reports show by its identity."""
+
+    def texts(self, model: Ring) -> dict[int, str]:
+        return dict(enumerate(map(str, model.__identities__()))) if model.removal == Removal.STARTER else {}
+
+
 class Ring(Beginnings, PlainRing, survives="crashes=1 time_outs=true"):
     """ELECTION collects the live nodes on its way around the ring; COORDINATOR announces the highest.
 
@@ -51,12 +60,14 @@ class Ring(Beginnings, PlainRing, survives="crashes=1 time_outs=true"):
 
     removal = Param(Removal.LISTED, "who takes a message off the ring")
     time_outs = Param(False, "whether a node that waits for a message that got lost starts again")
+    identities: tuple[int, ...] = Param((), "identity of each node, such as 3,7,12,5,9; left out: its number")
+    __gives_n__ = "identities"
 
     Message = Record(
         kind=Kind,
         leader=Optional(Election.Node),  # in COORDINATOR only
         passed=Set(Election.Node),  # the nodes that the message has visited
-        starter=Range(lambda m: m.n if m.removal == Removal.STARTER else 1),  # used only with removal=starter
+        starter=_Starter(lambda m: m.n if m.removal == Removal.STARTER else 1),  # used only with removal=starter
     )
 
     waiting = Map(Election.Node, bool)  # it held an election and does not know the result
@@ -64,8 +75,8 @@ class Ring(Beginnings, PlainRing, survives="crashes=1 time_outs=true"):
         Election.Node,
         Optional(Election.Node),
         initial=lambda m: [
-            m.n - 1
-            if m.beginning == Beginning.LEADER or (m.beginning == Beginning.FAILED_LEADER and i < m.n - 1)
+            m.__highest__()
+            if m.beginning == Beginning.LEADER or (m.beginning == Beginning.FAILED_LEADER and i != m.__highest__())
             else None
             for i in range(m.n)
         ],
@@ -100,14 +111,36 @@ class Ring(Beginnings, PlainRing, survives="crashes=1 time_outs=true"):
         """Check that initiators are nodes, and that duplicates are bounded, since they circle like any message."""
         if self.duplicates == UNLIMITED:
             raise UsageError("duplicates=unlimited would fill the ring with copies: give a number")
-        super().check_parameters()
+        if self.identities:
+            check_identities(self.identities, self.n)
+            check_initiators(self.initiators, self.identities)
+        else:
+            super().check_parameters()
+
+    def __identities__(self) -> tuple[int, ...]:
+        return self.identities
+
+    def __highest__(self) -> int:
+        return self.n - 1 if self.identities == () else self.identities.index(max(self.identities))
+
+    def highest(self, i: int, message: Record) -> int:
+        if self.identities == ():
+            return super().highest(i, message)
+        largest = max(self.identities[j] for j in self.Node if j == i or j in message.passed)
+        return max(j for j in self.Node if self.identities[j] == largest)
+
+    def is_rightful(self, i: int) -> bool:
+        if self.identities == ():
+            return super().is_rightful(i)
+        return not any(self.identities[j] > self.identities[i] and self.is_alive(j) for j in self.Node)
 
     def notice(self, i: int) -> None:
         """A node finds that there is no leader and holds an election.
 
         If messages can pile up without end, their number bounds the model.
         """
-        when(not self.waiting[i] and (self.initiators == () or i in self.initiators))
+        identity = i if self.identities == () else self.identities[i]
+        when(not self.waiting[i] and (self.initiators == () or identity in self.initiators))
         leader = self.leader[i]
         when(leader is None or self.suspects(i, leader))
         if not self.has_bound():

@@ -24,6 +24,7 @@ from conclave.language.election import (
     claims_every_topology,
     has_ended,
     has_lasting_cuts,
+    identities_of,
     is_suspended,
     leads_over_links,
     takes_turns,
@@ -370,12 +371,19 @@ def _beliefs(m: Election, nodes: list[int]) -> str:
     nodes_by_belief: dict[tuple[str, str], list[int]] = {}
     for i in nodes:
         nodes_by_belief.setdefault(belief(m, i), []).append(i)
-    return "; ".join(_clause(group, *verbs) for verbs, group in nodes_by_belief.items())
+    return "; ".join(_clause(m, group, *verbs) for verbs, group in nodes_by_belief.items())
 
 
-def _clause(nodes: list[int], singular: str, plural: str) -> str:
-    *rest, last = nodes
-    return f"nodes {', '.join(map(str, rest))} and {last} {plural}" if rest else f"node {last} {singular}"
+def _clause(m: Election, nodes: list[int], singular: str, plural: str) -> str:
+    return f"{_names(m, nodes)} {plural if nodes[1:] else singular}"
+
+
+def _names(m: Election, nodes: list[int]) -> str:
+    """Return text such as "nodes 0 and 1", or "ids 3 and 7" if the nodes have identities."""
+    identities = identities_of(m, m.dump())
+    noun = "id" if identities else "node"
+    *rest, last = (str(identities[i] if identities else i) for i in nodes)
+    return f"{noun}s {', '.join(rest)} and {last}" if rest else f"{noun} {last}"
 
 
 def describe_rivals(m: Election) -> str:
@@ -386,14 +394,14 @@ def describe_rivals(m: Election) -> str:
     if not rivals:
         return ""
     has_other_terms = any(m.term_of(i) != 0 for i in m.Node if m.is_alive(i))
-    text = _clause(rivals, "", "both lead" if len(rivals) == 2 else "all lead")
+    text = _clause(m, rivals, "", "both lead" if len(rivals) == 2 else "all lead")
     return f"{text} in one term" if has_other_terms else text
 
 
 def describe_usurper(m: Election) -> str:
     """Name the nodes that violate ``validity``."""
     usurpers = [i for i in m.Node if leads(m, i) and not m.is_rightful(i)]
-    return _clause(usurpers, "leads, but has no right to", "lead, but have no right to") if usurpers else ""
+    return _clause(m, usurpers, "leads, but has no right to", "lead, but have no right to") if usurpers else ""
 
 
 def belief(m: Election, i: int) -> tuple[str, str]:
@@ -415,4 +423,5 @@ def belief(m: Election, i: int) -> tuple[str, str]:
         position = position_of(type(m).leader_of)
         raise ModelMistake(f"leader_of({i}) is {leader}, which is no node", "return None for nobody", position)
     state = ", which is down" if not m.is_alive(leader) else "" if m.is_leader(leader) else ", which does not lead"
-    return f"follows node {leader}{state}", f"follow node {leader}{state}"
+    name = _names(m, [leader])
+    return f"follows {name}{state}", f"follow {name}{state}"

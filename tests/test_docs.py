@@ -3,7 +3,7 @@
 The blocks of a page are taken in order, in an empty directory:
 
 * a block whose first line names a file (``# my_election.py``) is written to it;
-* a ``diff`` replaces its ``-`` lines by its ``+`` lines, in the last model that a block or ``conclave new`` wrote;
+* a ``diff`` replaces its ``-`` lines by its ``+`` lines, in the last model of a block, ``cp`` or ``conclave new``;
 * other Python is executed, and ``pycon`` must print what is shown;
 * commands in ``bash`` must succeed: all is as expected, or holds;
 * those in ``console`` may find something, and must print what is shown (``...``: more lines, or more words);
@@ -20,6 +20,7 @@ import doctest
 import re
 import runpy
 import shlex
+import shutil
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -44,7 +45,7 @@ TOP = Path(__file__).parent.parent
 PAGES = [TOP / "README.md", *sorted((TOP / "docs").glob("*.md"))]
 PICTURES = {
     "bully.svg": "run bully n=3 crashes=1 restarts=1 --property uniqueness",
-    "failover.svg": "run bully n=3 crashes=1",
+    "ring.svg": "run chang-roberts identities=3,7,12,5,9 initiators=7",
 }
 
 _BLOCK = re.compile(
@@ -169,6 +170,9 @@ class Reader:
         """What a command prints, which is to end with one of these exit statuses."""
         words = shlex.split(line, comments=True)
         self._capsys.readouterr()
+        if words[0] == "cp":  # from the checkout
+            self._source = Path(shutil.copy(TOP / words[1], words[2]))
+            return ""
         if words[0] == "conclave":
             unload_edited()  # the reader starts a new process
             status = main(words[1:])

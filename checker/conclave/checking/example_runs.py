@@ -2,7 +2,9 @@
 
 A check may have such a run already: that with the most messages, or that of the worst failover. Otherwise the
 interpreter takes the model from goal to goal: a leader whom all know, its crash if nodes may crash, and the next
-leader. No other fault happens. The way to each goal is a shortest one, unless that search needs too much work.
+leader. No other fault happens. If there are identities or initiators, all nodes that can start an election do so
+first, since the largest alone would show no contest. The way to each goal is a shortest one, unless that search needs
+too much work.
 """
 
 from collections.abc import Callable, Iterator, Sequence
@@ -19,7 +21,7 @@ from conclave.checking import budgets
 from conclave.checking.sizes.sizing import fit_sizes
 from conclave.engines.counterexamples.continuation import eager_schedule
 from conclave.engines.counterexamples.rerun import Rerun, RunPoint
-from conclave.language.election import Election, has_leaders
+from conclave.language.election import Election, has_leaders, identities_of
 from conclave.language.model import Model, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
@@ -34,6 +36,7 @@ from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.replay import ReplayError, replay
 from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.trace import Trace, with_waits
+from conclave.semantics.traces.trace_text import discarded_identity, identity_name, join_with_and, node_name
 from conclave.specs.election import agreed, elected, leads
 
 _INITIAL_STATES = 8
@@ -102,6 +105,14 @@ def _example(trace: Trace, shows: str) -> Example:
     return Example(with_absolute_counters(with_waits(trace)), shows)
 
 
+def _discards(trace: Trace) -> str:
+    """Return text such as ", and the identities 3 and 7 are discarded"; empty if none is."""
+    discarded = sorted({c for step in trace if (c := discarded_identity(trace.model, step)) is not None})
+    if len(discarded) == 1:
+        return f", and the identity {discarded[0]} is discarded"
+    return f", and the identities {join_with_and(discarded)} are discarded" if discarded else ""
+
+
 class _Walk:
     """Extends runs of one model by steps that are no faults."""
 
@@ -114,19 +125,40 @@ class _Walk:
     def example(self) -> Example:
         starts = [Trace(self._model, state, ()) for state in islice(self._model.initial_states(), _INITIAL_STATES)]
         for start in starts if has_leaders(self._model) else ():
-            election = self.until_leader(start)
+            contest = self._with_candidates(start)
+            election = self.until_leader(contest)
+            if election is None and len(contest):
+                election = self.until_leader(start)
             if election is None:
                 continue
             first = self.leaders(election.states[-1])[0]
             crashed = self._with_crash(election, first)
             if crashed is not None and (failover := self.until_leader(crashed)) is not None:
                 second = self.leaders(failover.states[-1])[0]
-                return _example(failover, f"leader {first} crashes, and node {second} replaces it")
+                old = identity_name(self._model, first, start.initial) or first
+                new = node_name(self._model, second, start.initial)
+                return _example(failover, f"leader {old} crashes, and {new} replaces it")
             if len(election):
-                return _example(election, f"node {first} is elected")
+                winner = node_name(self._model, first, start.initial)
+                return _example(election, f"{winner} is elected{_discards(election)}")
             break
 
         return self._beginning(starts[0])
+
+    def _with_candidates(self, trace: Trace) -> Trace:
+        """If there are identities or initiators, let each node that can take a first step that sends a message."""
+        if not (identities_of(self._model, trace.initial) or self._model.parameters.get("initiators")):
+            return trace
+        rules = [rule for rule in self._rules if rule.network is None and rule.actor is not None]
+        started = set()
+        for step in list(self._interpreter.steps(trace.initial, rules)):
+            outcome = self._interpreter.perform(trace.states[-1], step)
+            if outcome is not None and outcome.state is not None and outcome.sent:
+                longer = self._extended(trace, [outcome.step])
+                if longer[-1].actor not in started:
+                    started.add(longer[-1].actor)
+                    trace = longer
+        return trace
 
     def _beginning(self, start: Trace) -> Example:
         """Return the first steps of a run. If nothing happens by itself, a fault comes first."""

@@ -7,10 +7,11 @@ functions below it ask these observers on behalf of the properties and of the cl
 from dataclasses import dataclass
 from typing import Any, ClassVar, TypeGuard
 
-from conclave.language.classes.bytecode import branches_before, calls_base, is_user_class, uses_any
+from conclave.language.classes.bytecode import branches_before, calls_base, is_assigned, is_user_class, uses_any
 from conclave.language.classes.referenced_names import names_in, reachable_names
 from conclave.language.compatibility import flags
 from conclave.language.data.expressions import Expression
+from conclave.language.data.types import IntType, MapType
 from conclave.language.data.variant import Isolation, variant_of
 from conclave.language.faults.clocks import Clocks
 from conclave.language.faults.detector import FailureDetector
@@ -158,6 +159,10 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
         """Return whether the model says which links it needs, by ``can_elect`` or ``can_hear``."""
         return self.__states_needs__
 
+    def __identities__(self) -> tuple[int, ...]:
+        """Return the identity of each node, if a parameter gives them, and no variable holds them."""
+        return ()
+
     def __awaits_connection__(self: Any) -> bool:
         """Return whether a node is cut off from an external process or a service, and is bound to reach it again."""
         may_be_cut = self.__has_party_cuts__ and not self.__has_own_cuts__ and self.party_cuts != 0
@@ -268,6 +273,29 @@ def lacks_leader(m: Election) -> bool:
 
 def has_leaders(model: object) -> TypeGuard[Election]:
     return isinstance(model, Election) and type(model).is_leader is not Election.is_leader
+
+
+def identities_of(model: Any, state: tuple[Any, ...] | None = None) -> tuple[int, ...]:
+    """Return the identities by which reports name the nodes, in the order of the nodes; empty if there are none.
+
+    They are the distinct numbers in a variable ``identity = Map(Node, ...)`` that no method assigns, or else the result
+    of the method ``__identities__``. Without a state, the variable counts only if it has a single initial value.
+    """
+    if not isinstance(model, Election):
+        return ()
+    typ = model.variables.get("identity")
+    if not isinstance(typ, MapType):
+        return tuple(model.__identities__())
+
+    is_per_node = isinstance(typ.element_type, IntType) and typ.keys == tuple(range(model.n))
+    if not is_per_node or is_assigned(type(model), "identity"):
+        return ()
+    if state is not None:
+        identities = state[list(model.variables).index("identity")]
+    else:
+        initial = model.initial_values["identity"]
+        identities = next(iter(initial)) if initial.count == 1 else ()
+    return tuple(identities) if len(set(identities)) == model.n else ()
 
 
 def has_lasting_cuts(m: Election) -> bool:

@@ -90,6 +90,8 @@ def _parameter(model: type[Model], name: str) -> Parameter:
         hint = f"; did you mean {short}?"
     if meant := _parameter_for(model, name):
         hint = f"; did you mean {meant}?"
+    if name == "identities" and "identity" in model.declared_variables:
+        hint = "; to fix their order, declare identity = Map(Election.Node, Identity, initial=[2, 3, 1])"
     if name == "leader_within":
         hint = "; in a Program, declare leader_within = Param(3); in an Election, give the timeouts after="
     if name in ("start_within", "drift_rate"):

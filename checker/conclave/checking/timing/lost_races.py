@@ -121,7 +121,7 @@ def _with_end_of_violation(trace: Trace, invariant: Property, trials: Counterfac
     is_deadline = _is_wait(longer[-1]) and sum(bool(one.length) for one in race.late) == 1
     late = str(total(race.late)) if is_deadline else format_sum(race.late)
     if leaders:
-        new, old = (node_name(trace.model, node) for node in leaders)
+        new, old = (node_name(trace.model, node, trace.initial) for node in leaders)
         remedy = f"{old} steps down only after {late}" if is_deadline else f"{old} can take {late} to step down"
         return race.told(f"{new} takes over after {early}", remedy)
     remedy = f"{_event(longer, longer[-1])}, which would prevent it, can take {late}"

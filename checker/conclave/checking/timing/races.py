@@ -83,7 +83,7 @@ class TimedRun:
         for step, timer, followed in self._harmful_desertions(trials):
             name = Step(timer.timeout.rule.name, timer.arguments)
             waited = self._moment(step.before).waited(timer) * self._clock.resolution
-            leader = node_name(self._model, followed)
+            leader = node_name(self._model, followed, step.before)
             form = FactForm.NOT_RESTARTED
             return [Fact.of(self._trace, form, number=step.number, timeout=name, time=waited, node=leader)]
         return []

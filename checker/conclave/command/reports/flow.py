@@ -23,7 +23,7 @@ from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome, arrows_of
 from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace, TraceStep
-from conclave.semantics.traces.trace_text import node_name, short_node_name, value_columns
+from conclave.semantics.traces.trace_text import lane_name, node_name, short_node_name, value_columns
 
 MAX_LANES_WITH_IDLE = 16
 """With more parties than this, idle parties get no lane."""
@@ -73,7 +73,18 @@ class MessageFlow:
 
     @property
     def lane_names(self) -> list[str]:
-        return ["the system" if party is None else node_name(self.trace.model, party) for party in self.lanes]
+        return ["the system" if party is None else self.name(party) for party in self.lanes]
+
+    @property
+    def lane_headings(self) -> list[str]:
+        trace = self.trace
+        return ["the system" if party is None else lane_name(trace.model, party, trace.initial) for party in self.lanes]
+
+    def name(self, party: Plain) -> str:
+        return node_name(self.trace.model, party, self.trace.initial)
+
+    def short_name(self, party: Plain) -> str:
+        return short_node_name(self.trace.model, party, self.trace.initial)
 
     def lane_of(self, step: TraceStep) -> int | None:
         """Return the lane of a step, or None for a global step or a step of a link, which is drawn on its arrow."""
@@ -194,7 +205,7 @@ def final_statuses(flow: MessageFlow) -> Iterator[FinalStatus]:
         elif k in leaders:
             yield FinalStatus("leads", leads=True)
         elif followed is not None and any(is_same_party(followed, owner) for owner in flow.lanes):
-            name = short_node_name(trace.model, followed)
+            name = flow.short_name(followed)
             yield FinalStatus(f"follows {name}", is_wrong=flow.lane(followed) not in leaders, short=f"→ {name}")
         else:
             yield FinalStatus("")
@@ -309,7 +320,7 @@ def _connectivity_label(trace: Trace, state: State) -> str:
     if not unreachable:
         return ""
 
-    names = {node: short_node_name(trace.model, node) for node in nodes}
+    names = {node: short_node_name(trace.model, node, state) for node in nodes}
     groups = dict.fromkeys(tuple(j for j in nodes if (i, j) not in unreachable) for i in nodes)
     if sum(map(len, groups)) == len(nodes):  # no two overlap, so this is a partition
         return " | ".join(", ".join(names[node] for node in group) for group in groups)

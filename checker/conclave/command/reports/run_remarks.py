@@ -14,7 +14,6 @@ from conclave.semantics.traces.trace_text import (
     format_content,
     join_with_and,
     printable,
-    short_node_name,
 )
 
 _IN_TRANSIT = "still in transit:"
@@ -43,7 +42,7 @@ def _in_transit(flow: MessageFlow) -> Iterator[str]:
     for arrow in flow.arrows:
         if arrow.outcome is MessageOutcome.UNDERWAY:
             message = arrow.message
-            source, target = (short_node_name(model, end) for end in (message.source, message.target))
+            source, target = (flow.short_name(end) for end in (message.source, message.target))
             steps_of.setdefault((source, target, format_content(model, message)), []).append(arrow.sent)
 
     targets_of: dict[tuple[str, str], list[str]] = {}
@@ -59,7 +58,7 @@ def _summarize_transit(flow: MessageFlow, in_transit: list[str], width: int) -> 
     messages = [arrow.message for arrow in flow.arrows if arrow.outcome is MessageOutcome.UNDERWAY]
     targets_of: dict[str, set[str]] = {}
     for message in messages:
-        source, target = (short_node_name(flow.trace.model, end) for end in (message.source, message.target))
+        source, target = (flow.short_name(end) for end in (message.source, message.target))
         targets_of.setdefault(source, set()).add(target)
 
     links = "; ".join(f"{source} → {', '.join(sorted(targets))}" for source, targets in sorted(targets_of.items()))

@@ -19,10 +19,8 @@ from conclave.semantics.traces.trace import TraceStep
 from conclave.semantics.traces.trace_text import (
     format_content,
     format_step,
-    node_name,
     partition_sides,
     printable,
-    short_node_name,
 )
 
 _MAX_INITIAL_LINES = 2
@@ -106,7 +104,7 @@ class ShortList:
         text = "time passes" if self._margin.is_wait(step) else words or format_step(model, step)
         context = ["fault"] if step.is_fault_of_environment else []
         if subject is not None:
-            context.append(node_name(model, subject))
+            context.append(self._flow.name(subject))
         if context:
             text = f"{' at '.join(context)}: {text}"
         return f"({text})" if step.number in self._trace.aside else text
@@ -130,12 +128,12 @@ class ShortList:
         targets_of: dict[tuple[str, bool], list[str]] = {}
         for message in step.sent:
             key = format_content(model, message), message.vanished
-            targets_of.setdefault(key, []).append(short_node_name(model, message.target))
+            targets_of.setdefault(key, []).append(self._flow.short_name(message.target))
         for (content, is_lost), targets in targets_of.items():
             yield f"sends {content} to {', '.join(targets)}{' (lost)' if is_lost else ''}"
 
         cut_off = self._partitions.get(step.number)
-        if cut_off and cut_off != partition_sides(model, step.rule, step.step):
+        if cut_off and cut_off != partition_sides(model, step.rule, step.step, step.before):
             yield f"cut off: {cut_off}"
         yield from step_readings(model, step)
 

@@ -12,6 +12,7 @@ from functools import partial
 from typing import Any
 
 from conclave.language.data.types import INSTANT, BoolType, MapType, OptionalType, Plain, RecordType, Type
+from conclave.language.election import identities_of
 from conclave.language.model import Model, State
 from conclave.language.tables import NumberedType
 from conclave.language.timers import has_instants
@@ -19,7 +20,14 @@ from conclave.semantics.interpreter.parties import node_type
 from conclave.semantics.interpreter.user_expressions import UserExpression
 from conclave.semantics.traces.shown_values import values_in
 from conclave.semantics.traces.shown_variables import shown_variables
-from conclave.semantics.traces.trace_text import budget_names, format_variable, one_line, printable, short_node_name
+from conclave.semantics.traces.trace_text import (
+    budget_names,
+    format_variable,
+    lane_name,
+    one_line,
+    printable,
+    short_node_name,
+)
 from conclave.semantics.traces.variable_choice import ALL_VARIABLES, VariableChoice
 
 _MAX_COLUMNS = 12
@@ -72,15 +80,25 @@ class TableRow:
 
 
 class StateTable:
-    """The table layout for the states of a model. The states of a ``run`` determine the rows of actors."""
+    """The table layout for the states of a model. The states of a ``run`` determine the rows of actors.
 
-    def __init__(self, model: Model, run: Sequence[State] = (), choice: VariableChoice = ALL_VARIABLES) -> None:
+    ``initial`` has the identities that head the columns.
+    """
+
+    def __init__(
+        self,
+        model: Model,
+        run: Sequence[State] = (),
+        choice: VariableChoice = ALL_VARIABLES,
+        initial: State | None = None,
+    ) -> None:
         self._model = model
         self._choice = choice
         nodes = node_type(model)
         self.columns: tuple[str, ...] = ()
         if nodes is not None:
-            self.columns = tuple(short_node_name(model, node) for node in nodes.values())
+            name_of = lane_name if identities_of(model, initial) else short_node_name
+            self.columns = tuple(name_of(model, node, initial) for node in nodes.values())
         self.first: State = tuple(value_type.first for value_type in model.variables.values())
 
         budgets = budget_names(model)

@@ -2,8 +2,9 @@
 
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.model import Model
+from conclave.language.steps import Argument
 from conclave.semantics.traces.trace import TraceStep
-from conclave.semantics.traces.trace_text import printable
+from conclave.semantics.traces.trace_text import identity_name, printable
 
 _BUILT_IN = "conclave.language."
 _WORDS = {
@@ -29,10 +30,21 @@ _WORDS = {
 """By the name of the rule's function. The words go with the name of the node that the step affects."""
 
 
+_NODE_ARGUMENTS = ("i", "j", "source", "target")
+
+
+def argument_text(model: Model, step: TraceStep, argument: Argument) -> str:
+    """Return the value of an argument. In a step that Conclave adds, a node is named by its identity, if it has one."""
+    function = step.rule.function
+    is_node = function is not None and function.__module__.startswith(_BUILT_IN) and argument.name in _NODE_ARGUMENTS
+    name = identity_name(model, argument.value, step.before) if is_node else ""
+    return name or argument.type.show(argument.value)
+
+
 def plain_words(model: Model, step: TraceStep) -> str:
     """Return text such as "link from 0 stalls"; empty if the name of the rule serves."""
     rule = step.rule
-    arguments = {argument.name: argument.type.show(argument.value).strip("{}") for argument in step.step.arguments}
+    arguments = {argument.name: argument_text(model, step, argument).strip("{}") for argument in step.step.arguments}
     if rule.expiry is Expiry.EARLY:
         others = [a.type.show(a.value) for k, a in enumerate(step.step.arguments) if k != rule.subject and a.is_shown]
         return printable(" ".join(filter(None, [rule.method, ", ".join(others), "too early"])))

@@ -117,7 +117,7 @@ def _step_lines(trace: Trace, step: TraceStep, margin: int, axis: TimeAxis) -> I
     for line in (*step.output, *step_readings(trace.model, step)):
         yield printable(f"{'':{indent}}    {line}"), indent + 8
     for message in step.sent:
-        yield f"{'':{indent}}    {format_send(trace.model, message)}", indent + 6
+        yield f"{'':{indent}}    {format_send(trace.model, message, step.before)}", indent + 6
     for line in change_lines(trace, step):
         yield f"{'':{indent}}    {line}", indent + 6
 

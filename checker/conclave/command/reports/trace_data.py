@@ -19,7 +19,6 @@ from conclave.semantics.traces.trace_text import (
     format_step,
     format_step_kind,
     printable,
-    short_node_name,
 )
 
 
@@ -38,9 +37,10 @@ def trace_data(flow: MessageFlow, is_whole: bool = False) -> dict[str, Any]:
         executed = tracer.executed_lines(step).items()
         source = [[methods.setdefault(method, len(methods)), sorted(lines)] for method, lines in executed]
         steps.append(_step_data(flow, step) | {"source": source})
+    table = StateTable(model, () if is_whole else trace.states, trace.choice, trace.initial)
     return {
         "steps": steps,
-        "table": StateTable(model, () if is_whole else trace.states, trace.choice).as_data(trace.states, is_whole),
+        "table": table.as_data(trace.states, is_whole),
         "messages": [_message_data(flow, arrow) for arrow in flow.arrows],
         "methods": [method.as_data() for method in methods],
         "loop": trace.loop_start,
@@ -51,8 +51,8 @@ def trace_data(flow: MessageFlow, is_whole: bool = False) -> dict[str, Any]:
 def _message_data(flow: MessageFlow, arrow: Arrow) -> dict[str, Any]:
     model = flow.trace.model
     return {
-        "from": short_node_name(model, arrow.message.source),
-        "to": short_node_name(model, arrow.message.target),
+        "from": flow.short_name(arrow.message.source),
+        "to": flow.short_name(arrow.message.target),
         "text": format_content(model, arrow.message),
         "network": arrow.message.network if len(model.networks) > 1 else "",
         "start": arrow.sent if arrow.duplicated_at is None else arrow.duplicated_at,
@@ -64,9 +64,9 @@ def _message_data(flow: MessageFlow, arrow: Arrow) -> dict[str, Any]:
 def _step_data(flow: MessageFlow, step: TraceStep) -> dict[str, Any]:
     model = flow.trace.model
     events = [*map(printable, step.output), *step_readings(model, step)]
-    events += [format_send(model, message) for message in step.sent]
+    events += [format_send(model, message, step.before) for message in step.sent]
     dropped = [
-        f"{format_content(model, a.message)} from {short_node_name(model, a.message.source)} is dropped"
+        f"{format_content(model, a.message)} from {flow.short_name(a.message.source)} is dropped"
         for a in flow.arrows
         if a.end == step.number and a.outcome.value == "dropped"
     ]

@@ -66,7 +66,7 @@ class FaultEvents:
             return None  # A broken view only costs an explanation.
 
     def name(self, party: Plain) -> str:
-        return node_name(self.model, party)
+        return node_name(self.model, party, self.trace.initial)
 
     def resolve_path(self, cell: StatePath) -> tuple[str, Type]:
         """Return the name of a location, such as ``voted_for[1]``, and its type."""

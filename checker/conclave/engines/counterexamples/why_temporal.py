@@ -17,6 +17,7 @@ from conclave.engines.liveness.ltl.lasso_check import ObservedRun, evaluate
 from conclave.language.data.counters import counter_minima
 from conclave.language.data.lifted_bounds import is_lifted
 from conclave.language.data.types import Plain
+from conclave.language.election import identities_of
 from conclave.language.formulas.formula import (
     Always,
     And,
@@ -167,10 +168,11 @@ def describe_random_choices(trace: Trace, loop: Sequence[TraceStep]) -> str:
 def describe_parties(trace: Trace, nodes: Sequence[Plain | None]) -> str:
     """Return text such as ``nodes 0 and 2``, or the full names if some parties are not nodes."""
     ordered = [party for party in parties(trace.model) if party in nodes]
-    names = [node_name(trace.model, party) for party in ordered]
+    names = [node_name(trace.model, party, trace.initial) for party in ordered]
     if len(names) > 1 and all(party in trace.nodes for party in ordered):
-        short_names = [short_node_name(trace.model, party) for party in ordered]
-        names = [f"nodes {short_names[0]}", *short_names[1:]]
+        identities = identities_of(trace.model, trace.initial)
+        short_names = [str(identities[i]) if identities else short_node_name(trace.model, i) for i in ordered]
+        names = [f"{'ids' if identities else 'nodes'} {short_names[0]}", *short_names[1:]]
     return join_with_and(names)
 
 
@@ -206,7 +208,8 @@ def _describe_step(trace: Trace, step: Step) -> str:
     target, source, content = (argument.value for argument in step.arguments[:3])
     model = trace.model
     text = format_content(model, Message(network, source, target, content))
-    return f"the arrival of the message {text} from {node_name(model, source)} to {node_name(model, target)}"
+    sender, receiver = (node_name(model, end, trace.initial) for end in (source, target))
+    return f"the arrival of the message {text} from {sender} to {receiver}"
 
 
 def _abbreviated_list(names: Sequence[str]) -> str:

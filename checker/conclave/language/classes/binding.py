@@ -18,7 +18,7 @@ from conclave.language.classes.bound_rules import Rule, bound_rules, tick_rule
 from conclave.language.classes.declarations import Declarations
 from conclave.language.classes.overriding import declaration_position
 from conclave.language.classes.parameter_reads import IS_PROBE, WatchedValues
-from conclave.language.compatibility.additions import apply_own_checks, reject_unused_parameters
+from conclave.language.compatibility.additions import apply_own_checks, is_shadowed, reject_unused_parameters
 from conclave.language.data.counters import (
     CounterVariable,
     counter_variables,
@@ -143,8 +143,9 @@ def parameter_values(cls: type[Declarations], given: Mapping[str, Any]) -> dict[
 
 def _with_implied_n(cls: type[Declarations], given: Mapping[str, Any]) -> Mapping[str, Any]:
     """If ``n`` is left out, take it from the parameter ``__gives_n__``, which has one value for each node."""
-    values = given.get(getattr(cls, "__gives_n__", ""))
-    if "n" in given or not isinstance(values, tuple | list) or not values:
+    name = getattr(cls, "__gives_n__", "")
+    values = given.get(name)
+    if "n" in given or not isinstance(values, tuple | list) or not values or is_shadowed(cls, name):
         return given
     return {"n": len(values), **given}
 

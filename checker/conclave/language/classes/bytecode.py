@@ -1,4 +1,8 @@
-"""Bytecode analysis of a model's methods, which needs neither source text nor parameter values."""
+"""Bytecode analysis of a model's methods, which needs neither source text nor parameter values.
+
+The functions answer which attributes a class reads, calls or assigns, and which other functions its methods may reach.
+They look at the instructions of each function, and never run it.
+"""
 
 import dis
 import re
@@ -128,6 +132,20 @@ def functions_of(classes: Iterable[type]) -> Iterator[FunctionType]:
         for function in filter(None, map(function_of, own_members(cls).values())):
             yield function
             yield from _module_callees(function)
+
+
+@lru_cache(maxsize=64)
+def is_assigned(cls: type, variable: str) -> bool:
+    """Return whether a method of a model has a statement such as ``self.variable[i] = ...``."""
+    for function in functions_of(base for base in cls.__mro__[:-1] if not is_environment_class(base)):
+        if variable not in function.__code__.co_names:
+            continue
+        # The target of an assignment begins at the same place in the source as the attribute in it.
+        starts = [(op, op.positions and op.positions[::2]) for op in dis.get_instructions(function)]
+        uses = {start for op, start in starts if op.opname in _ATTRIBUTE_OPS and op.argval == variable}
+        if any(op.opname in ("STORE_SUBSCR", "STORE_ATTR") and start in uses for op, start in starts):
+            return True
+    return False
 
 
 def reachable_functions(cls: type, function: FunctionType) -> list[FunctionType]:

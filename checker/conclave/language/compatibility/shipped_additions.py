@@ -45,7 +45,7 @@ GAINED: dict[str, dict[str, _Neutral]] = {
     "conclave.models.raft": {"was_wished": False},
     "conclave.models.raft_members": {"removed_stand": False},
     "conclave.models.read_lease": {"takeover_delay": 0},
-    "conclave.models.ring": {"cut_links": 0},
+    "conclave.models.ring": {"cut_links": 0, "identities": ()},
     "conclave.models.zookeeper": {"joins_this_round": None, "names": None},
 }
 """For each module, the new names that its older functions use. The module or the environment defines them.

@@ -71,9 +71,10 @@ def _value_rows(findings: Sequence[Finding], width: int) -> list[str]:
 def join_labels(labels: Sequence[str]) -> str:
     """Return text such as "nodes 0, 1, store"."""
     distinct = [label for label in dict.fromkeys(labels) if label]
-    nodes = [label.removeprefix("node ") for label in distinct if label.startswith("node ")]
-    others = [label for label in distinct if not label.startswith("node ")]
-    return ", ".join(distinct) if len(nodes) < 2 else "nodes " + ", ".join([*nodes, *others])
+    noun = "id" if any(label.startswith("id ") for label in distinct) else "node"
+    nodes = [label.removeprefix(f"{noun} ") for label in distinct if label.startswith(f"{noun} ")]
+    others = [label for label in distinct if not label.startswith(f"{noun} ")]
+    return ", ".join(distinct) if len(nodes) < 2 else f"{noun}s " + ", ".join([*nodes, *others])
 
 
 def _table_rows(findings: Sequence[Finding], width: int, verbose: bool) -> list[str]:

@@ -1,10 +1,11 @@
 """The variables of a model as reports show them. Of the clock, that is only how long each timer has waited."""
 
-from collections.abc import Iterator
-from dataclasses import dataclass
-from typing import NamedTuple
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any, NamedTuple
 
-from conclave.language.data.types import IntType, MapType, Plain, Type
+from conclave.language.data.types import IntType, MapType, OptionalType, Plain, RecordType, SetType, Type
+from conclave.language.election import Election
 from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.model import Model
 from conclave.language.timeouts.suspend_parameters import suspends_of
@@ -29,6 +30,41 @@ class _Time(IntType):
 
     def show(self, value: Plain) -> str:
         return str(value * self.resolution)
+
+
+@dataclass(frozen=True)
+class WordedType(IntType):
+    """Numbers, some of which are shown as a text."""
+
+    texts: Mapping[int, str] = field(compare=False)
+
+    def show(self, value: Plain) -> str:
+        return self.texts.get(value, str(value))
+
+
+def shown_content_type(model: Model, network: str) -> Type:
+    """Return the type that shows the messages of a network. The label of a step keeps the stored numbers.
+
+    A declared ``Range`` may have a method ``texts``. If a parameter gives identities, they replace the nodes.
+    """
+    typ = model.networks[network].carries
+    declared: Any = getattr(model.declared_variables.get(network), "carries", None)
+    identities = model.__identities__() if isinstance(model, Election) else ()
+    return _worded(model, typ, declared, identities) if identities or hasattr(type(declared), "texts") else typ
+
+
+def _worded(model: Model, typ: Type, declared: Any, identities: Sequence[int]) -> Type:
+    if type(typ) is RecordType:
+        fields = ((name, _worded(model, part, declared.fields[name], identities)) for name, part in typ.fields)
+        return replace(typ, fields=tuple(fields))
+    if type(typ) is OptionalType or type(typ) is SetType:
+        return replace(typ, element_type=_worded(model, typ.element_type, declared.of, identities))
+
+    if isinstance(typ, IntType) and typ.size > 1 and declared is Election.Node:
+        return WordedType(typ.least, typ.most, dict(enumerate(map(str, identities))))
+    if isinstance(typ, IntType) and hasattr(type(declared), "texts") and (texts := declared.texts(model)):
+        return WordedType(typ.least, typ.most, texts)
+    return typ
 
 
 def shown_variables(model: Model) -> Iterator[ShownVariable]:

@@ -18,6 +18,7 @@ from conclave.language.coordination import Coordination
 from conclave.language.data.data_types import ClassType, UnionType
 from conclave.language.data.types import EnumType, MapType, OptionalType, Plain, RecordType, Type
 from conclave.language.diagnostics.source_positions import SHIPPED_DIRS
+from conclave.language.election import identities_of
 from conclave.language.model import InitialKind, Model, Rule, RuleAction, State
 from conclave.language.partitions import Partitions, side_of
 from conclave.language.party import PartyType
@@ -29,7 +30,7 @@ from conclave.language.timeouts.expansion import DUE
 from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.interpreter import Interpreter, Message
 from conclave.semantics.interpreter.parties import is_party_of, party_types
-from conclave.semantics.traces.shown_variables import hidden_names
+from conclave.semantics.traces.shown_variables import hidden_names, shown_content_type
 from conclave.semantics.traces.trace import Trace, TraceStep
 
 _MAX_STEPS = 40
@@ -85,8 +86,25 @@ def format_position(position: Position) -> str:
         return short_place(position)
 
 
-def node_name(model: Model, node: Plain) -> str:
-    """Return a party's display name: ``node 2``, ``server 0``, or its own name if it has one."""
+def identity_name(model: Model, node: Plain, state: State | None = None) -> str:
+    """Return ``id 12`` for a node that has an identity, and "" for any other party. ``state`` is any of the run.
+
+    "node 2" and a bare number always mean the index, as in ``status[2]``, so the two cannot be confused.
+    """
+    identities = identities_of(model, state)
+    return f"id {identities[node]}" if type(node) is int and 0 <= node < len(identities) else ""
+
+
+def lane_name(model: Model, node: Plain, state: State | None = None) -> str:
+    """Return the heading of a lane, which links the two names of a node with an identity: ``id 12 (node 2)``."""
+    name = identity_name(model, node, state)
+    return f"{name} (node {node})" if name else node_name(model, node)
+
+
+def node_name(model: Model, node: Plain, state: State | None = None) -> str:
+    """Return a party's display name: ``node 2``, ``id 12``, ``server 0``, or its own name if it has one."""
+    if name := identity_name(model, node, state):
+        return name
     types = party_types(model)
     if isinstance(node, Enum) or any(isinstance(typ, PartyType) and is_party_of(typ, node) for _, typ in types):
         return short_node_name(model, node)
@@ -98,8 +116,10 @@ def node_name(model: Model, node: Plain) -> str:
     return printable(f"{kind} {short_node_name(model, node)}")
 
 
-def short_node_name(model: Model, node: Plain) -> str:
-    """Return a party's shortest unambiguous name: ``2``, or its own name."""
+def short_node_name(model: Model, node: Plain, state: State | None = None) -> str:
+    """Return a party's shortest unambiguous name: ``2``, ``id 12``, or its own name."""
+    if name := identity_name(model, node, state):
+        return name
     types = party_types(model)
     noun, typ = next(((noun, typ) for noun, typ in types if is_party_of(typ, node)), ("", None))
     if typ is None:
@@ -116,7 +136,7 @@ def short_node_name(model: Model, node: Plain) -> str:
 
 def format_content(model: Model, message: Message) -> str:
     """Format a message's content, such as ``ELECTION, who=2`` for a record."""
-    carries = model.networks[message.network].carries
+    carries = shown_content_type(model, message.network)
     is_empty = message.content is None and carries.size == 2  # carries=None stands for Optional(Range(1))
     return "a message" if is_empty else printable(format_value(carries, message.content))
 
@@ -136,7 +156,7 @@ def format_value(typ: Type, value: Plain) -> str:
     return ", ".join(parts) or "(nothing)"
 
 
-def partition_sides(model: Model, rule: Rule, step: Step) -> str:
+def partition_sides(model: Model, rule: Rule, step: Step, state: State | None = None) -> str:
     """Return the sides into which a step splits the network, as ``0, 1 | 2``; "" for any other step."""
     from conclave.semantics.traces.state_wording import StateWording
 
@@ -149,7 +169,7 @@ def partition_sides(model: Model, rule: Rule, step: Step) -> str:
 
     sides: dict[int, list[str]] = {}
     for i in (*model.Node, *StateWording.of(model).networked_parties()):
-        sides.setdefault(side_of(model, step.value("apart"), i), []).append(short_node_name(model, i))
+        sides.setdefault(side_of(model, step.value("apart"), i), []).append(short_node_name(model, i, state))
     return " | ".join(map(", ".join, sides.values()))
 
 
@@ -161,14 +181,14 @@ def step_name(model: Model, rule: Rule, step: Step) -> str:
 
 def format_step(model: Model, step: TraceStep) -> str:
     """Format a step as a call, followed by the message that it receives: ``on_vote(i=0) takes 3 from 2``."""
-    if sides := partition_sides(model, step.rule, step.step):
+    if sides := partition_sides(model, step.rule, step.step, step.before):
         return f"partition {sides}"
 
     arguments = [a for a in step.step.arguments if a.is_shown]
     if step.received is None:
         return printable(f"{step.step.rule}({', '.join(str(a) for a in arguments)})")
-    source = short_node_name(model, step.received.source)
-    target = short_node_name(model, step.received.target)
+    source = short_node_name(model, step.received.source, step.before)
+    target = short_node_name(model, step.received.target, step.before)
     content = format_content(model, step.received)
     if step.rule.action is not RuleAction.METHOD:
         return printable(f"{step.step.rule}: {content} from {source} to {target}")
@@ -195,13 +215,43 @@ def budget_names(model: Model) -> frozenset[str]:
     return frozenset((shared | per_link | StateWording.of(model).hidden_variables) & model.variables.keys())
 
 
+def discarded_identity(model: Model, step: TraceStep) -> int | None:
+    """Return the identity that a step receives and discards, since the node has a larger one.
+
+    The message is that number, or has it in a field ``identity``. The step has no effect, or sends the node's own.
+    """
+    identities = identities_of(model, step.before)
+    received = step.received
+    if received is None or step.rule.action is not RuleAction.METHOD or step.state is None:
+        return None
+    if type(received.target) is not int or received.target not in range(len(identities)):
+        return None
+
+    own = identities[received.target]
+    identity = _carried_identity(model, received)
+    if identity is None or identity not in identities or identity >= own:
+        return None
+    sent = [_carried_identity(model, message) for message in step.sent]
+    return identity if sent == [own] or not (sent or step.changes) else None
+
+
+def _carried_identity(model: Model, message: Message) -> int | None:
+    typ = model.networks[message.network].carries
+    if type(typ) is RecordType:
+        carried: int | None = dict(zip(typ.names, message.content, strict=True)).get("identity")
+        return carried
+    declared = getattr(model.declared_variables.get(message.network), "carries", None)
+    is_identity = declared is getattr(model.declared_variables.get("identity"), "of", model)
+    return message.content if is_identity or hasattr(type(declared), "texts") else None
+
+
 def format_step_kind(step: TraceStep) -> str:
     return "fault" if step.rule.kind is RuleKind.FAULT else ""
 
 
-def format_send(model: Model, message: Message) -> str:
+def format_send(model: Model, message: Message, state: State | None = None) -> str:
     """Format as ``sends 3 to 2``, with a note if the target is down or unreachable."""
-    text = f"sends {format_content(model, message)} to {short_node_name(model, message.target)}"
+    text = f"sends {format_content(model, message)} to {short_node_name(model, message.target, state)}"
     if message.vanished:
         return f"{text} (lost: the receiver is down or unreachable)"
     return text
@@ -283,7 +333,7 @@ def links_in_use(model: Model, state: State) -> list[tuple[str, str, str]]:
             for target, queue in zip(links.node, row, strict=True):
                 if queue:
                     link = f"{links.node.show(source)} → {links.node.show(target)}"
-                    content = "; ".join(format_value(links.carries, message) for message in queue)
+                    content = "; ".join(format_value(shown_content_type(model, name), message) for message in queue)
                     rows.append((printable(name), printable(link), printable(content)))
     return rows
 

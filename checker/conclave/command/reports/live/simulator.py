@@ -185,8 +185,8 @@ class StepSimulator:
         }
 
     def step_json(self, step: TraceStep) -> dict[str, Any]:
-        actor = "" if step.actor is None else short_node_name(self.model, step.actor)
-        effects = [format_send(self.model, message) for message in step.sent]
+        actor = "" if step.actor is None else short_node_name(self.model, step.actor, step.before)
+        effects = [format_send(self.model, message, step.before) for message in step.sent]
         hidden = partition_variables(self.model) if partition_sides(self.model, step.rule, step.step) else ()
         effects += [printable(f"{c.place}: {c.before} → {c.after}") for c in step.changes if c.variable not in hidden]
         if step.fault is not None:

@@ -11,11 +11,19 @@ from itertools import pairwise
 
 from conclave.command.reports.flow import MessageFlow, PartitionSpan
 from conclave.command.reports.sequence.labels import CHAR_WIDTH, ArrowLine, Label, Point, Rect, truncate
+from conclave.command.reports.step_words import argument_text
+from conclave.language.model import Model
 from conclave.language.timeouts.expansion import slow_link, stall_ends
 from conclave.language.timers import SUSPENDS_LEFT
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome
 from conclave.semantics.traces.trace import TraceStep
-from conclave.semantics.traces.trace_text import format_content, format_step, node_name, partition_sides, printable
+from conclave.semantics.traces.trace_text import (
+    discarded_identity,
+    format_content,
+    format_step,
+    partition_sides,
+    printable,
+)
 
 ROW_HEIGHT = 44.0
 FOLDED_ROW_HEIGHT = 15.0
@@ -128,7 +136,9 @@ def step_box(layout: SequenceLayout, step: TraceStep, center: Point) -> StepBox:
     """Return the box of a step, without text if the label of an incoming message needs the space."""
     flow = layout.flow
     icon_width = _ICON_WIDTH if step_icon(flow, step) else 0.0
-    text = _wrapped_box_text(step, int(min((layout.spacing - 8 - icon_width) / BOX_CHAR_WIDTH, MAX_BOX_CHARS)))
+    text = _wrapped_box_text(
+        flow.trace.model, step, int(min((layout.spacing - 8 - icon_width) / BOX_CHAR_WIDTH, MAX_BOX_CHARS))
+    )
     chars = max(map(len, text.split("\n")))
     width = min(max(chars * BOX_CHAR_WIDTH + 18 + icon_width, min(78.0, layout.spacing - 12)), layout.spacing - 2)
 
@@ -140,14 +150,14 @@ def step_box(layout: SequenceLayout, step: TraceStep, center: Point) -> StepBox:
     return StepBox(step, center, text, width)
 
 
-def _wrapped_box_text(step: TraceStep, max_chars: int) -> str:
+def _wrapped_box_text(model: Model, step: TraceStep, max_chars: int) -> str:
     """Return the step's text on one or two lines, truncating it only if it cannot be wrapped."""
-    text = box_text(step, 2 * max_chars)
+    text = box_text(model, step, 2 * max_chars)
 
     # The spaces let a name break after an underscore, and are removed again below.
     lines = textwrap.wrap(text.replace("_", "_ "), max_chars, break_long_words=False)
     if len(text) <= max_chars or len(lines) != 2 or max(map(len, lines)) > max_chars:
-        return box_text(step, max_chars)
+        return box_text(model, step, max_chars)
     return "\n".join(lines).replace("_ ", "_")
 
 
@@ -161,13 +171,17 @@ def step_icon(flow: MessageFlow, step: TraceStep) -> str:
     return "error-sign" if step.fault is not None else ""
 
 
-def box_text(step: TraceStep, max_chars: int) -> str:
+def box_text(model: Model, step: TraceStep, max_chars: int) -> str:
     """Return the rule name and the arguments that the lane and arrow do not show, in about ``max_chars`` characters.
 
     The rule name is truncated first.
     """
+    if (discarded := discarded_identity(model, step)) is not None:
+        return truncate(f"discards {discarded}", max_chars)
+
     implied = (0, 1, 2) if step.received is not None or step.rule.at_head else (step.rule.subject,)
-    args = ", ".join(a.type.show(a.value) for k, a in enumerate(step.step.arguments) if k not in implied and a.is_shown)
+    shown = (a for k, a in enumerate(step.step.arguments) if k not in implied and a.is_shown)
+    args = ", ".join(argument_text(model, step, argument) for argument in shown)
     if step.rule.function in (slow_link, stall_ends):
         args = f"from {args}"
     elif args and (step.rule.ends_suspend or step.rule.counter == SUSPENDS_LEFT):
@@ -183,7 +197,7 @@ def global_text(flow: MessageFlow, step: TraceStep, max_chars: int) -> str:
     """Like ``box_text``, for a step across all lanes. The sides of a partition are shown whole, or not at all."""
     model = flow.trace.model
     if not partition_sides(model, step.rule, step.step):
-        return flow.axis.label(step, box_text(step, max_chars))
+        return flow.axis.label(step, box_text(model, step, max_chars))
     text = format_step(model, step)
     return text if len(text) <= max_chars else step.step.rule
 
@@ -270,7 +284,7 @@ def _path(layout: SequenceLayout, arrow: Arrow, start: Point) -> tuple[Point, ..
 def arrow_tooltip(flow: MessageFlow, arrow: Arrow) -> str:
     model = flow.trace.model
     message = arrow.message
-    names = f"{node_name(model, message.source)} to {node_name(model, message.target)}"
+    names = f"{flow.name(message.source)} to {flow.name(message.target)}"
     origin = f"sent in step {arrow.sent}" if arrow.sent else "on its way from the beginning"
     duplication = f", duplicated in step {arrow.duplicated_at}" if arrow.duplicated_at is not None else ""
 

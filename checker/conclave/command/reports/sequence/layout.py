@@ -43,7 +43,7 @@ from conclave.command.reports.sequence.labels import (
     truncate,
 )
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome
-from conclave.semantics.traces.trace_text import format_content, short_node_name
+from conclave.semantics.traces.trace_text import format_content
 
 DESKTOP_WIDTH = 860.0
 """Pixels available for a diagram next to the state panel."""
@@ -91,7 +91,7 @@ def layout_sequence(
 def _lane_spacing(flow: MessageFlow, width: float) -> float:
     """Return the distance between lanes: enough for the longest label and box, as far as ``width`` allows."""
     label_lengths = [len(format_content(flow.trace.model, arrow.message)) for arrow in flow.arrows]
-    name_lengths = [len(box_text(step, MAX_BOX_CHARS)) for step in flow.trace]
+    name_lengths = [len(box_text(flow.trace.model, step, MAX_BOX_CHARS)) for step in flow.trace]
     half_box = max(name_lengths, default=6) * BOX_CHAR_WIDTH / 2
     preferred = half_box + (max(label_lengths, default=0) + 6) * CHAR_WIDTH + 40
     return max(min(preferred, width / len(flow.lanes), _MAX_SPACING), _MIN_SPACING)
@@ -269,7 +269,7 @@ def _in_transit_texts(layout: SequenceLayout, group: list[Arrow]) -> Iterator[st
     flow = layout.flow
     targets: dict[str, list[str]] = {}
     for arrow in group:
-        name = short_node_name(flow.trace.model, arrow.message.target)
+        name = flow.short_name(arrow.message.target)
         targets.setdefault(format_content(flow.trace.model, arrow.message), []).append(name)
 
     received = [a for a in flow.arrows if a.sent == group[0].sent and a.outcome is MessageOutcome.RECEIVED]

@@ -147,8 +147,11 @@ def _svg_attributes(width: float, height: float, name: str) -> dict[str, object]
 
 
 def _lane_names(layout: SequenceLayout) -> Iterator[Markup]:
-    for k, full in enumerate(layout.flow.lane_names):
-        shown = truncate(full, int((layout.spacing - 10) / _NAME_CHAR_WIDTH))
+    max_chars = int((layout.spacing - 10) / _NAME_CHAR_WIDTH)
+    flow = layout.flow
+    names = flow.lane_headings if max(map(len, flow.lane_headings)) <= max_chars else flow.lane_names
+    for k, (name, full) in enumerate(zip(names, flow.lane_headings, strict=True)):
+        shown = truncate(name, max_chars)
         yield element("text", shown, element("title", full), class_="lane-name", x=layout.lane_x(k), y=22.0)
     if layout.partitions:
         yield element("text", "cut off", class_="cut-words", x=layout.partition_x, y=22.0)

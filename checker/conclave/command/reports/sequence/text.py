@@ -6,7 +6,7 @@ partitions, and has ``folding.py`` fit a long run into a number of lines.
 
 import math
 from collections.abc import Iterator, Sequence
-from itertools import groupby, zip_longest
+from itertools import chain, groupby, zip_longest
 from typing import NamedTuple
 
 from rich.cells import cell_len
@@ -172,9 +172,14 @@ class _TextDiagram:
                 yield f"{text}{' ' * (self.lanes.width - cell_len(text))}╎ {label}".rstrip()
 
     def _header(self) -> Iterator[list[str]]:
-        names = self.flow.lane_names
-        is_narrow = any(cell_len(name) >= self.lanes.lane_width for name in names)
-        rows = list(zip_longest(*(name.split() if is_narrow else [name] for name in names), fillvalue=""))
+        headings = self.flow.lane_headings
+        for parts in ([[one] for one in headings], [one.replace(" (", "\n(").split("\n") for one in headings]):
+            if all(cell_len(part) < self.lanes.lane_width for part in chain(*parts)):
+                break
+        else:
+            parts = [one.split() for one in headings]
+
+        rows = list(zip_longest(*parts, fillvalue=""))
         for row in rows:
             line = [" "] * self.lanes.width
             for k, text in enumerate(row):

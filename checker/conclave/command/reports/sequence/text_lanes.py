@@ -281,7 +281,7 @@ class TextLanes:
         if self.flow.is_global(step):
             return f" {icon}{words or global_text(self.flow, step, self.width - self.gutter - 3)} "
 
-        text = f" {icon}{words or box_text(step, self.width)} "
+        text = f" {icon}{words or box_text(self.model, step, self.width)} "
         is_crowded = any(
             self._label_space(arrow, text) < cell_len(message_label(self.flow.trace, arrow)) for arrow in ended
         )

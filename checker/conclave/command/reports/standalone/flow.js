@@ -20,7 +20,7 @@ function arrowsOf(run) {
         const waiting = link({ net, from, to }), there = held[s][t];
         while (waiting.length > there.length && !network.stays) Object.assign(waiting.shift(), { end: number, fate: "dropped" });
         for (const value of there.slice(waiting.length)) {
-          const arrow = { net, from, to, text: contentWords(network.carries, value), sent: number, end: null, fate: "underway" };
+          const arrow = { net, from, to, text: contentWords(network.shown ?? network.carries, value), sent: number, end: null, fate: "underway" };
           waiting.push(arrow);
           made.push(arrow);
         }

@@ -32,10 +32,11 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.executed_lines import method_source
 from conclave.semantics.traces.narrator import Narrator
-from conclave.semantics.traces.shown_variables import shown_variables
+from conclave.semantics.traces.shown_variables import WordedType, shown_content_type, shown_variables
 from conclave.semantics.traces.trace_text import (
     doc_summary,
     format_position,
+    lane_name,
     node_name,
     partition_sides,
     printable,
@@ -73,6 +74,8 @@ def type_json(typ: types.Type) -> dict[str, Any]:
     assert isinstance(typ, types.ScalarType)
     if isinstance(typ, types.CounterType):
         return {"k": "int", "low": typ.low, "size": typ.size, "endless": typ.name}
+    if isinstance(typ, WordedType):
+        return {"k": "worded", "texts": {str(value): text for value, text in typ.texts.items()}}
     if type(typ) is types.IntType:
         return {"k": "int", "low": typ.low, "size": typ.size}
     names = [printable(typ.show(value)) for value in typ.values()]
@@ -197,7 +200,7 @@ class ModelData:
             "variables": self._variables(),
             "columns": table.columns,
             "rows": [self._row(row, table) for row in rows],
-            "parties": [[node_name(model, party), short_node_name(model, party)] for party in self.parties],
+            "parties": [[lane_name(model, party), short_node_name(model, party)] for party in self.parties],
             "networks": [self._network(name) for name in self.networks],
             "rules": [self._rule(rule) for rule in system.rules],
             "steps": [self._step(instance) for instance in system.instances],
@@ -248,9 +251,11 @@ class ModelData:
 
     def _network(self, name: str) -> dict[str, Any]:
         links = self.model.networks[name]
+        shown = shown_content_type(self.model, name)
         return {
             "name": printable(name),
             "carries": packed_type_json(links.carries),
+            **({} if shown is links.carries else {"shown": type_json(shown)}),
             "stays": links.is_monotonic,
             "ends": [self._lane(party) for party in links.node],
         }
