@@ -43,7 +43,7 @@ EDITS = {
     ("randomized", QUORUM): ("count", "all(self.heard[i][j] > 0", "any(self.heard[i][j] > 0"),
     ("randomized", OLD): ("count", "self.heard[i][j] = 0", "pass"),
     ("randomized", REVERSED): ("on_draw", "round != (", "round == ("),
-    ("randomized-timed", QUORUM): ("count", "all(k == j or", "any(k != j and"),
+    ("randomized-timed", REVERSED): ("on_message", "message.round > self", "message.round < self"),
     ("randomized-timed", TIMER): ("follow", "restart_timer(self.no_heartbeat, i)", "pass"),
     ("raft", QUORUM): ("is_quorum", "2 * count >", "3 * count >="),
     ("raft", SECOND): ("is_free", "self.voted_for[i] == candidate", "True"),

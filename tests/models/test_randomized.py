@@ -9,8 +9,9 @@ from typing import Any
 
 import pytest
 
-from conclave import ANY
+from conclave import ANY, Election, check, rule
 from conclave.models.randomized import Randomized, Status
+from conclave.models.randomized_timed import RandomizedTimed
 from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.models.drawing import ends_with
 from tests.models.verdicts import length_of_refutation, refuted, run_of
@@ -99,3 +100,18 @@ def test_what_the_assumptions_are_needed_for(given: dict[str, Any], broken: str)
 
 def test_three_round_numbers_identify_duplicates_on_fifo_links() -> None:
     assert refuted(Randomized(n=2, numbers=3, duplicates=1, rounds=3)) == {"termination", "recovery"}
+
+
+class WithoutTies(RandomizedTimed):
+    """Each node draws a number of its own."""
+
+    @rule(i=Election.Node, prompt=True)
+    def draw(self, i: int) -> None:
+        super().draw(i, i + 1)
+
+
+@pytest.mark.parametrize(("silence", "collect"), [(600, 300), (900, 500)])
+def test_without_ties_a_failover_takes_two_rounds_and_the_silence_between_them(silence: int, collect: int) -> None:
+    """In the worst case, the winner of a round crashes just after it has drawn."""
+    run = check(WithoutTies, n=3, numbers=3, crashes=1, silence=silence, collect=collect, properties="recovery")
+    assert run.failover.time == collect + silence + collect
