@@ -90,6 +90,12 @@ def test_sentences_take_the_identities_from_their_own_state() -> None:
     assert sentences == ["ids 1 and 2 know of no leader", "ids 2 and 1 know of no leader"]
 
 
+def test_the_plain_form_shows_a_discarded_identity() -> None:
+    trace, shows = example(PlainChangRoberts(n=2))
+    assert messages(trace) == ["identity 1", "identity 2", "identity 2"]
+    assert shows == "id 2 is elected, and the identity 1 is discarded"
+
+
 def test_identities_that_change_or_repeat_name_no_node() -> None:
     class Changing(PlainChangRoberts):
         def win(self, i: int) -> None:

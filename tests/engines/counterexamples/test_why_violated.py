@@ -119,9 +119,7 @@ def test_the_slice_shows_a_mistaken_reset(name: str, words: str) -> None:
 
 def test_lost_message_explains_missing_progress() -> None:
     found = check("chang-roberts", n=3, crashes=1).verdict("agreement")
-    assert found.why == (
-        "The message 3 from node 2 to node 0 is lost in step 3, as node 0 is down since step 1. " + AVOIDED
-    )
+    assert found.why == ("ELECTION 3 from id 1 to id 2 is lost in step 3, as id 2 is down since step 1. " + AVOIDED)
 
 
 def test_harmless_state_loss_is_no_cause() -> None:
@@ -199,7 +197,7 @@ def test_state_loss_is_not_attributed_to_the_sender() -> None:
             "chang-roberts",
             "no dead end (0.8)",  # a restart is a way out of it, so one crash does not suffice
             {"n": 3, "announcement": True, "crashes": 2, "restarts": 2},
-            "Node 0 is down since step 1 and node 1 is down since step 2.",
+            "Id 2 is down since step 1 and id 1 is down since step 2.",
         ),
         (
             "randomized",
@@ -233,7 +231,7 @@ def test_ties() -> None:
 
 def test_the_loss_that_leaves_no_way_to_a_leader() -> None:
     found = check("chang-roberts", n=3, losses=1).verdict("no dead end")
-    assert re.search(r"The message 3 from node \d to node \d is lost in step 2\. A replay without", found.why)
+    assert re.search(r"ELECTION 3 from id \d to id \d is lost in step 2\. A replay without", found.why)
 
 
 def test_without_a_confirmed_cause_nothing_is_said() -> None:

@@ -12,6 +12,8 @@ from conclave.language.timeouts.suspend_parameters import suspends_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers
 
+_MAX_TEXTS = 1000
+
 
 class ShownVariable(NamedTuple):
     """``number`` is the variable's place in a state. ``label`` and ``type`` are those for the reader."""
@@ -42,6 +44,12 @@ class WordedType(IntType):
         return self.texts.get(value, str(value))
 
 
+def carries_identities(model: Model, network: str) -> bool:
+    """Return whether the messages are declared with the type of the elements of the variable ``identity``."""
+    declared = getattr(model.declared_variables.get(network), "carries", None)
+    return declared is not None and declared is getattr(model.declared_variables.get("identity"), "of", None)
+
+
 def shown_content_type(model: Model, network: str) -> Type:
     """Return the type that shows the messages of a network. The label of a step keeps the stored numbers.
 
@@ -49,6 +57,8 @@ def shown_content_type(model: Model, network: str) -> Type:
     """
     typ = model.networks[network].carries
     declared: Any = getattr(model.declared_variables.get(network), "carries", None)
+    if isinstance(typ, IntType) and carries_identities(model, network) and typ.size <= _MAX_TEXTS:
+        return WordedType(typ.least, typ.most, {c: f"identity {c}" for c in typ.values()})
     identities = model.__identities__() if isinstance(model, Election) else ()
     return _worded(model, typ, declared, identities) if identities or hasattr(type(declared), "texts") else typ
 

@@ -30,7 +30,7 @@ from conclave.language.timeouts.expansion import DUE
 from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.interpreter import Interpreter, Message
 from conclave.semantics.interpreter.parties import is_party_of, party_types
-from conclave.semantics.traces.shown_variables import hidden_names, shown_content_type
+from conclave.semantics.traces.shown_variables import WordedType, carries_identities, hidden_names, shown_content_type
 from conclave.semantics.traces.trace import Trace, TraceStep
 
 _MAX_STEPS = 40
@@ -240,9 +240,8 @@ def _carried_identity(model: Model, message: Message) -> int | None:
     if type(typ) is RecordType:
         carried: int | None = dict(zip(typ.names, message.content, strict=True)).get("identity")
         return carried
-    declared = getattr(model.declared_variables.get(message.network), "carries", None)
-    is_identity = declared is getattr(model.declared_variables.get("identity"), "of", model)
-    return message.content if is_identity or hasattr(type(declared), "texts") else None
+    is_worded = isinstance(shown_content_type(model, message.network), WordedType)
+    return message.content if is_worded or carries_identities(model, message.network) else None
 
 
 def format_step_kind(step: TraceStep) -> str:

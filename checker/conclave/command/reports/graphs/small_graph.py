@@ -85,7 +85,7 @@ def describe_leaders(model: Model, state: State) -> tuple[str, str]:
     """Return a long and a short description of the live leaders in a state."""
     if node_type(model) is None or not hasattr(type(model), "is_leader"):
         return "", ""
-    names = [short_node_name(model, node, state) for node in live_leaders(model, state)]
+    names = [short_node_name(model, node) for node in live_leaders(model, state)]
     if not names:
         return "nobody leads", "–"
     return f"{' and '.join(names)} {'leads' if len(names) == 1 else 'lead'}", ",".join(names)
