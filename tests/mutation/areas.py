@@ -55,6 +55,14 @@ AREAS = {
     "races": Area(
         ("engines/zones/races.py", "checking/adapters/explorer/zones/stages.py", "checking/race_limit.py"), "races"
     ),
+    "draws": Area(
+        (
+            "engines/zones/draws.py",
+            "engines/zones/loops.py::_find_despite_chance",
+            "engines/zones/loops.py::may_stop_time",
+        ),
+        "draws",
+    ),
     "saturation": Area(("checking/sizes/saturation.py",), "saturat"),
     "any_stall": Area(("checking/scopes/any_stall.py", "engines/zones/folding.py::can_fold"), "any_stall|fold"),
     "checkpoints": Area(

@@ -166,4 +166,4 @@ class Beyond(Coin):
 
 
 def test_an_outcome_that_leads_only_to_the_horizon_is_no_way_out():
-    assert marks(Beyond, "recovery") in "?✗"
+    assert marks(Beyond, "recovery", bounded=True) in "?✗"

@@ -44,6 +44,7 @@ The files:
 * Random runs with a single valuation, which only refute: ``kernels_runs.py`` takes them, and ``runs.py`` shrinks them.
   ``kernels_lassos.py`` and ``lassos.py`` do so for runs with a loop, on which ``run_formulas.py`` evaluates LTL.
 * Liveness: ``graph.py`` has a path for each run, but also cycles that no run follows. ``loops.py`` tells them apart.
+  ``draws.py`` says which cycles chance ends, and why that proves a claim with probability 1.
 * Runs: ``schedule.py`` gives delays to a path, and ``following.py`` has the Python take it (``concrete.py``).
   ``audit.py`` goes the other way, and finds random runs of the Python in the zones.
   For both, ``timestamps.py`` matches the instants in messages with their cells.

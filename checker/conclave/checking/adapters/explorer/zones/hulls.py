@@ -10,8 +10,10 @@ assume of a graph, since one with subsumption also has paths that no run follows
   Then the run does so, too. A fair step has no clock guard, so the location alone tells whether it is enabled.
   A strongly fair step that no edge of the component takes is enabled only finitely often in the run.
   So the run ends among the other locations of the component, to which the same tests apply.
+  Those with end components need no more than that path, either (``engines/zones/draws.py``).
 * Stopped time and lasting ties are ruled out by such tests, too. That chance can avoid ties depends on locations alone.
-* *No dead end* follows from two such claims: time can pass, and each run without faults and ties reaches the goal.
+* *No dead end* follows from two such claims: time can pass, and each run without faults and ties reaches the goal,
+  at least with probability 1.
   A loop does no harm if an exact backward search finds a way to the goal for each valuation of its hulls.
   That search applies the guards of the edges and reads no hull, so each way that it finds from a real state is a run.
 * A further search begins in hulls, which include all real beginnings. Its longest outage is thus an upper bound.
