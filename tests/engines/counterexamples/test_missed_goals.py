@@ -291,5 +291,6 @@ def test_the_line_of_the_mistake_is_named(body: str, name: str, phrases: list[st
 def test_only_the_predecessor_in_a_ring_could_send_to_a_node() -> None:
     verdict = check("chang-roberts", n=3, losses=1, properties="no dead end").verdict("no dead end")
     texts = " ".join(outputs(verdict))
-    links = re.findall(r"stand\(i=(\d)\) could send to node (\d)", texts)
-    assert links and set(links) <= {("0", "1"), ("1", "2"), ("2", "0")}
+    links = re.findall(r"stand\(i=(\d)\) could send to id (\d)", texts)
+    identity = dict(zip(verdict.trace.model.variables, verdict.trace.initial, strict=True))["identity"]
+    assert links and set(links) <= {(str(i), str(identity[(i + 1) % 3])) for i in range(3)}

@@ -131,7 +131,7 @@ def test_harmless_state_loss_is_no_cause() -> None:
 @pytest.mark.middle
 def test_unnoticed_leader_crash() -> None:
     found = check("chang-roberts", n=3, crashes=1, announcement=True).verdict("no dead leader")
-    assert found.why == "Node 1 is down since step 5. " + AVOIDED
+    assert found.why == "Id 3 is down since step 5. " + AVOIDED
 
 
 class Hub(Election):

@@ -35,6 +35,7 @@ from conclave.base.errors import UsageError
 from conclave.checking.sizes.sizing import fit_sizes
 from conclave.command.reports.standalone import standalone_page
 from conclave.models.bully import Bully
+from conclave.models.chang_roberts import ChangRoberts
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.verdict import Run
 from tests.command.reports.browser import Browser
@@ -292,3 +293,11 @@ def test_wide_integers_survive_packing(chromium: Browser, tmp_path: Path, low: i
         opened_without_verdicts(chromium, tmp_path / f"{high}.html", wide_model(low, high)())
         verdict = next(v for v in asked(chromium, "check", {})["verdicts"] if v["property"] == "below top")
         assert (verdict["outcome"], len(verdict.get("steps", ()))) == ("violated", 2), high
+
+
+def test_messages_of_a_ring_are_named_as_in_python(chromium: Browser, tmp_path: Path) -> None:
+    opened(chromium, tmp_path / "page.html", ChangRoberts, identities=(12, 3), announcement=True)
+    steps = ["stand(i=0)", "on_identity(i=1, sender=0, candidate=12)", "on_identity(i=0, sender=1, candidate=12)"]
+    (step,) = asked(chromium, "next", {"initial": 0, "steps": steps})["possible"]
+    assert step["name"] == "on_identity(i=1, sender=0, candidate=-12)"
+    assert step["words"] == "on_identity(i=1) takes ELECTED 12 from id 12"
