@@ -1,8 +1,8 @@
 """The shipped models of election algorithms, one per file. They use the language and ``specs/``, and no engine.
 
 Each module's docstring gives the source, the assumptions and the properties. Start with ``plain/``, which has the
-five classic algorithms without options. ``mistakes/`` has variants with the bugs of real systems. ``beginnings.py``
-and ``identities.py`` are mixins that several models share.
+five classic algorithms without options. ``mistakes/`` has variants with the bugs of real systems. ``beginnings.py``,
+``identities.py`` and ``successors.py`` are mixins that several models share.
 
 To add a model, put a file here; ``conclave list`` finds it, and shows the first paragraph of its class docstring. Its
 expected results are a suite in ``specs/``, and a long proof for every n goes into ``specs/proofs/``.

@@ -34,8 +34,8 @@ class Kind(Enum):
 class ChangRobertsTolerant(Initiators, Election, survives="crashes=1"):
     """Chang and Roberts' election, which skips crashed nodes, announces the leader, and starts again on a timeout.
 
-    Leaves out: heartbeats and durations. A failure detector tells every node which others are down, and a timeout waits
-    for the messages in transit, unless it is one of the ``early_timeouts``.
+    Leaves out: heartbeats and durations, which ``chang-roberts-timed`` has. A failure detector tells every node which
+    others are down, and a timeout waits for the messages in transit, unless it is one of the ``early_timeouts``.
     """
 
     Message = Record(kind=Kind, identity=Identities.Identity)

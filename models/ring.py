@@ -54,8 +54,8 @@ class _Starter(Range):
 class Ring(Beginnings, PlainRing, survives="crashes=1 time_outs=true"):
     """ELECTION collects the live nodes on its way around the ring; COORDINATOR announces the highest.
 
-    Leaves out: durations, and the acknowledgements by which a node would find a live successor. A failure detector
-    tells it which nodes to skip, and that the leader is down.
+    Leaves out: durations, and the acknowledgements by which a node would find a live successor, which ``ring-timed``
+    has. A failure detector tells it which nodes to skip, and that the leader is down.
     """
 
     removal = Param(Removal.LISTED, "who takes a message off the ring")

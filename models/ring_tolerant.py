@@ -26,8 +26,8 @@ from conclave.specs.proofs import ProofIn
 class RingTolerant(PlainRing, survives="crashes=1"):
     """The ring election, in which a node that hears no result starts again.
 
-    Leaves out: heartbeats and durations. A failure detector tells every node which others are down, and a timeout waits
-    for the messages in transit, unless it is one of the ``early_timeouts``.
+    Leaves out: heartbeats and durations, which ``ring-timed`` has. A failure detector tells every node which others are
+    down, and a timeout waits for the messages in transit, unless it is one of the ``early_timeouts``.
     """
 
     @timeout(i=Election.Node)

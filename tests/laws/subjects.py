@@ -27,6 +27,8 @@ TIMED = [
     "bully_timed,n=2,crashes=1",
     "bully_timed,n=2,slow_links=1,latency=0",
     "lamport_timed,n=2,crashes=1",
+    "ring_timed,n=2,crashes=1",
+    "chang_roberts_timed,n=2,crashes=1",
     "raft_timed,n=2,slow_links=0",
     "raft_timed,n=2,slow_links=1",
     "raft_timed,n=3,slow_links=0,crashes=1",

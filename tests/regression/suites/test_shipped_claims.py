@@ -16,7 +16,7 @@ README = MANUAL.parents[1] / "README.md"
 VARIANTS_PAGE = MANUAL.with_name("models.md")
 CLASSICS = ("bully", "lamport", "ring", "chang-roberts", "randomized")
 TOLERANT = ("ring-tolerant", "chang-roberts-tolerant", "randomized-tolerant")
-TIMED = ("bully-timed", "lamport-timed", "randomized-timed", "raft-timed")
+TIMED = ("bully-timed", "lamport-timed", "ring-timed", "chang-roberts-timed", "randomized-timed", "raft-timed")
 SHIPPED = [one for file in suite_files() for one in read_suite(file).configurations]
 FAULTS = {
     "none": {},

@@ -125,11 +125,15 @@ def _models_by_name(module: ModuleType) -> dict[str, type[Model]]:
 
 
 def _models_in(module: ModuleType) -> list[type[Model]]:
-    """Return the models among a module's public classes: those built from actors, then those that have a rule."""
+    """Return the models among a module's public classes: those built from actors, then those that have a rule.
+
+    A class that sets ``__is_mixin__`` is only a part of models, although it has rules.
+    """
     classes = [value for value in vars(module).values() if inspect.isclass(value)]
     public = [cls for cls in classes if cls.__module__ == module.__name__ and not cls.__name__.startswith("_")]
     built = [model for build in MODEL_BUILDERS for model in build(public)]
-    return built + [cls for cls in public if issubclass(cls, Model) and cls.rule_names]
+    with_rules = [cls for cls in public if issubclass(cls, Model) and cls.rule_names]
+    return built + [cls for cls in with_rules if not vars(cls).get("__is_mixin__")]
 
 
 def models_in_file(path: Path) -> list[type[Model]]:
