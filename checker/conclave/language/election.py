@@ -288,7 +288,8 @@ def identities_of(model: Any, state: tuple[Any, ...] | None = None) -> tuple[int
         return tuple(model.__identities__())
 
     is_per_node = isinstance(typ.element_type, IntType) and typ.keys == tuple(range(model.n))
-    if not is_per_node or is_assigned(type(model), "identity"):
+    cls: type = type(model)
+    if not is_per_node or is_assigned(cls, "identity"):
         return ()
     if state is not None:
         identities = state[list(model.variables).index("identity")]

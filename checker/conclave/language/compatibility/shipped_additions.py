@@ -21,9 +21,7 @@ from conclave.base.syntax import first_line
 from conclave.language.classes.referenced_names import names_in
 from conclave.language.params import TIME_UNIT
 
-_Neutral = int | tuple[()] | None
-
-GAINED: dict[str, dict[str, _Neutral]] = {
+GAINED: dict[str, dict[str, Any]] = {
     "conclave.models.bully": {"cut_links": 0},
     "conclave.models.chang_roberts": {"initiates": None},
     "conclave.models.chang_roberts_tolerant": {"initiates": None},
@@ -107,7 +105,7 @@ class _Guards(ast.NodeTransformer):
     class_name: the class whose methods are called if a subclass has taken their names.
     """
 
-    def __init__(self, model: str, names: Mapping[str, _Neutral], class_name: str) -> None:
+    def __init__(self, model: str, names: Mapping[str, Any], class_name: str) -> None:
         self._model = model
         self._names = names
         self._class_name = class_name

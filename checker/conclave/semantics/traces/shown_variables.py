@@ -1,11 +1,11 @@
 """The variables of a model as reports show them. Of the clock, that is only how long each timer has waited."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple
 
 from conclave.language.data.types import IntType, MapType, OptionalType, Plain, RecordType, SetType, Type
-from conclave.language.election import Election
+from conclave.language.election import Election, identities_of
 from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.model import Model
 from conclave.language.timeouts.suspend_parameters import suspends_of
@@ -53,25 +53,36 @@ def carries_identities(model: Model, network: str) -> bool:
 def shown_content_type(model: Model, network: str) -> Type:
     """Return the type that shows the messages of a network. The label of a step keeps the stored numbers.
 
-    A declared ``Range`` may have a method ``texts``. If a parameter gives identities, they replace the nodes.
+    A declared ``Range`` may have a method ``texts``. Nodes are shown by their identities, if there are any.
     """
     typ = model.networks[network].carries
     declared: Any = getattr(model.declared_variables.get(network), "carries", None)
     if isinstance(typ, IntType) and carries_identities(model, network) and typ.size <= _MAX_TEXTS:
         return WordedType(typ.least, typ.most, {c: f"identity {c}" for c in typ.values()})
-    identities = model.__identities__() if isinstance(model, Election) else ()
-    return _worded(model, typ, declared, identities) if identities or hasattr(type(declared), "texts") else typ
+    nodes = _node_texts(model)
+    return _worded(model, typ, declared, nodes) if nodes or hasattr(type(declared), "texts") else typ
 
 
-def _worded(model: Model, typ: Type, declared: Any, identities: Sequence[int]) -> Type:
+def _node_texts(model: Model) -> dict[int, str]:
+    """Return how a message shows each node, if a bare index could be taken for an identity."""
+    if not isinstance(model, Election):
+        return {}
+    if given := model.__identities__():
+        return dict(enumerate(map(str, given)))
+    if fixed := identities_of(model):
+        return {i: f"id {identity}" for i, identity in enumerate(fixed)}
+    return {i: f"node {i}" for i in range(model.n)} if "identity" in model.variables else {}
+
+
+def _worded(model: Model, typ: Type, declared: Any, nodes: Mapping[int, str]) -> Type:
     if type(typ) is RecordType:
-        fields = ((name, _worded(model, part, declared.fields[name], identities)) for name, part in typ.fields)
+        fields = ((name, _worded(model, part, declared.fields[name], nodes)) for name, part in typ.fields)
         return replace(typ, fields=tuple(fields))
     if type(typ) is OptionalType or type(typ) is SetType:
-        return replace(typ, element_type=_worded(model, typ.element_type, declared.of, identities))
+        return replace(typ, element_type=_worded(model, typ.element_type, declared.of, nodes))
 
     if isinstance(typ, IntType) and typ.size > 1 and declared is Election.Node:
-        return WordedType(typ.least, typ.most, dict(enumerate(map(str, identities))))
+        return WordedType(typ.least, typ.most, nodes)
     if isinstance(typ, IntType) and hasattr(type(declared), "texts") and (texts := declared.texts(model)):
         return WordedType(typ.least, typ.most, texts)
     return typ
