@@ -231,7 +231,7 @@ def discarded_identity(model: Model, step: TraceStep) -> int | None:
     identity = _carried_identity(model, received)
     if identity is None or identity not in identities or identity >= own:
         return None
-    sent = [_carried_identity(model, message) for message in step.sent]
+    sent = [_carried_identity(model, message) for message in step.sent if message.network == received.network]
     return identity if sent == [own] or not (sent or step.changes) else None
 
 
