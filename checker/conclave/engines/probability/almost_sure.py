@@ -34,6 +34,7 @@ from conclave.language.formulas.patterns import Pattern, patterns_of
 
 _ESCAPED = Atom("has left the trap")
 _COULD_LEAVE = Atom("could leave the trap")
+_AT_GOAL = Atom("has the goal for the moment")
 
 
 class TrapSearch:
@@ -144,16 +145,17 @@ class TrapSearch:
         atoms = {name: np.append(values, False) for name, values in extended.atoms.items()}
         atoms[_ESCAPED.name] = np.arange(confined.graph.states) == variant.graph.states
         atoms[_COULD_LEAVE.name] = np.append(variant.extend_states(self._could_leave), False)
+        atoms[_AT_GOAL.name] = np.append(variant.extend_states(~self._states(*self._violation.recurring)), False)
         return confined, Valuation(atoms, extended.steps)
 
     def _lasso_within(self, choices: BoolArray, entries: Int64Array) -> Lasso | None:
         """Return a fair run that violates the formula, and takes only ``choices`` from one of the entries on."""
         confined, valuation = self._within(choices, entries)
 
-        # A loop of ties would hide the cause, so prefer one in which the scheduler passes up a way out.
+        # A loop of ties would hide the cause, so prefer one that passes up a way out, or that loses the goal again.
         formula = self._formula | Eventually(_ESCAPED)
-        telling = formula | eventually_always(~_COULD_LEAVE)
-        found = self._violating(confined, telling, valuation) or self._violating(confined, formula, valuation)
+        telling = [formula | eventually_always(~cause) for cause in (_COULD_LEAVE, _AT_GOAL)]
+        found = next(filter(None, (self._violating(confined, one, valuation) for one in (*telling, formula))), None)
         if found is None:
             return None
         prefix = path_along(self._graph, self._paths.path(found.initial))
