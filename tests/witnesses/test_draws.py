@@ -167,3 +167,40 @@ class Beyond(Coin):
 
 def test_an_outcome_that_leads_only_to_the_horizon_is_no_way_out():
     assert marks(Beyond, "recovery", bounded=True) in "?✗"
+
+
+class Chase(Coin):
+    """Two terms drift apart and meet again, so a step that narrows their saturated gap has two successors."""
+
+    n = Param(2)
+    term = Map(Election.Node, int)
+
+    @timeout(by=None, after=1)
+    def wait(self):
+        when(not self.has_won and not self.is_due)
+        self.is_due = True
+
+    @rule(by=None, face=Uniform(Range(4)), prompt=True)
+    def toss(self, face):
+        self.settle(face == 0 and self.may_win())
+        if face == 1 and self.term[1] < self.term[0]:
+            self.term[1] += 1
+        if face > 1:
+            self.term[0] += 1
+
+    def may_win(self):
+        return True
+
+
+def test_a_step_with_two_saturated_successors_is_no_draw():
+    assert marks(Chase, "termination") == "✓"
+
+
+def test_chance_does_not_pick_among_saturated_successors():
+    class Drift(Chase):
+        """The gap grows twice as often as it narrows, so with positive probability it never closes."""
+
+        def may_win(self):
+            return self.term[0] == self.term[1]
+
+    assert marks(Drift, "termination") in "?✗"

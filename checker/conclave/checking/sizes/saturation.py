@@ -107,7 +107,7 @@ class _Saturation:
             if any(map(_is_spurious, self._last_verdicts())):
                 yield Rung(self._gaps, self._search_doubled, _is_spurious)
         if self._request.policy.prefers_zones is None and not time_method(self._request).is_by_zones:
-            yield Rung(self._gaps, self._search_zones, _is_inexact)
+            yield Rung(self._gaps, self._search_zones, lambda one: _is_inexact(one) or _needs_chance(one))
 
     def _bounds(self) -> Iterator[Rung]:
         """Only a real run shows that a property is put to the test. In a copy, the model's own bounds do the rest."""
@@ -116,7 +116,7 @@ class _Saturation:
         if not replaces_bounds(self._ladder.result.model):
             search = partial(self._search_bounded, FIRST_BOUND)
             yield Rung(WITHIN_BOUND, search, lambda one: _is_inexact(one) or one.may_be_vacuous, has_last_word=True)
-            yield Rung(WITHIN_BOUND, partial(search, may_hide_loop=True), _is_spurious, has_last_word=True)
+            yield Rung(WITHIN_BOUND, partial(search, may_hide_loop=True), _has_saturated_run, has_last_word=True)
 
     def _last_verdicts(self) -> Iterator[Verdict]:
         found = self._ladder.searches[-1]
@@ -197,6 +197,15 @@ def _next_room(model: Model, room: int, ceiling: int) -> int:
 
 def _is_spurious(verdict: Verdict) -> bool:
     return Safeguard.SPURIOUS_RUN in verdict.safeguards
+
+
+def _needs_chance(verdict: Verdict) -> bool:
+    return Safeguard.UNCLEAR_CHANCE in verdict.safeguards
+
+
+def _has_saturated_run(verdict: Verdict) -> bool:
+    """Return whether a saturated run violates the property, although it refutes nothing."""
+    return _is_spurious(verdict) or _needs_chance(verdict)
 
 
 def _is_inexact(verdict: Verdict) -> bool:

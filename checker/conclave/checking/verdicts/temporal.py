@@ -74,6 +74,7 @@ from conclave.semantics.traces.trace_text import join_with_and
 from conclave.specs.election import recovery, who_follows_whom
 
 _TRAPPED = Atom("chance does not stop the ties")
+_UNCLEAR = Stop(Cause.UNBOUNDED, "saturated gaps do not tell whether chance ends a loop", Safeguard.UNCLEAR_CHANCE)
 
 _STARVING_RUNS: WeakKeyDictionary[RunGraph, Trace | None] = WeakKeyDictionary()
 """The result of the search for a starved timeout, which all properties of a graph share."""
@@ -168,6 +169,8 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
     result = decide(runs, formula)
     cut_trap = None
     if prop.is_almost_sure and not result.holds:
+        if _has_inexact_gaps(runs):
+            return _without_traps(runs, prop, formula, verdict)
         result, cut_trap = _decide_almost_surely(runs, prop, formula, result)
     if not result.holds:
         trace = _replay_result(runs, formula, result)
@@ -204,6 +207,20 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
     if verdict.outcome is Outcome.HOLDS and cut_trap is not None:
         return downgrade_for_cut_trap(runs, cut_trap, verdict)
     return verdict
+
+
+def _has_inexact_gaps(runs: RunGraph) -> bool:
+    """Return whether a step has several successors, among which neither chance nor the scheduler picks."""
+    gaps = runs.exploration.system.gaps
+    return gaps is not None and bool(gaps.has_choice)
+
+
+def _without_traps(runs: RunGraph, prop: TemporalProperty, formula: Formula, verdict: Verdict) -> Verdict:
+    """Refute a claim with probability 1 by a loop that chance cannot end, or leave it to zones or to a bound."""
+    result = decide(runs, refutable_by_one_run(prop, formula, runs.model))
+    if not result.holds and not needs_trap(prop, trace := _replay_result(runs, formula, result)):
+        return confirm_violation(verdict, trace, prop, formula)
+    return verdict.as_unknown(_UNCLEAR)
 
 
 def _decide_almost_surely(

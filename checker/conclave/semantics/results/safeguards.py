@@ -27,6 +27,7 @@ class Safeguard(Enum):
     SPURIOUS_RUN = auto()
     MISSING_RUN = auto()
     UNLUCKY_DURATIONS = auto()
+    UNCLEAR_CHANCE = auto()
 
 
 _RELEASES = {
@@ -37,6 +38,7 @@ _RELEASES = {
     "0.11.0": "INEXACT_GAPS SPURIOUS_RUN",
     "0.12.0": "MISSING_RUN",
     "0.13.0": "UNLUCKY_DURATIONS",
+    "0.14.0": "UNCLEAR_CHANCE",
 }
 TESTS_CHOSEN_BOUNDS = "0.12.0"
 """The first version that makes the tests of progress at a bound that Conclave has chosen."""
