@@ -32,7 +32,7 @@ TABLES = {
             f"{TIMED}/prevote.py n=3 latency=0.05",
             "raft-timed n=5 latency=5 slow_links=0",
             *(f"{TIMED}/{name}.py n=5" for name in ("bully", "vrrp")),
-            *(f"{name}-timed n=5" for name in ("raft", "bully", "lamport", "randomized")),
+            *(f"{name}-timed n=5" for name in ("raft", "bully", "lamport", "ring", "chang-roberts", "randomized")),
             *(f"{name}-tolerant n=5" for name in ("ring", "chang-roberts", "randomized")),
         )
     ],

@@ -9,9 +9,14 @@ No live node is skipped if ``answer > 2 * latency``, and no message is late or l
 
 from __future__ import annotations
 
+from enum import Enum
 from typing import TYPE_CHECKING, Any
 
 from conclave import Election, Map, Model, Network, Param, Range, Record, receive, restart_timer, timeout, when
+
+
+class Reply(Enum):
+    ACK = 0
 
 
 class Successors(Model):
@@ -30,7 +35,7 @@ class Successors(Model):
     answer = Param(30, "time that a node waits for an acknowledgement", least=1)
 
     skipped = Map(Election.Node, Range(Election.n))  # how many nodes have not acknowledged the current message
-    acks = Network(Election.Node, carries=None)
+    acks = Network(Election.Node, carries=Reply)
 
     @timeout(i=Election.Node, after=answer)
     def no_ack(self, i: int) -> None:
@@ -40,7 +45,7 @@ class Successors(Model):
         self.transmit(i)
 
     @receive(acks)
-    def on_ack(self, i: int, sender: int, message: None) -> None:
+    def on_ack(self, i: int, sender: int, message: Reply) -> None:
         """The successor has the message, so the node sends the next one."""
         if self.outbox[i] and sender == self.successor(i):
             self.outbox[i].popleft()
@@ -61,7 +66,7 @@ class Successors(Model):
         restart_timer(self.no_ack, i)
 
     def acknowledge(self, i: int, sender: int) -> None:
-        self.acks.send(i, sender, None)
+        self.acks.send(i, sender, Reply.ACK)
 
     def successor(self, i: int) -> int:
         return (i + 1 + self.skipped[i]) % self.n
