@@ -53,6 +53,9 @@ _SHORT_CELL = 14
 _LONG_CELL = 60
 """A cell of more characters keeps a minimum width, if its table has more than two columns."""
 
+_DIAGRAM_OR_TABLE = re.compile(r"[│┃─╌]|(\S {2,}\S.*){3}")
+"""A line of a diagram, or a row of at least four columns. Such output scrolls in its box."""
+
 _BEFORE_SPHINX = 100
 """The priority of a hook that runs before Sphinx collects the pictures and headings of a page."""
 
@@ -109,9 +112,9 @@ def _finish_page(app: Sphinx, page: str, template: str, context: dict[str, Any],
 
 
 def _finish_code(html: str) -> str:
-    """Mark what may wrap in a console: the commands, and their output unless it has a diagram, which scrolls."""
+    """Mark what may wrap in a console: the commands, and their output unless it is a diagram or a table."""
     html = re.sub(r"(?<=[> ])--[\w-]+", r'<span class="option">\g<0></span>', html)
-    if re.search("[│┃─╌]", html):
+    if _DIAGRAM_OR_TABLE.search(re.sub("<.*?>", "", html)):
         html = re.sub(r'<span class="gp">\$ </span>.*', r'<span class="command">\g<0></span>', html)
     elif '<span class="gp">$ ' in html:
         html = html.replace("<pre>", '<pre class="wraps">', 1)

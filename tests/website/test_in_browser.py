@@ -84,12 +84,12 @@ def test_no_command_is_cut_off(chromium: Browser, site: Path, width: int) -> Non
             const commands = [];
             const blocks = ':is(.highlight-console, .highlight-bash, .highlight-sh) pre';
             for (const block of document.querySelectorAll(blocks)) {
-                const hasDiagram = /[│┃─╌]/.test(block.innerText);  // its output may scroll
+                const hasColumns = /[│┃─╌]|(\\S {2,}\\S.*){3}/.test(block.innerText);  // such output may scroll
                 const texts = document.createTreeWalker(block, NodeFilter.SHOW_TEXT);
                 while (texts.nextNode()) {
                     const range = new Range();
                     range.selectNode(texts.currentNode);
-                    const mustFit = !hasDiagram || !texts.currentNode.parentNode.closest('.go');
+                    const mustFit = !hasColumns || !texts.currentNode.parentNode.closest('.go');
                     const isHidden = range.getBoundingClientRect().right > block.getBoundingClientRect().right;
                     if (mustFit && isHidden && texts.currentNode.data.trim()) commands.push(texts.currentNode.data);
                 }
