@@ -139,11 +139,10 @@ def _parameter_row(parameter: dict[str, str], where: dict[str, str]) -> str:
 
 
 def _verdicts(name: str, entry: dict[str, Any]) -> Iterator[str]:
-    if name in mistakes():
-        return
     configurations = configurations_of(name)
     if not configurations:
-        yield f"This form has no suite of its own; {link(family_of(name))} has one."
+        if name not in mistakes():
+            yield f"This form has no suite of its own; {link(family_of(name))} has one."
         return
 
     suites = " ".join(dict.fromkeys(one.suite.stem for one in configurations))
