@@ -4,15 +4,18 @@ from unittest.mock import patch
 
 import pytest
 
+from conclave import check
 from conclave.base.deadline import check_deadlines, interruptible
 from conclave.checking.asking.supervisor import Supervisor
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes import beside
+from conclave.checking.scopes.answers import describe_answers
 from conclave.checking.scopes.until_goal import ALL_UNTIL_GOAL, SOME_UNTIL_GOAL
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from tests.checking.scopes.test_easier import FOLDS
+from tests.witnesses.test_draws import Coin
 from tests.witnesses.test_goals import Stages
 
 
@@ -88,3 +91,13 @@ def test_a_program_gets_its_verdict_on_model_errors() -> None:
 
     result, _ = checked(FOLDS(slow_links=0), "termination", then=end, is_interactive=False)
     assert [result.verdict(name).sign for name in ("termination", "no model error")] == ["✓", "?"]
+
+
+def test_an_early_answer_says_that_it_holds_only_with_probability_1() -> None:
+    _, lines = checked(Coin(), "termination")
+    assert lines[-1] == "up to the first leader: ✓ termination holds with probability 1"
+
+
+def test_an_easier_scope_says_that_it_holds_only_with_probability_1() -> None:
+    verdicts = check(Coin, properties=["uniqueness", "termination"]).verdicts
+    assert describe_answers("n=1", verdicts) == "n=1: uniqueness holds; termination holds with probability 1"

@@ -161,7 +161,8 @@ def describe_answers(title: str, verdicts: Sequence[Verdict]) -> str:
     holding: dict[str, list[str]] = {}
     for verdict in (verdict for verdict in shown if verdict.outcome is Outcome.HOLDS):
         limits = [cutoff for cutoff in verdict.bounded_by if cutoff.kind is not CutoffKind.STALL]
-        holding.setdefault(f" {describe_cutoffs(limits)}" if limits else "", []).append(verdict.property)
+        chance = " with probability 1" if verdict.is_almost_sure else ""
+        holding.setdefault(f"{chance} {describe_cutoffs(limits)}" if limits else chance, []).append(verdict.property)
     clauses += [f"{join_with_and(names)} hold{'s' * (len(names) == 1)}{limit}" for limit, names in holding.items()]
     clauses += filter(None, map(_describe_failover, shown))
     return f"{title}: {'; '.join(clauses)}" if clauses else ""

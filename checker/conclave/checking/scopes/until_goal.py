@@ -155,7 +155,9 @@ def _title(name: str) -> str:
 def _describe(verdict: Verdict) -> str:
     if not verdict.is_proof:
         return f"{verdict.sign} {verdict.property} is violated"
-    limits = f" {describe_cutoffs(verdict.bounded_by)}" if verdict.bounded_by else ""
+    limits = " with probability 1" if verdict.is_almost_sure else ""
+    if verdict.bounded_by:
+        limits += f" {describe_cutoffs(verdict.bounded_by)}"
     return f"{verdict.sign} {verdict.property} holds{', but vacuously' if verdict.vacuous else limits}"
 
 
