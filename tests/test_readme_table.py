@@ -1,18 +1,20 @@
-"""The tables of the classic algorithms in the README, and of their variants in docs/models.md, from real checks.
+"""The tables of the five algorithms in the README, and of further variants in docs/models.md, from real checks.
 
 ``python -m tests.test_readme_table`` writes them anew. The suites cannot supply them, since they do not record every
-assumption and bound. Only the proofs for every n come from them. A ◐ has its first limits, which
-do not depend on the machine.
+assumption and bound. A ◐ has its first limits, which do not depend on the machine.
 """
+
+import re
 
 import pytest
 
 from conclave import check
+from conclave.command.main import main
 from conclave.command.terminal import for_terminal
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.verdict import Outcome, Verdict
-from tests.regression.suites.test_shipped_claims import CLASSICS, README, VARIANTS_PAGE, recorded_nodes
+from tests.regression.suites.test_shipped_claims import CLASSICS, README, VARIANTS_PAGE
 
 BEGIN = "<!-- tests/test_readme_table.py writes this part -->\n"
 END = "<!-- end of that part -->\n"
@@ -54,22 +56,19 @@ def cell(model: str, verdict: Verdict) -> str:
     if verdict.outcome is Outcome.VIOLATED:
         return "✗"
     assert verdict.outcome is Outcome.HOLDS and not verdict.vacuous, (model, verdict.property)
-    is_proved = recorded_nodes(model, 1, verdict.property, Outcome.HOLDS, "every-n")
     words = ["with probability 1"] * verdict.is_almost_sure
     if verdict.bounded_by:
-        words.append(describe_cutoffs(verdict.bounded_by) + ("; `every-n` proves it" if is_proved else ""))
-    elif is_proved:
-        words.append("for every n")
+        words.append(describe_cutoffs(verdict.bounded_by))
     return f"{verdict.sign} {', '.join(words)}".rstrip()
 
 
 def title(model: str) -> str:
-    folder = "models" if model in CLASSICS else "../models"
+    folder = "models" if page_of(model) == README else "../models"
     return f"{TITLES[model]}: [`{model}`]({folder}/{model.replace('-', '_')}.py)"
 
 
 def page_of(model: str):
-    return README if model in CLASSICS else VARIANTS_PAGE
+    return README if model.removesuffix("-timed") in CLASSICS else VARIANTS_PAGE
 
 
 def line(*cells: str) -> str:
@@ -95,6 +94,25 @@ def table(models: list[str]) -> str:
 def test_a_row_is_what_a_check_finds(model: str) -> None:
     written = page_of(model).read_text().partition(BEGIN)[2].partition(END)[0]
     assert row(model) in written, "write it anew: python -m tests.test_readme_table"
+
+
+@pytest.mark.parametrize("name", CLASSICS)
+def test_the_timed_forms_side_by_side(name: str, capsys: pytest.CaptureFixture[str]) -> None:
+    def output(command: str) -> str:
+        main(command.split())
+        return " ".join(capsys.readouterr().out.split())
+
+    model = f"{name}-timed"
+    cells = re.search(
+        rf"^\| `{model}` \| (\d+) to (\w+) \| (\w+).*? \| `((\w+).*?)` \|", VARIANTS_PAGE.read_text(), re.M
+    )
+    least, most, failover, formula, wait = cells.groups()
+
+    counts = output(f"run {model} n=3 --count-messages --property uniqueness")
+    assert f"agree on a live leader, over all runs: messages minimum {least}, maximum {most} " in counts
+    time = check(model, n=3, crashes=1, properties="recovery").failover.time
+    assert failover == ("unbounded" if time is None else str(time))
+    assert f"holds exactly if {formula} " in output(f"settings {model} n=3 crashes=1 {wait}=10..500 latency=1..100")
 
 
 if __name__ == "__main__":

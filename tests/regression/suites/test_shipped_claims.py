@@ -92,14 +92,18 @@ def test_the_table_of_the_readme_is_what_the_suites_record() -> None:
             assert 3 in recorded_nodes(model, 1, name, Outcome.VIOLATED), (model, name)
             continue
 
-        assert re.fullmatch(r"✓( with probability 1)?( for every n)?|◐ [^✓]*\d[^✓]*", cell), cell
+        assert re.fullmatch(r"✓( with probability 1)?|◐ [^✓]*\d[^✓]*", cell), cell
         by_chance = "with probability 1" in cell
-        proved = cell.endswith(("for every n", "`every-n` proves it"))
         nodes = 4 if model in with_four_nodes else 3
         for crashes in (1, 2) if model in TOLERANT else (1,):
             assert max(recorded_nodes(model, crashes, name, Outcome.HOLDS)) == nodes, (model, name, crashes)
-        assert bool(recorded_nodes(model, 1, name, Outcome.HOLDS, "every-n")) == bool(proved), (model, name)
         assert (name in almost_sure_claims(find_model(model))) == bool(by_chance), (model, name)
+
+
+def test_most_proofs_of_the_textbook_forms_cover_every_n() -> None:
+    proofs = [(model, name) for model, name, cell in classic_cells() if model in CLASSICS and cell == "✓"]
+    unproved = [(model, name) for model, name in proofs if not recorded_nodes(model, 1, name, Outcome.HOLDS, "every-n")]
+    assert unproved == [("randomized", "uniqueness")]
 
 
 def test_the_readme_is_right_about_the_classics_without_faults() -> None:
