@@ -81,7 +81,8 @@ class ChangRobertsTimed(Successors, Initiators, Election, survives="crashes=1"):
 
     def has_skipped_origin(self, i: int, sender: int, message: Record) -> bool:
         """Return whether the last hop has not taken the message further from its origin."""
-        return (i - message.origin) % self.n <= (sender - message.origin) % self.n
+        origin: int = message.origin
+        return (i - origin) % self.n <= (sender - origin) % self.n
 
     def stand(self, i: int) -> None:
         self.forward(i, self.Message(kind=Kind.ELECTION, identity=self.identity[i], origin=i))
