@@ -15,6 +15,7 @@ from conclave import Coordination, Election, Model
 from conclave.errors import UsageError
 from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.diagnostics.warnings import warnings_of
+from conclave.models.identities import BothWays
 from conclave.semantics.results.scope_text import describe_scope
 from tests.language.own_names import NEUTRAL, ROLES, compiled_size, define, derive, meaning
 from tests.random_cases import some
@@ -53,7 +54,8 @@ OF_SHIPPED = [
 
 
 def bound(cls: type[Model]) -> Model:
-    return cls(n=2, crashes=1) if issubclass(cls, Election) else cls()
+    n = 3 if issubclass(cls, BothWays) else 2
+    return cls(n=n, crashes=1) if issubclass(cls, Election) else cls()
 
 
 @cache
