@@ -16,7 +16,8 @@ Properties, and the assumptions they need:
   skipped, or was down when the election passed, may win another.
 * The largest live identity eventually leads permanently. Needs ``silence > period + (n - 1) * latency``, since a
   heartbeat reaches the last node after n - 1 hops. Also needs a ``period`` that is longer than an election: heartbeats
-  that wait behind other messages are late, and cause further elections.
+  that wait behind other messages are late, and cause further elections. If you give ``initiators``, only these notice
+  a silence, so one of them must stay up.
 
 Without faults, an election takes n to n(n + 1)/2 messages, n more for ELECTED, and an acknowledgement for each.
 """

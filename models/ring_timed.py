@@ -14,7 +14,8 @@ Properties, and the assumptions they need:
   skipped, or was down when the election passed, may win another.
 * The highest live node eventually leads permanently. Needs ``silence > period + (n - 1) * latency``, since a
   heartbeat reaches the last node after n - 1 hops. Also needs a ``period`` that is longer than an election: heartbeats
-  that wait behind other messages are late, and cause further elections.
+  that wait behind other messages are late, and cause further elections. With three nodes and the default ``answer``
+  and ``latency``, 150 is long enough, and 100 is not. A node that restarts may follow a lower leader permanently.
 
 Without faults, an election takes 2n messages for each node that holds one, and as many acknowledgements.
 """
