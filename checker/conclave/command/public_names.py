@@ -77,6 +77,7 @@ from conclave.language.truncation import Truncation
 if TYPE_CHECKING:
     from conclave.command.api import assert_holds, check, check_faults, conformance, explore, find_settings, replay
     from conclave.systems.actors.actor import Actor
+    from conclave.systems.executables.executable import Executable
     from conclave.systems.programs.program import Program
     from conclave.systems.programs.servers.http_server import HttpServer
     from conclave.systems.programs.servers.kubernetes_server import KubernetesServer
@@ -89,6 +90,7 @@ else:
     _LAZY_MODULES = {
         **dict.fromkeys(_API, "conclave.command.api"),
         "Actor": "conclave.systems.actors.actor",
+        "Executable": "conclave.systems.executables.executable",
         "Program": "conclave.systems.programs.program",
         "HttpServer": "conclave.systems.programs.servers.http_server",
         "KubernetesServer": "conclave.systems.programs.servers.kubernetes_server",
@@ -157,6 +159,7 @@ __all__ = [
     "Counter",
     "Crashes",
     "Election",
+    "Executable",
     "FailureDetector",
     "Fifo",
     "Formula",

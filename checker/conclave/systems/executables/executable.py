@@ -1,0 +1,44 @@
+"""The public base class ``Executable``."""
+
+from collections.abc import Mapping, Sequence
+from types import MappingProxyType
+from typing import Any, ClassVar
+
+from conclave.systems.actors.actor import Actor
+
+
+class Executable(Actor):
+    """A node in any language: a command that answers each event, a line of JSON, with a reply, another such line.
+
+    The class only describes the node. Its parameters reach the node in the event ``start``. Invariants read ``leader``,
+    ``term``, ``values`` and ``disk``, which come from the node's replies.
+
+    Example::
+
+        class Node(Executable):
+            command = "./node"
+            build = "go build -o node"
+            needs_majority = True
+            leader_within = Param(5)
+
+            @invariant
+            def commit_is_in_the_log(self):
+                return self.values["commit"] <= self.values["last_index"]
+    """
+
+    command: ClassVar[str | Sequence[str] | Any] = None
+    """What starts a node, in the directory of the class's file. It may be a property that reads parameters."""
+
+    build: ClassVar[str | Sequence[str] | None] = None
+    """A command that runs once before a check, in the same directory."""
+
+    environment: ClassVar[Mapping[str, str]] = MappingProxyType({})
+    """Variables that are added to the environment of the node."""
+
+    values: Mapping[str, Any] = MappingProxyType({})
+    """The ``values`` of the node's last reply."""
+
+    @property
+    def disk(self) -> Any:
+        """What the node has last stored, or None."""
+        return self._runtime.disk
