@@ -1,0 +1,25 @@
+"""etcd's Raft library, unmodified, behind the adapter in ``adapter.go``.
+
+It needs Go, and the library from Debian: ``apt install golang-etcd-server-dev``.
+
+    conclave run ./check_etcd.py n=3 crashes=1 restarts=1 timed=false --property uniqueness
+    conclave run ./check_etcd.py n=3 crashes=1 restarts=1 lazy_vote=true --property uniqueness
+"""
+
+from conclave import Executable, Param
+
+
+class Etcd(Executable):
+    """A member of a cluster that uses etcd's Raft library."""
+
+    build = "env CGO_ENABLED=0 GO111MODULE=off GOPATH=/usr/share/gocode go build -o adapter"
+    command = "./adapter"
+    needs_majority = True
+
+    lazy_vote = Param(False, "a mistake of the application: it stores its term and vote only with entries")
+    pre_vote = Param(False, "a node asks whether it could win before it becomes a candidate")
+    timed = Param(True, "if false, an election may begin at any time, and a leader sends no heartbeats")
+    terms = Param(1, "the last term of an exhaustive search")
+
+    def is_within(self):
+        return self.term <= self.terms

@@ -1,0 +1,22 @@
+"""HashiCorp's Raft library, unmodified, behind the adapter in ``adapter_test.go``.
+
+It needs Go 1.25 or later, and the library from Debian: ``apt install golang-github-hashicorp-raft-dev``.
+
+    conclave run ./check_hashicorp.py n=3 crashes=1 restarts=1 latency=30
+    conclave run ./check_hashicorp.py n=3 crashes=1 restarts=1 latency=30 volatile_vote=true
+"""
+
+from conclave import Executable, Param
+
+
+class Hashicorp(Executable):
+    """A server of a cluster that uses HashiCorp's Raft library."""
+
+    build = "env CGO_ENABLED=0 GO111MODULE=off GOPATH=/usr/share/gocode go test -c -o adapter"
+    command = "./adapter"
+    environment = {"GOMAXPROCS": "1"}  # so that goroutines run in the same order each time
+    needs_majority = True
+
+    volatile_vote = Param(False, "a mistake of the application: its log is durable, but its StableStore is not")
+    timeout_ms = Param(200, "the library's HeartbeatTimeout and ElectionTimeout")
+    leader_within = Param(5)
