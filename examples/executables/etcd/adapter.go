@@ -137,8 +137,7 @@ func (m *Member) handle(event Event) Reply {
 	}
 	reply.Term = status.Term
 	reply.Values = map[string]any{"commit": status.Commit}
-	// The log is on the disk. Of the rest, Status lacks only the votes that a candidate has collected.
-	reply.State = fmt.Sprint(status.BasicStatus, status.Progress, m.private("prs").FieldByName("Votes"))
+	reply.State = m.state(status)
 	return reply
 }
 
@@ -175,6 +174,16 @@ func (m *Member) timers(event Event, led bool) map[string]any {
 		return nil
 	}
 	return map[string]any{"election": election, "heartbeat": nil}
+}
+
+// state describes all that the member's future depends on, except for its log, which is on the disk.
+func (m *Member) state(status raft.Status) string {
+	progress := map[uint64]string{}
+	for id, follower := range status.Progress {
+		progress[id] = follower.String() // The struct itself has a pointer, whose address differs between processes.
+	}
+	votes := m.private("prs").FieldByName("Votes")
+	return fmt.Sprint(status.BasicStatus, progress, votes)
 }
 
 func (m *Member) leads() bool {

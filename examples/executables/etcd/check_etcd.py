@@ -2,8 +2,8 @@
 
 It needs Go, and the library from Debian: ``apt install golang-etcd-server-dev``.
 
-    conclave run ./check_etcd.py n=3 crashes=1 restarts=1 timed=false --property uniqueness
-    conclave run ./check_etcd.py n=3 crashes=1 restarts=1 lazy_vote=true --property uniqueness
+    conclave run ./check_etcd.py n=3 crashes=1 restarts=1 timed=false
+    conclave run ./check_etcd.py n=3 crashes=1 restarts=1 lazy_vote=true
 """
 
 from conclave import Executable, Param
@@ -15,6 +15,7 @@ class Etcd(Executable):
     build = "env CGO_ENABLED=0 GO111MODULE=off GOPATH=/usr/share/gocode go build -o adapter"
     command = "./adapter"
     needs_majority = True
+    claims = ("uniqueness",)
 
     lazy_vote = Param(False, "a mistake of the application: it stores its term and vote only with entries")
     pre_vote = Param(False, "a node asks whether it could win before it becomes a candidate")

@@ -3,8 +3,8 @@
 It needs Node.js and npm. The library elects two leaders in one term in two ways:
 a restart loses a node's vote, and a candidate counts a duplicated vote twice.
 
-    conclave run ./check_liferaft.py n=3 crashes=1 restarts=1 --property uniqueness
-    conclave run ./check_liferaft.py n=5 duplicates=1 --property uniqueness
+    conclave run ./check_liferaft.py n=3 crashes=1 restarts=1
+    conclave run ./check_liferaft.py n=5 duplicates=1
 """
 
 from conclave import Executable, Param
@@ -16,6 +16,7 @@ class Liferaft(Executable):
     build = "sh -c 'test -d node_modules/liferaft || npm install --ignore-scripts --no-package-lock'"
     command = ("node", "adapter.js")
     needs_majority = True
+    claims = ("uniqueness",)
 
     terms = Param(1, "the last term of an exhaustive search")
 
