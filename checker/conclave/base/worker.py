@@ -259,14 +259,21 @@ def is_worker() -> bool:
     return _is_worker
 
 
+def api_calls() -> int:
+    """Return how many outermost blocks of ``contained`` have begun. Between two of them, the user may edit files."""
+    return _api_calls
+
+
 @contextmanager
 def contained() -> Iterator[Callable[[], None]]:
     """After the block, no worker or thread that it has started is at work.
 
     Yields a function that waits for the workers that hold a lock, whose work is otherwise lost.
     """
-    global _is_contained
+    global _is_contained, _api_calls
     was_contained = _is_contained
+    if not was_contained:
+        _api_calls += 1
     older = set(_workers)
 
     def let_finish() -> None:
@@ -293,6 +300,7 @@ def contained() -> Iterator[Callable[[], None]]:
 _workers: weakref.WeakSet[Worker] = weakref.WeakSet()
 _is_worker = False
 _is_contained = False
+_api_calls = 0
 
 
 def _disown_workers() -> None:

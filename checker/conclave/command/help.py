@@ -47,6 +47,8 @@ def run(args: argparse.Namespace) -> int:
         _show_command(topic.lower(), commands[topic.lower()])
     elif topic.lower() in ("schema", "json schema"):
         print(schema_text(), end="")
+    elif topic.lower() == "protocol schema":
+        print(files("conclave").joinpath("systems/executables/protocol.schema.json").read_text("utf-8"), end="")
     elif topic.lower() == "json keys":
         _print_markdown([keys_text()])
     elif topic == "Seat":

@@ -1,5 +1,7 @@
 """Executable nodes: programs in any language that answer each line of JSON with a line of JSON.
 
-* ``protocol.py`` encodes the events and validates the replies. ``docs/protocol.md`` is its specification.
-* ``pipe.py`` starts a node's process, and exchanges lines with it.
+* ``protocol.py`` encodes the events and validates the replies. ``docs/protocol.md`` is its specification, and
+  ``protocol.schema.json`` says the same to tools. A change must keep the exchanges in ``tests/released`` valid.
+* ``pipe.py`` starts a node's process, and exchanges lines with it. ``building.py`` builds it first. Both use
+  ``process_group.py``, which lets no process outlive Conclave, and ``log_tail.py`` for their errors.
 """

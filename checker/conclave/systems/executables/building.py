@@ -4,27 +4,25 @@ from __future__ import annotations
 
 import os
 import select
-import shlex
-from collections.abc import Sequence
 
 from conclave.base.deadline import POLL_SECONDS, check_deadlines
 from conclave.base.errors import UsageError
+from conclave.base.worker import api_calls
 from conclave.systems.executables.log_tail import LogTail
 from conclave.systems.executables.pipe import Launch
 from conclave.systems.executables.process_group import ProcessGroup, ending
 
-_built: set[tuple[object, ...]] = set()
+_last_builds: dict[str, object] = {}
+"""For each directory. Two builds may write the same file, so only the last one counts as done."""
 
 
-def build_once(build: str | Sequence[str] | None, launch: Launch) -> None:
-    """Run ``build`` in the node's directory and environment, unless that is done. A string is a line for the shell."""
-    if not build:
-        return
-    line = build if isinstance(build, str) else shlex.join(build)
-    key = (line, launch.directory, launch.environment)
-    if key not in _built:
+def build_once(line: str, launch: Launch) -> None:
+    """Run a line for the shell in the node's directory and environment, once for each command or call of the API."""
+    build = (line, launch.environment, api_calls())
+    if line and _last_builds.get(launch.directory) != build:
+        _last_builds.pop(launch.directory, None)
         _build(line, launch)
-        _built.add(key)
+        _last_builds[launch.directory] = build
 
 
 def _build(line: str, launch: Launch) -> None:

@@ -30,10 +30,13 @@ class Executable(Actor):
     """What starts a node, in the directory of the class's file. It may be a property that reads parameters."""
 
     build: ClassVar[str | Sequence[str] | None] = None
-    """A command that runs once before a check, in the same directory."""
+    """A command that runs once before a check, in the same directory. A string is a line for ``/bin/sh``."""
 
     environment: ClassVar[Mapping[str, str]] = MappingProxyType({})
     """Variables that are added to the environment of the node."""
+
+    reply_seconds: ClassVar[float | Any] = 5
+    """The real time that the node has for each reply, including the first. After that, it counts as hung."""
 
     values: Mapping[str, Any] = MappingProxyType({})
     """The ``values`` of the node's last reply."""

@@ -19,12 +19,11 @@ from typing import NamedTuple
 
 from conclave.base.deadline import POLL_SECONDS, check_deadlines
 from conclave.base.errors import ModelFault, UsageError
+from conclave.systems.executables.executable import Executable
 from conclave.systems.executables.log_tail import LogTail
 from conclave.systems.executables.process_group import ProcessGroup, ending
 from conclave.systems.executables.protocol import BadReply, Reply, is_start_event, parse_reply, quoted
 
-REPLY_SECONDS = 5.0
-"""The default of the real time that a node has for a reply."""
 MAX_LINE_BYTES = 1 << 20
 
 _CHUNK_BYTES = 1 << 16
@@ -38,7 +37,7 @@ class Launch(NamedTuple):
     command: tuple[str, ...]
     directory: str
     environment: tuple[tuple[str, str], ...] = ()
-    reply_seconds: float = REPLY_SECONDS
+    reply_seconds: float = Executable.reply_seconds
 
 
 class NodeError(ModelFault):
@@ -63,7 +62,7 @@ class NodeProcess:
         self._parties = parties
         try:
             self._group = ProcessGroup(launch.command, launch.directory, dict(launch.environment))
-        except (OSError, ValueError) as error:
+        except OSError as error:
             raise UsageError(f"cannot start {quoted(shlex.join(launch.command))}: {_obstacle(launch, error)}") from None
 
         child = self._group.child
@@ -227,10 +226,8 @@ class NodeProcess:
         return "\n    ".join(lines)
 
 
-def _obstacle(launch: Launch, error: OSError | ValueError) -> str:
+def _obstacle(launch: Launch, error: OSError) -> str:
     """Say why a command does not start, and what to do."""
-    if not isinstance(error, OSError):
-        return f"{error}; correct command or environment"
     program = launch.command[0]
     file = Path(launch.directory, program)
     is_path = os.sep in program
