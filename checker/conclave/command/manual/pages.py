@@ -10,7 +10,7 @@ GROUPS = {
     "Models": "language time services bounds faults choose-timeouts quantities models",
     "Results": "verdicts unknown engines proofs suites",
     "Code and logs": "programs stores actors conformance logs",
-    "Reference": "glossary reference language-reference time-reference program-reference output limits",
+    "Reference": "glossary reference language-reference time-reference program-reference protocol output limits",
     "Background": "suite-reference internals compatibility upgrading",
 }
 """The pages in the order in which ``conclave help`` and the site's sidebar list them."""
