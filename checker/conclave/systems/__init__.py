@@ -6,6 +6,8 @@ Two packages make a model of Python code, which the engines then check like any 
 * ``programs/``: unmodified programs, on a virtual machine with threads, sockets, files, clocks and stores such as
   Redis. A program is an actor to everything else.
 
+``executables/`` does the same for a node in any language, which answers lines of JSON in a process of its own.
+
 Two packages compare a system with a model that exists already.
 
 * ``logs/``: trace validation. It checks that logs are a run of the model, and explains their elections.
