@@ -6,6 +6,7 @@ from conclave.language.model import Model
 from conclave.systems.actors.actor import Actor
 from conclave.systems.actors.build import build_model_class, party_classes
 from conclave.systems.actors.subject import ACTORS
+from conclave.systems.executables.executable import Executable
 from conclave.systems.programs.program import Program
 
 
@@ -17,6 +18,10 @@ def models_of(classes: tuple[type[Actor], ...]) -> list[type[Model]]:
 
 
 def model_class(cls: type[Actor]) -> type[Model]:
+    if issubclass(cls, Executable):
+        from conclave.systems.executables.subject import EXECUTABLES
+
+        return build_model_class(cls, EXECUTABLES)
     if not any(issubclass(member, Program) for member in (cls, *party_classes(cls))):
         return build_model_class(cls, ACTORS)
 

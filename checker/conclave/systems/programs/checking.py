@@ -65,7 +65,7 @@ from conclave.systems.programs.live.beside import SEED as DEFAULT_SEED
 from conclave.systems.programs.live.beside import RunsBeside
 from conclave.systems.programs.live.binding import LiveSystem
 from conclave.systems.programs.live.replay import Finding, Leaderless, Replayer
-from conclave.systems.programs.live.simulation import MAX_LENGTH, LiveSimulation, Tally
+from conclave.systems.programs.live.simulation import MAX_LENGTH, Driving, LiveSimulation, Tally
 from conclave.systems.programs.remarks import with_tiny_tick
 
 RUN_SECONDS = 20.0
@@ -93,8 +93,9 @@ def simulate(request: Request, model: LiveSystem) -> Run:
     seed = request.option(SEED)
     max_length = request.option(STEPS) if STEPS.name in request.options else MAX_LENGTH
     has_limit = runs is not None or request.deadline.seconds is not None
-    end = time.process_time() + RUN_SECONDS
-    deadline = request.deadline if has_limit else Deadline(is_needless=lambda: time.process_time() > end)
+    driving = Driving.of(model)
+    end = driving.seconds() + RUN_SECONDS
+    deadline = request.deadline if has_limit else Deadline(is_needless=lambda: driving.seconds() > end)
 
     verdicts = _Verdicts(request, model, seed)
     simulation = LiveSimulation(model, request.selection.states, seed, max_length)
@@ -110,6 +111,8 @@ def simulate(request: Request, model: LiveSystem) -> Run:
                     found.append(finding)
                     verdicts.confirm(finding)
                 _report_progress(request, simulation.tally, verdicts.found, simulation.leaderless)
+                if driving.ends_at_violation and runs is None and verdicts.is_refuted and simulation.tally.is_sample:
+                    break
     except (GaveUp, KeyboardInterrupt):
         interrupted = deadline.is_ctrl_c()
 
@@ -425,6 +428,10 @@ class _Verdicts:
     def builder(self, tally: Tally) -> VerdictBuilder:
         extent = Extent(Method.RANDOM_RUNS, steps=tally.max_steps, details=(f"seed {self._seed}",))
         return VerdictBuilder(SIMULATE, self._model, extent, finds_shortest=False)
+
+    @property
+    def is_refuted(self) -> bool:
+        return any(not self.properties[name].is_witness for name in self.found)
 
     def is_any_open(self, decided: Container[str]) -> bool:
         return any(prop.name not in decided for prop in self._request.selection.states)

@@ -51,34 +51,6 @@ class ProgramConfig(ActorConfig):
             return ADDED_SETTINGS[name]
         return int(self.values.get(name, ADDED_SETTINGS[name]))
 
-    def leader_within(self) -> int | None:
-        """Return the milliseconds for which the class allows that no node leads, if it limits them."""
-        node_class: Any = self.classes[0]
-        if not limits_leaderless_time(node_class):
-            return None
-        seconds = self.values.get("leader_within", node_class.leader_within)
-        if type(seconds) not in (int, float) or not 0 <= seconds <= _MAX_LEADERLESS_SECONDS:
-            remedy = f"give a number of seconds from 0 to {_MAX_LEADERLESS_SECONDS}, as in leader_within = 10"
-            raise ModelMistake(f"leader_within is {seconds!r}", remedy, class_position(node_class))
-        return round(float(seconds) * 1000)
-
-    def needed_parties(self) -> dict[str, tuple[int, ...]]:
-        """Return the members of each party without which no node can lead. By default, only a sole party is needed."""
-        node_class: Any = self.classes[0]
-        members = {name: _members(self.values[name]) for name in self.parties}
-        members = {name: group for name, group in members.items() if group}
-        names = getattr(node_class, "leader_needs", None)
-        if not isinstance(names, str | tuple | list | set):  # anything else is an attribute of the user's own
-            return members if len(members) == 1 else {}
-
-        names = [names] if isinstance(names, str) else names
-        declared = [name for name in self.parties if name != SHARED_PARTY]
-        for name in names:
-            if name not in declared:
-                remedy = f"name attributes of the class that are parties: {', '.join(declared) or 'it has none'}"
-                raise ModelMistake(f"leader_needs has {name!r}, which is no party", remedy, class_position(node_class))
-        return {name: group for name, group in members.items() if name in names}
-
     def has_absolute_time(self, me: int) -> bool:
         """Return whether a process counts time from the beginning, and not from its last step."""
         cls = self.classes[me]
@@ -87,6 +59,36 @@ class ProgramConfig(ActorConfig):
     def is_timed_server(self, me: int) -> bool:
         cls = self.classes[me]
         return hasattr(cls, "__keeps_time__") or clock_feature(cls) in self.world.features
+
+
+def leader_within_of(config: ActorConfig) -> int | None:
+    """Return the milliseconds for which the class allows that no node leads, if it limits them."""
+    node_class: Any = config.classes[0]
+    if not limits_leaderless_time(node_class):
+        return None
+    seconds = config.values.get("leader_within", node_class.leader_within)
+    if type(seconds) not in (int, float) or not 0 <= seconds <= _MAX_LEADERLESS_SECONDS:
+        remedy = f"give a number of seconds from 0 to {_MAX_LEADERLESS_SECONDS}, as in leader_within = 10"
+        raise ModelMistake(f"leader_within is {seconds!r}", remedy, class_position(node_class))
+    return round(float(seconds) * 1000)
+
+
+def needed_parties_of(config: ActorConfig) -> dict[str, tuple[int, ...]]:
+    """Return the members of each party without which no node can lead. By default, only a sole party is needed."""
+    node_class: Any = config.classes[0]
+    members = {name: _members(config.values[name]) for name in config.parties}
+    members = {name: group for name, group in members.items() if group}
+    names = getattr(node_class, "leader_needs", None)
+    if not isinstance(names, str | tuple | list | set):  # anything else is an attribute of the user's own
+        return members if len(members) == 1 else {}
+
+    names = [names] if isinstance(names, str) else names
+    declared = [name for name in config.parties if name != SHARED_PARTY]
+    for name in names:
+        if name not in declared:
+            remedy = f"name attributes of the class that are parties: {', '.join(declared) or 'it has none'}"
+            raise ModelMistake(f"leader_needs has {name!r}, which is no party", remedy, class_position(node_class))
+    return {name: group for name, group in members.items() if name in names}
 
 
 def _members(party: int | range) -> tuple[int, ...]:

@@ -9,6 +9,7 @@ from conclave.systems.actors.constants import ActorConstants
 from conclave.systems.actors.tables import Tables
 from conclave.systems.programs.behavior import ProgramBehavior
 from conclave.systems.programs.compared import STORE
+from conclave.systems.programs.config import leader_within_of, needed_parties_of
 from conclave.systems.programs.machine.packets import Datagram
 from conclave.systems.programs.machine.peers import has_link_faults, has_silence, keeps_orphans
 from conclave.systems.programs.program import Program, SharedDirectory
@@ -60,8 +61,8 @@ class ProgramConstants(ActorConstants):
         self.may_be_lock = self.is_program[0] and not any("announces" in vars(base) for base in bases)
         """Whether it is left to the runs to show if nodes learn who leads."""
         self.is_lock = self.may_be_lock and not self.world.rely_on_followers()
-        self.leader_within = behavior.config.leader_within()
-        self.needed_parties = tuple(behavior.config.needed_parties().values())
+        self.leader_within = leader_within_of(behavior.config)
+        self.needed_parties = tuple(needed_parties_of(behavior.config).values())
         self.allowed_ticks = (self.leader_within or 0) // self.world.tick
         self.world.compared.note(STORE, (self.leader_within or 0) / 1000)  # the last tick has to lie beyond it
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator
 
 from conclave.systems.programs import departures
-from conclave.systems.programs.config import ProgramConfig
+from conclave.systems.programs.config import ProgramConfig, leader_within_of, needed_parties_of
 from conclave.systems.programs.machine.endpoints import LOOPBACK
 from conclave.systems.programs.machine.hosts import PLACED
 from conclave.systems.programs.machine.peers import CONNECTS, has_link_faults, keeps_orphans, may_crash
@@ -43,9 +43,9 @@ def describe_network(config: ProgramConfig) -> Iterator[str]:
 
 
 def describe_outages(config: ProgramConfig) -> Iterator[str]:
-    if config.leader_within() is None:
+    if leader_within_of(config) is None:
         return
-    for name, members in config.needed_parties().items():
+    for name, members in needed_parties_of(config).items():
         if may_crash(config, members[0]):
             outage = f"{config.names[members[0]]} is down" if len(members) == 1 else f"no majority of {name} is up"
             yield departures.OUTAGE.format(outage=outage)

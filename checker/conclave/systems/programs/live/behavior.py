@@ -29,6 +29,7 @@ from conclave.systems.actors.process import (
 from conclave.systems.actors.sandbox import StepAborted, capture_output
 from conclave.systems.programs.behavior import ProgramBehavior, new_modules
 from conclave.systems.programs.config import ProgramConfig
+from conclave.systems.programs.live.interface import RunBehavior
 from conclave.systems.programs.live.known_steps import KnownSteps
 from conclave.systems.programs.loading.modules import Modules
 from conclave.systems.programs.machine.packets import Datagram, Segment
@@ -80,7 +81,7 @@ class LiveWorld(World):
         return 1 + int(self._last_tick or MAX_TICKS)
 
 
-class LiveBehavior(ProgramBehavior):
+class LiveBehavior(ProgramBehavior, RunBehavior):
     """The steps of live runs.
 
     A step is a function of the history, the event and its seed, so the rules can look it up as in a search.
@@ -99,13 +100,16 @@ class LiveBehavior(ProgramBehavior):
         self.moves = 0
         """The number of moves that processes have taken, including those that restore a state."""
         self.max_moves = math.inf
-        self.writers: set[int] = set()
-        """The processes that have taken a step within which they could have crashed."""
+        self.writers = set()
         self._is_users_server = [
             self._is_sandboxed(cls) and not cls.__module__.startswith("conclave.") for cls in config.classes
         ]
         self._output: StringIO | None = None
         super().__init__(config, may_crash, modules[0])
+
+    @property
+    def size(self) -> int:
+        return len(self.states)
 
     def renewed(self) -> LiveBehavior:
         return self if self._version == self.world.version else self.restarted()

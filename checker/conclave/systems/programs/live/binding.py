@@ -5,7 +5,7 @@ Such a model is only ever interpreted. Its numbers would not fit into the keys o
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, ClassVar
 
@@ -27,6 +27,7 @@ from conclave.systems.programs.behavior import new_modules
 from conclave.systems.programs.binder import ProgramBinder
 from conclave.systems.programs.config import ProgramConfig
 from conclave.systems.programs.live.behavior import MAX_TICKS, SEEDS, LiveBehavior, LiveWorld
+from conclave.systems.programs.live.interface import RunBehavior
 from conclave.systems.programs.machine.packets import Alarm
 from conclave.systems.programs.model import ProgramSystem
 
@@ -178,6 +179,12 @@ def live_behavior(model: LiveSystem) -> LiveBehavior:
     return behavior
 
 
+def run_behavior(model: ActorSystem) -> RunBehavior:
+    behavior = model._tables.behavior
+    assert isinstance(behavior, RunBehavior)
+    return behavior
+
+
 def tick(model: LiveSystem, count: int) -> None:
     """Time passes, at most up to the next deadline."""
     when(model._does_time_matter() or model._is_counting())
@@ -204,14 +211,19 @@ class LiveBinder(ProgramBinder):
         return _LINK_CAPACITY
 
     def specialize(self, rule: Rule, model: ActorSystem) -> Rule | None:
-        if rule.timing is Pace.TICK and rule.kind is not RuleKind.FAULT:
-            return replace(rule, function=tick, parameters=(RuleParameter("count", _COUNT, is_random=False),))
+        return for_live_runs(rule, tick, lambda: ProgramBinder.specialize(self, rule, model))
 
-        special = super().specialize(rule, model)
-        if special is None:
-            return None
-        parameters = (replace(one, type=_SEED) if one.name == "way" else one for one in special.parameters)
-        return replace(special, parameters=tuple(parameters))
+
+def for_live_runs(rule: Rule, tick: Callable[..., None], specialized: Callable[[], Rule | None]) -> Rule | None:
+    """Let the clock's rule pass many ticks at once, and give any other rule a seed in place of its choices."""
+    if rule.timing is Pace.TICK and rule.kind is not RuleKind.FAULT:
+        return replace(rule, function=tick, parameters=(RuleParameter("count", _COUNT, is_random=False),))
+
+    special = specialized()
+    if special is None:
+        return None
+    parameters = (replace(one, type=_SEED) if one.name == "way" else one for one in special.parameters)
+    return replace(special, parameters=tuple(parameters))
 
 
 def can_run_live(config: ActorConfig) -> bool:

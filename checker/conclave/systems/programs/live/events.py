@@ -6,7 +6,7 @@ without the interpreter, the checks of types, and the table of steps. So there i
 
 from __future__ import annotations
 
-from functools import cache
+from functools import cache, cached_property
 from typing import TYPE_CHECKING, Any, ClassVar
 
 from conclave.base.errors import Disabled
@@ -14,6 +14,7 @@ from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.model import Rule, State
 from conclave.language.network import FIFO
 from conclave.language.timers import bound_timers
+from conclave.semantics.interpreter.subject import Facet
 from conclave.systems.actors.local import EventOutcomes, LocalState
 from conclave.systems.actors.model import MESSAGE, START, TIMEOUT, ActorSystem
 from conclave.systems.actors.process import ActorEvent, EventKind
@@ -25,8 +26,6 @@ from conclave.systems.programs.live.binding import ALARM, LiveSystem, LiveTables
 from conclave.systems.programs.machine.packets import Alarm
 
 _EVENTS = {START: EventKind.START, MESSAGE: EventKind.MESSAGE, TIMEOUT: EventKind.TIMEOUT}
-_STEADY = ("is_up", "is_paused", "_is_active", "_status")
-"""Only faults and their ends change the answers of these methods. Resets and listening ports change the last, too."""
 
 
 class _Links:
@@ -139,11 +138,6 @@ class _PlainSystem(LiveSystem):
     def _is_resetting(self, source: int, target: int) -> bool:
         return RESET in self.tcp.between(source, target)
 
-    def _is_up(self, party: int) -> bool:
-        if party < self.n:
-            return self.alive[party]
-        return "party_is_up" not in self.variables or bool(self.party_is_up[party])
-
     def _skip_ticks(self, count: int) -> None:
         for name in self._timer_names:
             vars(self)[name] = _counted_down(vars(self)[name], count)
@@ -153,29 +147,17 @@ def _counted_down(timers: Any, count: int) -> Any:
     return [_counted_down(one, count) for one in timers] if type(timers) is list else max(timers - count, 0)
 
 
-def plain_class(model: LiveSystem) -> type[_PlainSystem]:
-    """Return a subclass in which variables are ordinary attributes, and parameters are constants."""
-    bound: Any = type(model)
-    cls: type[_PlainSystem] = type(bound)(bound.__name__, (_PlainSystem, bound, _DirectSteps), {})
-    members: dict[str, Any] = dict.fromkeys(model.variables) | dict(model.parameters)
-    members |= {name: tuple(getattr(model, name)) for name in ("Node", "Member", "Alarm")}
-    members["_states"] = model._tables.numbering.states
-    members["_timer_names"] = {timer.variable for timer in bound_timers(model)}
-    members["is_up"] = cls._is_up  # the body of a class may not replace these two
-    members["__setattr__"] = object.__setattr__
-    for name, member in members.items():
-        setattr(cls, name, member)
-    return cls
-
-
 class EventQueue:
     """One state, which its steps change in place. Properties can read ``system`` like any model."""
+
+    steady: ClassVar[tuple[str, ...]] = ("is_up", "is_paused", "_is_active", "_status")
+    """Only faults and their ends change the answers of these methods. Resets and ports change the last, too."""
 
     def __init__(self, model: LiveSystem, cls: type[_PlainSystem], urgent: list[Rule]) -> None:
         self.system = object.__new__(cls)
         self._values = vars(self.system)
         self._values.update(vars(model))
-        self._values.update({name: cache(getattr(self.system, name)) for name in _STEADY})
+        self._values.update({name: cache(getattr(self.system, name)) for name in self.steady})
         self._urgent = urgent
         self._pending: list[tuple[str, tuple[int, ...]]] | None = None
         self._loaded: State | None = None
@@ -190,7 +172,7 @@ class EventQueue:
 
         self._loaded = state
         self._pending = None
-        for name in _STEADY:
+        for name in self.steady:
             self._values[name].cache_clear()
 
     def dump(self) -> State:
@@ -248,6 +230,42 @@ class EventQueue:
                 self._values["_status"].cache_clear()
         assert rule.function is not None
         rule.function(self.system, *values)
+
+
+class Queues(Facet):
+    """Makes the event queues of a live model. This is the implementation for programs."""
+
+    queue_class: ClassVar[type[EventQueue]] = EventQueue
+    before: ClassVar[tuple[type, ...]] = (_PlainSystem,)
+    behind: ClassVar[tuple[type, ...]] = (_DirectSteps,)
+    """The classes that stand before and behind that of the model."""
+
+    model: LiveSystem
+
+    @cached_property
+    def _plain_class(self) -> type[_PlainSystem]:
+        """A subclass in which variables are ordinary attributes, and parameters are constants."""
+        model = self.model
+        bound: Any = type(model)
+        cls: type[_PlainSystem] = type(bound)(bound.__name__, (*self.before, bound, *self.behind), {})
+        members: dict[str, Any] = dict.fromkeys(model.variables) | dict(model.parameters)
+        members |= {name: tuple(getattr(model, name)) for name in ("Node", "Member", "Alarm")}
+        members["_states"] = model._tables.numbering.states
+        members["_timer_names"] = {timer.variable for timer in bound_timers(model)}
+        members["is_up"] = _is_up  # the body of a class may not replace these two
+        members["__setattr__"] = object.__setattr__
+        for name, member in members.items():
+            setattr(cls, name, member)
+        return cls
+
+    def new_queue(self, urgent: list[Rule]) -> EventQueue:
+        return self.queue_class(self.model, self._plain_class, urgent)
+
+
+def _is_up(system: _PlainSystem, party: int) -> bool:
+    if party < system.n:
+        return system.alive[party]
+    return "party_is_up" not in system.variables or bool(system.party_is_up[party])
 
 
 def _thawed(typ: Type, value: Plain) -> Any:

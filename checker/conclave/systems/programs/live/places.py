@@ -12,7 +12,7 @@ from typing import NamedTuple
 from conclave.language.model import Rule
 from conclave.language.steps import Step
 from conclave.systems.programs.live.behavior import DEVIATION, SPARING
-from conclave.systems.programs.live.binding import live_behavior
+from conclave.systems.programs.live.binding import run_behavior
 from conclave.systems.programs.live.run import Choice, LiveRun
 from conclave.systems.programs.live.swarm import CUTS, possible_faults
 
@@ -21,7 +21,7 @@ CHOICE = "choice"
 WITHIN_STEPS = {"lose_segment": SPARING, "preemption": DEVIATION, CHOICE: DEVIATION}
 """These happen as a choice within the next step of a process. Each has the seed that puts it at the first choice."""
 _OF_PROCESSES = ("crash", "sigterm", "pause", "start_comes_late", "gain_tick", "miss_tick", "suspect_wrongly")
-_OF_LINKS = ("link_fails", "cut_link")
+_OF_LINKS = ("link_fails", "cut_link", "slow_link")
 
 
 class Place(NamedTuple):
@@ -128,4 +128,4 @@ class Survey:
 
 
 def stacks_of(run: LiveRun, i: int) -> frozenset[Hashable]:
-    return live_behavior(run.rules.model).stacks(run.queue.local(i))
+    return run_behavior(run.rules.model).stacks(run.queue.local(i))

@@ -19,7 +19,7 @@ from conclave.semantics.traces.replay import ReplayError, trace_step
 from conclave.semantics.traces.trace import DeferredChanges, Trace
 from conclave.systems.actors.binding import rebind
 from conclave.systems.actors.sandbox import Retuned, without_collector
-from conclave.systems.programs.live.binding import LiveSystem, live_behavior
+from conclave.systems.programs.live.binding import LiveSystem, run_behavior
 from conclave.systems.programs.live.run import Choice, LiveRun, Rules
 from conclave.systems.programs.world import World
 
@@ -78,7 +78,7 @@ class Replayer:
             yield
 
     def _attempts(self, found: Finding | Leaderless) -> Iterator[tuple[LiveRun, Trace]]:
-        behavior = live_behavior(self.model).in_world(deepcopy(found.world), self.has_new_libraries)
+        behavior = run_behavior(self.model).in_world(deepcopy(found.world), self.has_new_libraries)
         behavior.expect_steps(len(found.choices))
 
         attempts = 0
@@ -86,12 +86,13 @@ class Replayer:
             fresh = rebind(self.model, behavior)
             with suppress(Retuned):  # the libraries have imported a module
                 run = LiveRun(Rules(fresh), (), is_interpreted=True)
-                with live_behavior(fresh).stepping():
+                with run_behavior(fresh).stepping():
                     trace = _followed(run, found.choices)
+                run_behavior(fresh).end_replay()
                 attempts += 1
                 if trace is not None:
                     yield run, trace
-            behavior = live_behavior(fresh).restarted()
+            behavior = run_behavior(fresh).restarted()
 
 
 def _followed(run: LiveRun, choices: list[Choice]) -> Trace | None:

@@ -28,7 +28,7 @@ from conclave.semantics.results.refutation import is_in_scope
 from conclave.semantics.traces.replay import rule_signature
 from conclave.specs.election import uniqueness, validity
 from conclave.systems.programs.live.binding import LiveSystem
-from conclave.systems.programs.live.events import EventQueue, plain_class
+from conclave.systems.programs.live.events import Queues
 
 _RECEIVER, _SOURCE, _MESSAGE = range(3)
 """Places among the arguments of a rule on messages."""
@@ -55,7 +55,7 @@ class Rules:
         self.interpreter = Interpreter(model)
         self.by_name = {rule.name: rule for rule in model.rules}
         self.signatures = {rule.name: rule_signature(model, rule) for rule in model.rules}
-        self.plain_class = plain_class(model)
+        self.queues = Queues.of(model)
         self.initial = next(model.initial_states())
 
         regular = [rule for rule in model.rules if rule.kind is not RuleKind.FAULT]
@@ -99,7 +99,7 @@ class LiveRun:
 
     def __init__(self, rules: Rules, properties: Sequence[Property], is_interpreted: bool = False) -> None:
         self.rules = rules
-        self.queue = EventQueue(rules.model, rules.plain_class, rules.urgent)
+        self.queue = rules.queues.new_queue(rules.urgent)
         self.steps: list[Step] = []
         self.choices: list[Choice] = []
         self.last_outcome: StepOutcome | None = None

@@ -18,18 +18,20 @@ from dataclasses import dataclass, replace
 from functools import partial
 from itertools import chain
 from random import Random
+from typing import ClassVar
 
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import plural
 from conclave.base.text import Text
 from conclave.language.properties import Property
+from conclave.semantics.interpreter.subject import Facet
 from conclave.semantics.results.outage import Outage
 from conclave.semantics.results.reasons import detail
 from conclave.systems.actors.binding import rebind
 from conclave.systems.actors.sandbox import Retuned
 from conclave.systems.programs.leaderless import LEADER_WITHIN
 from conclave.systems.programs.live.behavior import LiveBehavior
-from conclave.systems.programs.live.binding import LiveSystem, live_behavior
+from conclave.systems.programs.live.binding import LiveSystem, live_behavior, run_behavior
 from conclave.systems.programs.live.replay import Finding, Leaderless
 from conclave.systems.programs.live.run import Choice, LiveRun, Rules
 from conclave.systems.programs.live.shrinking import shrink
@@ -46,8 +48,6 @@ _FIRST_SPAN = 30
 _BRIEF_SPAN = 100
 """If an election takes more than half as many steps, no run is brief."""
 _SAMPLE_RUNS = 20
-_SHRINKING_STEPS = 500
-"""For shorter runs that violate the same property; and as many again for leaving steps out."""
 _STATES_PER_MODEL = 20_000
 """The tables of a model keep every state. After so many, the runs go on with a new model."""
 _FIRST_RUN = 60
@@ -55,6 +55,20 @@ _FIRST_RUN = 60
 _SMALL_SWEEP = 2000
 """Beside a sweep of up to so many steps, random runs get half as many: they combine faults, and vary the order of
 events. Beyond that, their steps grow with the square root, so that a large sweep ends soon."""
+
+
+class Driving(Facet):
+    """What differs between subjects in the choice of their live runs. This is the implementation for programs."""
+
+    swarm_class: ClassVar[type[Swarm]] = Swarm
+    shrinking_steps: ClassVar[int] = 500
+    """For shorter runs that violate the same property; and as many again for leaving steps out."""
+    ends_at_violation: ClassVar[bool] = False
+    """Whether runs without a limit end soon after a violation, although other properties are open."""
+
+    def seconds(self) -> float:
+        """Return a reading of the clock that limits the runs if the user does not."""
+        return time.process_time()
 
 
 @dataclass
@@ -106,8 +120,11 @@ class LiveSimulation:
     """Live runs, each of at most ``max_length`` steps. They take over the libraries of the model."""
 
     def __init__(self, model: LiveSystem, properties: Sequence[Property], seed: int, max_length: int) -> None:
-        self._rules = Rules(rebind(model, live_behavior(model).restarted()))
+        self._rules = Rules(rebind(model, run_behavior(model).restarted()))
 
+        driving = Driving.of(model)
+        self._swarm = driving.swarm_class
+        self._shrinking_steps = driving.shrinking_steps
         self._open = [prop for prop in properties if not prop.is_about_steps]
         self._random = Random(seed)
         self._max_length = max_length
@@ -157,7 +174,7 @@ class LiveSimulation:
         while True:
             length = min(2 * length, MAX_LENGTH, self._max_length)
             yield from self._short_runs(length)
-            yield lambda run: Swarm(run, self._random, span=length // 3 + 1).run(length)  # noqa: B023
+            yield lambda run: self._swarm(run, self._random, span=length // 3 + 1).run(length)  # noqa: B023
 
     def _swept_runs(self) -> Iterator[Drive]:
         drawn = 0
@@ -173,7 +190,7 @@ class LiveSimulation:
 
     def _long_runs(self, length: int) -> Iterator[Drive]:
         if not self._has_run_ended:
-            live_behavior(self._rules.model).expect_steps(length)
+            run_behavior(self._rules.model).expect_steps(length)
         if self.needs_plain_run:
             yield from self._to_its_end(partial(run_plainly, length=length))
         for fault in possible_faults(self._rules):
@@ -206,7 +223,7 @@ class LiveSimulation:
         """These have about twice the steps of a first election. They share most of them, so many orders cost little."""
 
         def drive(run: LiveRun) -> None:
-            Swarm(run, self._random, self._span // 4).run(min(self._span, self._max_length))
+            self._swarm(run, self._random, self._span // 4).run(min(self._span, self._max_length))
             self.tally.brief_runs += 1
 
         while self.tally.runs < self.brief_until and self._span <= _BRIEF_SPAN:
@@ -215,7 +232,7 @@ class LiveSimulation:
     def _short_runs(self, steps: int) -> Iterator[Drive]:
         end = self.tally.steps + self.tally.runs + max(steps, 1)
         while self.tally.steps + self.tally.runs < end:  # a run may have no step
-            yield lambda run: Swarm(run, self._random, self._span).run(min(20 * self._span, self._max_length))
+            yield lambda run: self._swarm(run, self._random, self._span).run(min(20 * self._span, self._max_length))
 
     def _perform(self, drive: Drive) -> LiveRun:
         """Take one run. It begins again whenever the programs show a new need, such as a finer tick."""
@@ -223,7 +240,7 @@ class LiveSimulation:
             run = None
             try:
                 run = self._current = self._new_run()
-                with live_behavior(run.rules.model).stepping():
+                with run_behavior(run.rules.model).stepping():
                     drive(run)
                 return run
             except Retuned:
@@ -235,10 +252,10 @@ class LiveSimulation:
 
     def _new_run(self) -> LiveRun:
         model = self._rules.model
-        behavior = live_behavior(model)
+        behavior = run_behavior(model)
         behavior.end_run()
         behavior.expect_steps(self.tally.steps)
-        if len(behavior.states) > _STATES_PER_MODEL:
+        if behavior.size > _STATES_PER_MODEL:
             self._rules = Rules(rebind(model, behavior.restarted()))
             gc.collect()
         return LiveRun(self._rules, self._open)
@@ -272,20 +289,20 @@ class LiveSimulation:
         world = self._rules.model._constants.world
         finding = Finding(name, choices, deepcopy(world))
         self.on_violation(finding)
-        if len(choices) > _SHRINKING_STEPS // 2 or self.tally.runs == 1:  # the first run is short and plain
+        if len(choices) > self._shrinking_steps // 2 or self.tally.runs == 1:  # the first run is short and plain
             return finding
 
         try:
             # Most steps of a run only wait for its fault. Other runs have that earlier.
-            budget = _SHRINKING_STEPS
+            budget = self._shrinking_steps
             while budget > 0 and choices:
                 run = self._new_run()
-                Swarm(run, self._random, span=len(choices) // 3 + 1).run(len(choices) - 1)
+                self._swarm(run, self._random, span=len(choices) // 3 + 1).run(len(choices) - 1)
                 budget -= len(run.steps) + 1
                 if name in run.violations:
                     choices = run.choices[: run.violations[name]]
                     finding = finding._replace(choices=choices)
-            return finding._replace(choices=shrink(choices, name, self._new_run, _SHRINKING_STEPS))
+            return finding._replace(choices=shrink(choices, name, self._new_run, self._shrinking_steps))
         except Retuned:  # later runs count in other ticks
             self._rules = Rules(rebind(self._rules.model))
             return finding

@@ -59,6 +59,7 @@ _TITLES = {
     "lose_segment": "a lost segment",
     "miss_tick": "a slow clock",
     "sigterm": "a SIGTERM",
+    "slow_link": "a stall",
     "start_comes_late": "a late start",
     "suspect_wrongly": "a wrong suspicion",
 }

@@ -27,7 +27,7 @@ from conclave.systems.programs.config import ProgramConfig
 from conclave.systems.programs.machine.packets import FileCall, Reset, Segment
 from conclave.systems.programs.machine.scheduler import Mishap, Unlisted
 from conclave.systems.programs.program import Program
-from conclave.systems.programs.timeline.faults import ARMING, describe_fault, is_crash
+from conclave.systems.programs.timeline.faults import ARMING, describe_fault, describe_standing, is_crash
 from conclave.systems.programs.timeline.folding import fold
 from conclave.systems.programs.timeline.holdings import is_store
 from conclave.systems.programs.timeline.moments import Letter, Moment, Standings, is_request, moments_of, system_of
@@ -570,7 +570,7 @@ class TimelineBuilder:
             place = self._keys.get(entry, (0, 0))[0]
             entry.is_in_loop = start is not None and place > start
             if entry.standing is not None and entry.process is not None:
-                entry.outcome = self._outcome(entry.process, entry.standing, standings)
+                entry.outcome = describe_standing(self._names, entry.process, entry.standing, standings)
                 standings[entry.process] = entry.standing
             entry.leaders = frozenset(node for node, standing in standings.items() if standing.leader == node)
 
@@ -593,19 +593,6 @@ class TimelineBuilder:
         model.load(tuple(state))
         members = range(len(self._names))
         return frozenset(i for i in members if not model.is_up(i)), frozenset(filter(model.is_paused, members))
-
-    def _outcome(self, node: int, standing: Standing, standings: dict[int, Standing]) -> str:
-        term = f" in term {standing.term}" if standing.term else ""
-        if standing.leader == node:
-            has_rival = any(other == (k, standing.term) for k, other in standings.items() if k != node)
-            return f"leads{term}{', too' * has_rival}"
-        if standing.leader is not None:
-            return f"follows {self._names[standing.leader]}{term}"
-        if standings[node].leader == node:
-            return "no longer leads"
-        if standing.term > standings[node].term:
-            return f"enters term {standing.term}"
-        return "has no leader" if standings[node].leader is not None else ""
 
     def _ending(self, entries: Sequence[Entry]) -> str:
         start = self._trace.loop_start

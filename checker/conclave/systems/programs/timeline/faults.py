@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from conclave.language.model import RuleAction
 from conclave.language.partitions import side_of
-from conclave.semantics.traces.timeline import format_seconds
+from conclave.semantics.traces.timeline import Standing, format_seconds
 from conclave.semantics.traces.trace_text import doc_summary, format_step, join_with_and
 from conclave.systems.programs.model import ProgramSystem
 from conclave.systems.programs.timeline.moments import Moment
@@ -116,6 +116,21 @@ def describe_fault(model: ProgramSystem, moment: Moment, moments: Sequence[Momen
                 return Clause(late[0], f"clock falls behind by {tick}", is_possessive=True)
             return Clause(None, f"the clocks of {join_with_and(names[i] for i in late)} fall behind by {tick}")
     return Clause(process, doc_summary(step.rule.doc) or format_step(model, step))
+
+
+def describe_standing(names: Sequence[str], node: int, standing: Standing, standings: dict[int, Standing]) -> str:
+    """Say what the new standing of a node means for the election, given those of all nodes before it."""
+    term = f" in term {standing.term}" if standing.term else ""
+    if standing.leader == node:
+        has_rival = any(other == (k, standing.term) for k, other in standings.items() if k != node)
+        return f"leads{term}{', too' * has_rival}"
+    if standing.leader is not None:
+        return f"follows {names[standing.leader]}{term}"
+    if standings[node].leader == node:
+        return "no longer leads"
+    if standing.term > standings[node].term:
+        return f"enters term {standing.term}"
+    return "has no leader" if standings[node].leader is not None else ""
 
 
 def _side(model: ProgramSystem, apart: int, side: bool) -> list[str]:

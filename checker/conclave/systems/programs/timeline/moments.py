@@ -18,6 +18,7 @@ from typing import Any
 from conclave.base.errors import ModelFault
 from conclave.language.model import State
 from conclave.language.rules import Pace
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome, arrows_of
 from conclave.semantics.traces.timeline import Standing
 from conclave.semantics.traces.trace import Trace, TraceStep
@@ -135,7 +136,7 @@ def ticks_of(step: TraceStep) -> int:
 
 def times_of(trace: Trace) -> list[int]:
     """Return the milliseconds since the beginning in each state, and after a last step that fails."""
-    tick = system_of(trace)._constants.world.tick
+    tick = Traits.of(trace.model).tick_length() or 1
     times = [0]
     for step in trace:
         times.append(times[-1] + tick * ticks_of(step))

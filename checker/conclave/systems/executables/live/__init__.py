@@ -1,0 +1,8 @@
+"""Live runs of executable nodes, in virtual milliseconds. ``programs/live/`` steers, shrinks and replays them.
+
+* ``dialogue.py`` keeps the events and replies of all lives as a tree, and the processes that extend it.
+* ``behavior.py`` makes steps of them: it draws latencies and timeouts, and joins silent ``advance`` events to one step.
+* ``model.py`` has the clock, the stalls and the time without a leader. ``binding.py`` binds it.
+* ``driving.py`` adapts the event queue and the random choices of live runs.
+* ``timeline.py`` tells a run with the labels of its messages.
+"""

@@ -1,0 +1,75 @@
+"""Binds the model of executable nodes for live runs. That starts no process."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from conclave.base.errors import UsageError
+from conclave.language.classes.bound_rules import Rule
+from conclave.language.network import ANY
+from conclave.language.params import UNLIMITED
+from conclave.systems.actors.binder import Binder
+from conclave.systems.actors.config import ActorConfig
+from conclave.systems.actors.local import LocalState, MoveOutcome
+from conclave.systems.actors.model import ActorSystem
+from conclave.systems.actors.numbering import LookupKind, Numbering
+from conclave.systems.actors.process import ActorEvent
+from conclave.systems.executables.live.behavior import NodeBehavior
+from conclave.systems.executables.live.constants import NodeConstants
+from conclave.systems.executables.live.model import LiveNodes, tick
+from conclave.systems.programs.live.binding import LiveNumbering, LiveTables, for_live_runs
+
+REFUSED_FAULTS = {
+    "delays": "messages take up to latency= milliseconds, and longer with slow_links=",
+    "drift": "their clocks all run at the same speed",
+    "wrong_suspicions": "they have no failure detector but their timeouts; try slow_links= or pauses=",
+}
+_LINK_CAPACITY = 1024
+
+
+class _Numbering(LiveNumbering):
+    def _initial_state(self, unstarted: LocalState) -> LocalState:
+        """Each start is a step, which gives the run its seeds."""
+        return self._add_state(unstarted)
+
+    def number(self, outcome: MoveOutcome) -> None:
+        if outcome.after is not None and outcome.after not in self.numbers:
+            self.numbers[outcome.after] = len(self.states)
+            self.states.append(outcome.after)
+            for _, message in outcome.sent:  # no two steps share a message
+                self.numbers[message] = len(self.messages)
+                self.messages.append(message)
+
+
+class _Tables(LiveTables):
+    def _outcome(self, local: LocalState, lookup: LookupKind, event: ActorEvent, choice: int) -> MoveOutcome | None:
+        outcomes = self.numbering.outcomes(local, lookup, event._replace(seed=choice))
+        return outcomes[0] if outcomes else None
+
+
+class NodeBinder(Binder):
+    numbering_class = _Numbering
+    tables_class = _Tables
+    constants_class = NodeConstants
+    mixins = (LiveNodes,)
+
+    def new_behavior(self, config: ActorConfig, may_crash: Sequence[bool]) -> NodeBehavior:
+        values = config.values
+        for name, reason in REFUSED_FAULTS.items():
+            if values[name]:
+                raise UsageError(f"{name}= does not work with executable nodes: {reason}")
+        if values["losses"] == values["duplicates"] == UNLIMITED and values["order"] is ANY:
+            raise UsageError("with order=any, executable nodes need a number for losses= or duplicates=")
+
+        behavior = NodeBehavior.new(config, may_crash)
+        behavior.dialogues.processes.config.launch(0)  # a mistake in the class or its build comes before any run
+        return behavior
+
+    def link_capacity(self, numbering: Numbering, values: Mapping[str, Any]) -> int:
+        return _LINK_CAPACITY
+
+    def specialize(self, rule: Rule, model: ActorSystem) -> Rule | None:
+        if rule.name.startswith("crash_in_"):  # a reply is one atomic step
+            return None
+        return for_live_runs(rule, tick, lambda: Binder.specialize(self, rule, model))

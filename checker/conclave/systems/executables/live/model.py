@@ -1,0 +1,245 @@
+"""The rules of executable nodes in live runs: a clock, latencies, stalls, and the time without a leader.
+
+Each message has the time at which it is due, and each local state the times at which its timers expire. A tick jumps to
+the next of these. The model is only ever interpreted, so its methods ask ``NodeBehavior`` directly.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, ClassVar
+
+from conclave.base.errors import Disabled
+from conclave.language.classes.overriding import override
+from conclave.language.data.domains import Map, Range, Var
+from conclave.language.election import Election
+from conclave.language.network import FIFO
+from conclave.language.rules import fault, rule, when
+from conclave.systems.actors.local import EventOutcomes
+from conclave.systems.actors.model import CRASH, MESSAGE, RESTART, START, TIMEOUT, ActorSystem
+from conclave.systems.actors.process import ActorEvent, EventKind
+from conclave.systems.actors.tables import LEADER, RIGHTFUL, RUNNING, TERM
+from conclave.systems.executables.live.constants import NodeConstants
+from conclave.systems.executables.live.states import NEVER, TimedState
+from conclave.systems.executables.model import ExecutableSystem
+from conclave.systems.programs.live.binding import LiveTables
+from conclave.systems.programs.machine.packets import Alarm
+
+Member = ActorSystem.Member
+Time = Range(NEVER + 1)
+
+_EVENTS = {
+    START: EventKind.START,
+    RESTART: EventKind.START,
+    MESSAGE: EventKind.MESSAGE,
+    TIMEOUT: EventKind.TIMEOUT,
+    CRASH: EventKind.CRASH,
+}
+
+
+class LiveNodes(ExecutableSystem):
+    """Stands before the model's own class. A time of 0 in the variables of faults means that there is none."""
+
+    _clock = Var(Time, initial=0)
+    _stall_ends = Map(Member, Map(Member, Time), initial=0)  # at the latest
+    _pause_ends = Map(Election.Node, Time, initial=0)
+    _paused_at = Map(Election.Node, Time, initial=0)  # plus 1, until the node's next step
+    _leaderless = Var(Time, initial=0)  # milliseconds without a leader and without a fault
+    _link_faults_seen = Var(Time, initial=0)
+
+    if TYPE_CHECKING:
+        net_losses_left: Any
+        net_duplicates_left: Any
+        _tables: ClassVar[LiveTables]
+        _constants: ClassVar[NodeConstants]
+
+    # Faults
+
+    @fault(i=Member, j=Member)
+    def slow_link(self, i: int, j: int) -> None:
+        """The link from ``i`` to ``j`` stalls: its messages wait."""
+        when(self.net.count(i, j) > 0 and self._stall_ends[i][j] == 0)
+        self._stall_ends[i][j] = self._latest_end()
+        self._leaderless = 0
+
+    @rule(i=Member, j=Member, by=None)
+    def slow_link_recovers(self, i: int, j: int) -> None:
+        """The stall ends."""
+        when(self._stall_ends[i][j] != 0)
+        self._stall_ends[i][j] = 0
+
+    @override
+    def pause(self, i: int) -> None:
+        super().pause(i)
+        self._pause_ends[i] = self._latest_end()
+        if self._paused_at[i] == 0:
+            self._paused_at[i] = self._clock + 1
+        self._leaderless = 0
+
+    @override
+    def resume(self, i: int) -> None:
+        super().resume(i)
+        self._pause_ends[i] = 0
+        if self._paused_at[i] == self._clock + 1:  # no time has passed
+            self._paused_at[i] = 0
+
+    @override
+    def break_link(self, i: int, j: int) -> None:
+        super().break_link(i, j)
+        self._leaderless = 0
+
+    @override
+    def cut_link(self, i: int, j: int) -> None:
+        super().cut_link(i, j)
+        self._leaderless = 0
+
+    def _latest_end(self) -> int:
+        return min(self._clock + self.longest_stall, NEVER) if self.longest_stall else NEVER
+
+    # Steps of processes
+
+    def _local(self, i: int) -> TimedState:
+        return self._constants.local_states[self.actor[i]]
+
+    def _reading(self, i: int) -> int:
+        return self._clock
+
+    def _environment(self, i: int) -> int:
+        return self._paused_at[i] if i < self.n else super()._environment(i)
+
+    def _take(self, i: int, kind: int, payload: int, sender: int, way: int) -> None:
+        numbering = self._tables.numbering
+        local = self._local(i)
+        if kind == CRASH:
+            event = ActorEvent(EventKind.CRASH)
+        else:
+            when(local.is_running != (kind in (START, RESTART)))
+            content: Any = Alarm.wait if kind == TIMEOUT else None
+            if kind == MESSAGE:
+                content = numbering.messages[payload]
+                when(content.value.due <= self._clock and self._stall_ends[sender][i] == 0)
+                when(not self._is_waking(i))
+            event = ActorEvent(_EVENTS[kind], content, sender, self._environment(i), self._clock, way)
+
+        if local.is_running or kind != CRASH:
+            self._apply(i, self._constants.behavior.step(local, event))
+        if i < self.n:
+            self._paused_at[i] = 0
+            if kind == CRASH:
+                self._pause_ends[i] = 0
+        if kind >= CRASH or (i < self.n and self.is_leader(i)):
+            self._leaderless = 0
+
+    def _apply(self, i: int, step: EventOutcomes) -> None:
+        outcome = step.outcomes[0]
+        if outcome.failure is not None:
+            raise outcome.failure
+        if outcome.after is None:
+            raise Disabled
+
+        numbering = self._tables.numbering
+        numbering.number(outcome)
+        self.actor[i] = numbering.numbers[outcome.after]
+        for target, message in outcome.sent:
+            self.net.send(i, target, numbering.numbers[message])
+
+    def _is_due(self, i: int, timer: int) -> bool:
+        return self._local(i).alarm <= self._clock or self._is_waking(i)
+
+    def _is_held(self, i: int, timer: int) -> bool:
+        return False
+
+    def _is_waking(self, i: int) -> bool:
+        """Return whether a node has to get an ``advance`` as a step of its own."""
+        local = self._local(i)
+        if not local.life.advance or not local.is_running:
+            return False
+        return self._paused_at[i] != 0 or self._constants.behavior.wakes_by(local, self._clock)
+
+    # Time
+
+    def _ticks_to_next_alarm(self) -> int | None:
+        """Return how long nothing is due; None if nothing ever is."""
+        now = self._clock
+        times = [end for end in self._fault_ends() if end > now]
+        if self._is_counting():
+            times.append(now + self._constants.allowed_ticks + 1 - self._leaderless)
+
+        clocked = []
+        messages = self._tables.numbering.messages
+        is_fifo = self.order is FIFO
+        for i in self.Member:
+            if not self._is_active(i):
+                continue
+            local = self._local(i)
+            times.append(local.alarm)
+            if local.life.advance and local.is_running and self._paused_at[i] == 0:
+                clocked.append(local)
+            for j in self.Member:
+                link = tuple(self.net.between(j, i))
+                if link and self._stall_ends[j][i] == 0:
+                    times += [messages[number].value.due for number in (link[:1] if is_fifo else link)]
+
+        alarm = min([time for time in times if time > now], default=NEVER)
+        if clocked:
+            alarm = min(alarm, self._constants.behavior.next_wake(clocked, min(alarm, NEVER - 1)))
+        return None if alarm >= NEVER or alarm <= now else alarm - now
+
+    def _fault_ends(self) -> list[int]:
+        if not self.longest_stall:
+            return []
+        stalls = [self._stall_ends[i][j] for i in self.Member for j in self.Member]
+        return [end for end in (*stalls, *(self._pause_ends[i] for i in self.Node)) if end]
+
+    def _pass_ticks(self, count: int) -> None:
+        alarm = self._ticks_to_next_alarm()
+        when(count <= alarm if alarm is not None else self._does_fault_last())
+        when(self._clock + count < NEVER and all(self._clock + count <= end for end in self._fault_ends()))
+        if self._constants.leader_within is not None:
+            self._count_leaderless(count)
+        self._clock += count
+
+    def _count_leaderless(self, count: int) -> None:
+        # The network loses and duplicates without calling a method, so only its budgets tell of that.
+        faults = self.losses - self.net_losses_left if self.losses > 0 else 0
+        faults += self.duplicates - self.net_duplicates_left if self.duplicates > 0 else 0
+        if faults != self._link_faults_seen:
+            self._link_faults_seen = faults
+            self._leaderless = 0
+        self._leaderless = self._leaderless + count if self._is_leaderless() else 0
+
+    def _is_counting(self) -> bool:
+        return self._constants.leader_within is not None and self._is_leader_in_time() and self._is_leaderless()
+
+    def _is_leader_in_time(self) -> bool:
+        return self._leaderless <= self._constants.allowed_ticks
+
+    def _is_leaderless(self) -> bool:
+        for i in self.Node:
+            if self._local(i).leader == i:
+                return False
+        return self.can_elect() and not self._does_fault_last()
+
+    def _does_fault_last(self) -> bool:
+        """The nodes have to do without a node that is down, a link that is cut, and a party that no leader needs."""
+        return (
+            any(self.is_paused(i) or self.__is_cut_off__(i) for i in self.Node)
+            or any(self.broken[i][j] for i in self.Node for j in self.Node)
+            or any(self._stall_ends[i][j] != 0 for i in self.Member for j in self.Member)
+            or any(2 * sum(self.is_up(i) for i in group) <= len(group) for group in self._constants.needed_parties)
+        )
+
+    # Observations for the properties
+
+    def _view(self, i: int, field: int) -> int:
+        local = self._local(i)
+        if field == LEADER:
+            return 0 if local.leader is None else local.leader + 1
+        return {RUNNING: local.is_running, TERM: local.term, RIGHTFUL: local.is_rightful}.get(field, 0)
+
+    def _answer(self, predicate: int, field: int) -> bool:
+        return self._constants.answers(predicate, [self._local(i) for i in self.Member])[field]
+
+
+def tick(model: LiveNodes, count: int) -> None:
+    """Time passes, at most up to the next deadline."""
+    model._pass_ticks(count)

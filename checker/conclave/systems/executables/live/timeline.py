@@ -1,0 +1,171 @@
+"""Tells a live run of executable nodes in seconds, with the labels of its messages."""
+
+from __future__ import annotations
+
+from conclave.language.model import RuleAction
+from conclave.language.properties import Property
+from conclave.language.steps import Message
+from conclave.semantics.results.statements import Fact, FactForm, Statement
+from conclave.semantics.traces.timeline import Direction, Entry, Standing, Timeline, format_seconds
+from conclave.semantics.traces.trace import Trace, TraceStep
+from conclave.semantics.traces.trace_text import join_with_and, printable
+from conclave.systems.actors.formatting import format_message
+from conclave.systems.executables.live.model import LiveNodes
+from conclave.systems.executables.live.states import TimedState
+from conclave.systems.programs.leaderless import LEADER_WITHIN
+from conclave.systems.programs.timeline.faults import Clause, describe_fault, describe_standing
+from conclave.systems.programs.timeline.folding import fold
+from conclave.systems.programs.timeline.moments import Moment, process_of, times_of
+
+_MAX_FAULTS = 4
+
+
+class Story:
+    """The entries of a trace. With ``everything``, they also show the values and disks that each step changes."""
+
+    def __init__(self, trace: Trace, everything: bool = False) -> None:
+        assert isinstance(trace.model, LiveNodes)
+        self._trace = trace
+        self._model = trace.model
+        self._behavior = trace.model._constants.behavior
+        self._names = self._behavior.config.names
+        self._everything = everything
+        self._actors = list(trace.model.variables).index("actor")
+        self._times = times_of(trace)
+        self._moments = [Moment(step, self._times[step.number], process_of(step)) for step in trace]
+
+    def timeline(self) -> Timeline:
+        entries = [entry for entry in self._entries() if not entry.is_clock]
+        if self._moments and self._moments[-1].rule == "tick":
+            entries.append(self._entries()[-1])
+        if not self._everything:
+            fold(entries, self._model.n, [entry for entry in entries if entry.takes_lead])
+        return Timeline([*map(printable, self._names)], entries)
+
+    def stepwise_timeline(self, first: int) -> Timeline:
+        return Timeline([*map(printable, self._names)], self._entries()[first - 1 :])
+
+    def explain(self, prop: Property) -> list[Statement]:
+        """Return who leads since when, and the last faults."""
+        trace = self._trace
+        if prop.name == LEADER_WITHIN:
+            limit = format_seconds(self._model._constants.allowed_ticks)
+            return [Fact.of(trace, FactForm.LEADERLESS, end=format_seconds(self._times[-1]), limit=limit)]
+
+        events = []
+        entries = self._entries()
+        if prop.name == "uniqueness" and entries:
+            since = {entry.process: entry for entry in entries if entry.takes_lead}
+            leading = sorted((since[node] for node in entries[-1].leaders), key=lambda entry: entry.steps)
+            events += [f"{self._names[entry.process or 0]} leads from {entry.time} on" for entry in leading]
+        faults = [moment for moment in self._moments if moment.step.is_fault_of_environment][-_MAX_FAULTS:]
+        events += [self._clause(fault).in_full(self._names, format_seconds(fault.milliseconds)) for fault in faults]
+        facts: list[Statement] = [Fact.of(trace, FactForm.EVENT, event=printable(event)) for event in events]
+        return [*facts, Fact.of(trace, FactForm.NO_FAULT)] if facts and not faults else facts
+
+    def _entries(self) -> list[Entry]:
+        standings = dict.fromkeys(range(self._model.n), Standing())
+        entries = []
+        for moment in self._moments:
+            entry = self._entry(moment)
+            after = self._local(moment.step, entry.process, is_after=True)
+            if after is not None and after.me in standings:
+                standing = Standing(after.leader, after.term)
+                if standing != standings[after.me]:
+                    entry.standing = standing
+                    entry.outcome = describe_standing(self._names, after.me, standing, standings)
+                    standings[after.me] = standing
+            entry.leaders = frozenset(node for node, standing in standings.items() if standing.leader == node)
+            self._model.load(moment.step.state or moment.step.before)
+            entry.down = frozenset(i for i in self._model.Member if not self._model.is_up(i))
+            entry.paused = frozenset(i for i in self._model.Node if self._model.is_paused(i))
+            entry.text = printable(entry.text)
+            entry.details = [*map(printable, entry.details)]
+            entries.append(entry)
+        return entries
+
+    def _entry(self, moment: Moment) -> Entry:
+        step = moment.step
+        entry = Entry(moment.milliseconds, [step.number], moment.process, "")
+        if moment.rule == "tick":
+            entry.text = f"{format_seconds(step.step.arguments[0].value)} has passed"
+            entry.is_clock = True
+        elif moment.rule in ("on_start", "on_message", "on_timed", "restart"):
+            self._describe_move(moment, entry)
+        else:
+            clause = self._clause(moment)
+            entry.process = clause.process
+            entry.text = clause.text
+            entry.is_fault = True
+        if step.fault is not None:
+            entry.is_error = True
+            entry.outcome = "fails"
+        entry.details += step.output
+        if self._everything:
+            entry.details += self._changes(step, entry.process)
+        return entry
+
+    def _describe_move(self, moment: Moment, entry: Entry) -> None:
+        step = moment.step
+        after = self._local(step, moment.process, is_after=True)
+        if step.received is not None:
+            cause = f"gets {self._label(step.received)} from {self._names[step.received.source]}"
+        elif moment.rule != "on_timed":
+            cause = "restarts" if moment.rule == "restart" else "starts"
+        elif after is not None and after.cause is not None:
+            cause = f"the timer {after.cause if isinstance(after.cause, str) else format_message(after.cause)} expires"
+        else:
+            cause = "" if step.sent else "its clock advances"
+
+        targets: dict[str, list[str]] = {}
+        for message in step.sent:
+            fate = " (never arrives)" if message.vanished else ""
+            targets.setdefault(self._label(message), []).append(self._names[message.target] + fate)
+        sends = [f"{label} to {join_with_and(names)}" for label, names in targets.items()]
+        if step.received is not None and [message.target for message in step.sent] == [step.received.source]:
+            sends = []
+            cause += f" → {self._label(step.sent[0])}{' (never arrives)' * step.sent[0].vanished}"
+        entry.text = "; ".join(filter(None, (cause, sends and f"sends {', '.join(sends)}")))
+        entry.is_fault = moment.rule == "restart"
+
+        if step.received is not None:
+            entry.peers = (step.received.source,)
+            entry.direction = Direction.BOTH if step.sent and not sends else Direction.IN
+        elif step.sent:
+            entry.peers = tuple(dict.fromkeys(message.target for message in step.sent))
+            entry.direction = Direction.OUT
+
+    def _clause(self, moment: Moment) -> Clause:
+        step = moment.step
+        if step.received is not None:
+            verb = "is lost" if step.rule.action is RuleAction.LOSE else "is duplicated"
+            link = f"from {self._names[step.received.source]} to {self._names[step.received.target]}"
+            return Clause(None, f"{self._label(step.received)} {link} {verb}")
+        if moment.rule.startswith("slow_link"):
+            source, target = (self._names[argument.value] for argument in step.step.arguments)
+            verb = "stalls" if moment.rule == "slow_link" else "recovers"
+            return Clause(None, f"the link from {source} to {target} {verb}")
+        if moment.rule in ("cut_from_party", "reconnect_party"):
+            verb = "is cut off from" if moment.rule == "cut_from_party" else "reconnects to"
+            return Clause(moment.process, f"{verb} {self._names[step.step.arguments[1].value]}")
+        return describe_fault(self._model, moment, self._moments) or Clause(moment.process, "resumes")
+
+    def _label(self, message: Message) -> str:
+        return self._behavior.format_message(self._model._tables.numbering.messages[message.content].value)
+
+    def _local(self, step: TraceStep, process: int | None, is_after: bool) -> TimedState | None:
+        state = step.state if is_after else step.before
+        if process is None or state is None:
+            return None
+        return self._model._constants.local_states[state[self._actors][process]]
+
+    def _changes(self, step: TraceStep, process: int | None) -> list[str]:
+        before = self._local(step, process, is_after=False)
+        after = self._local(step, process, is_after=True)
+        if before is None or after is None or before.view is after.view:
+            return []
+        old = self._behavior.parts(before)
+        new = self._behavior.parts(after)
+        return [
+            f"{name} = {new[name]}" for name in new if new[name] != old.get(name) and name not in ("leader", "term")
+        ]

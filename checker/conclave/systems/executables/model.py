@@ -1,0 +1,35 @@
+"""The model class of executable nodes: that of actors, with the parameters of time, all in milliseconds.
+
+It has no rules of its own. Live runs and the search each bind it with a mix-in that says how time passes.
+"""
+
+from __future__ import annotations
+
+from conclave.language.params import Param
+from conclave.language.rules import invariant
+from conclave.systems.actors.model import ActorSystem
+from conclave.systems.programs.leaderless import LEADER_WITHIN
+
+_DAY = 86_400_000
+
+
+class ExecutableSystem(ActorSystem):
+    latency = Param(10, "longest time that a message takes, in milliseconds", least=0, most=_DAY)
+    slow_links = Param(1, "times a link stalls in a run", least=0, unlimited=True)
+    longest_stall = Param(
+        0, "milliseconds for which a link may stall or a node be paused (0: any time)", least=0, most=_DAY
+    )
+
+    def _is_leader_in_time(self) -> bool:
+        """Only live runs count the time without a leader."""
+        return True
+
+
+def leader_within(self: ExecutableSystem) -> bool:
+    """Some node leads at most leader_within seconds after the start, the last leader and the last fault."""
+    return self._is_leader_in_time()
+
+
+WITH_PROPERTY: type[ExecutableSystem] = type(
+    "ExecutableSystem", (ExecutableSystem,), {"__module__": __name__, LEADER_WITHIN: invariant(leader_within)}
+)

@@ -1,0 +1,197 @@
+"""Executable nodes as the subject of a check: their implementation of each ``Facet``.
+
+A configuration is bound for live runs at first, and the classes whose names begin with ``Live`` fit such a model.
+Start with ``LiveChecker.check``.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import AbstractContextManager, closing, nullcontext, suppress
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from conclave.base.deadline import Deadline
+from conclave.base.errors import ModelFault, UsageError
+from conclave.language.diagnostics.source_positions import class_position
+from conclave.language.model import Model
+from conclave.language.params import UNLIMITED
+from conclave.semantics.requests.checker import EngineCall
+from conclave.semantics.results.advisor import Advice
+from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE
+from conclave.semantics.traces.narrator import Narrator
+from conclave.systems.actors.actor import Actor
+from conclave.systems.actors.binding import rebind
+from conclave.systems.actors.checking import reject_unsupported
+from conclave.systems.actors.subject import (
+    ActorAdvisor,
+    ActorChecker,
+    ActorCode,
+    ActorRebinder,
+    ActorReplayer,
+    ActorTraits,
+    ActorWording,
+    SubjectKind,
+)
+from conclave.systems.executables.live.binding import REFUSED_FAULTS, NodeBinder
+from conclave.systems.executables.live.driving import NodeDriving, NodeQueues
+from conclave.systems.executables.live.model import LiveNodes
+from conclave.systems.executables.live.timeline import Story
+from conclave.systems.executables.model import WITH_PROPERTY, ExecutableSystem
+from conclave.systems.executables.protocol import Reply
+from conclave.systems.programs.checking import RunThenProve, Search, simulate
+from conclave.systems.programs.config import limits_leaderless_time
+from conclave.systems.programs.leaderless import LEADER_WITHIN
+from conclave.systems.programs.timeline.why import TimeWording
+
+if TYPE_CHECKING:
+    from conclave.language.properties import Property
+    from conclave.semantics.requests.request import Request
+    from conclave.semantics.results.statements import Statement
+    from conclave.semantics.results.verdict import Run
+    from conclave.semantics.traces.timeline import Timeline
+    from conclave.semantics.traces.trace import Trace, TraceStep
+
+T = TypeVar("T")
+
+NO_STATE = 'only a node that reports its "state" can be searched'
+
+
+class LiveTraits(ActorTraits):
+    fits = LiveNodes
+    bounding_parameters = ()
+    has_timeline = True
+    has_live_runs = True
+    machine_version = 1  # raise it in each release that changes what a saved run of executable nodes means
+
+
+class LiveChecker(ActorChecker):
+    fits = LiveNodes
+
+    model: LiveNodes
+
+    def check(self, request: Request, engine: str, call: EngineCall) -> Run:
+        reject_unsupported(request, EXPLORER if engine == AUTO else engine)
+        obstacle = LiveAdvisor(self.model).left_out_by_default().get(LEADER_WITHIN)
+        if obstacle and LEADER_WITHIN in request.selection.names:
+            raise UsageError(f"leader_within cannot be checked: {obstacle}")
+
+        with closing(self.model._constants.behavior):
+            search = None if engine == SIMULATE else self._search_for(request, call)
+            if search is None and engine not in (AUTO, SIMULATE):
+                raise UsageError(f"--engine {engine} does not work with this node: {NO_STATE}; leave the option out")
+            if search is None:
+                return simulate(request, self.model)
+            return RunThenProve(request, self.model).check(search) if engine == AUTO else search(request)
+
+    def first_reply(self) -> Reply | None:
+        """Return the reply of node 0 to ``start``; None if it fails, which a live run then shows."""
+        dialogues = self.model._constants.behavior.dialogues
+        with suppress(ModelFault):
+            return dialogues.after(0, None, [dialogues.processes.config.start_event(0, None, 0, 0)])[0].reply
+        return None
+
+    def _search_for(self, request: Request, call: EngineCall) -> Search | None:
+        """Return the exhaustive search, if the node allows one."""
+        return None
+
+    def explain_growth(self, result: Run, deadline: Deadline) -> Run:
+        return result  # there has been no search
+
+    def for_page(self, properties: Sequence[str], call: EngineCall) -> Model:
+        raise UsageError(f"a page cannot take the steps of this node: {NO_STATE}")
+
+
+class LiveRebinder(ActorRebinder):
+    fits = LiveNodes
+
+    def for_single_runs(self, fit_sizes: Callable[[Model], Model]) -> Model:
+        return self.model
+
+
+class LiveReplayer(ActorReplayer):
+    fits = LiveNodes
+    max_reordered_steps = 0  # its steps are in the order of their times
+
+    model: LiveNodes
+
+    def replay_setup(self) -> dict[str, Any]:
+        return {"is_live": True}
+
+    def replaying(self, setup: Mapping[str, Any], attempt: Callable[[Model, int], T]) -> T:
+        behavior = self.model._constants.behavior
+        with closing(behavior.in_world(behavior.world, has_new_libraries=True)) as fresh:
+            return attempt(rebind(self.model, fresh), 1)
+
+    def confirm(self, trace: Trace) -> None:
+        """The steps of a live run were executed, and not looked up."""
+
+    def debugger(self) -> Callable[[Trace], None]:
+        raise UsageError("--debug replays the code of an Actor; for an executable node, --all shows each step")
+
+
+class LiveCode(ActorCode):
+    fits = LiveNodes
+    can_explain_assertions = False
+
+    def prepared_step(self, step: TraceStep) -> AbstractContextManager[Callable[[], object]]:
+        return nullcontext(bool)  # the node's code is no Python
+
+
+class LiveWording(ActorWording):
+    fits = LiveNodes
+
+
+class LiveNarrator(Narrator):
+    fits = LiveNodes
+
+    def timeline(self, trace: Trace, everything: bool = False) -> Timeline:
+        return Story(trace, everything).timeline()
+
+    def stepwise_timeline(self, trace: Trace, first: int = 1) -> Timeline:
+        return Story(trace, everything=True).stepwise_timeline(first)
+
+    def step_wording(self, trace: Trace) -> TimeWording:
+        return TimeWording(trace)
+
+
+class NodeAdvisor(ActorAdvisor):
+    refused_faults = ActorAdvisor.refused_faults | REFUSED_FAULTS.keys()
+
+    def _idle_start_remedy(self) -> str:
+        return 'the reply to "start" has to send a message, set a timer or ask for "advance"'
+
+    def leaderless_advice(self) -> Advice | None:
+        if super().leaderless_advice() is None:
+            return None
+        remedy = 'a leader replies with its own number as "leader"; if this is no election, write claims = ()'
+        return Advice(remedy, class_position(type(self.model)))
+
+
+class LiveAdvisor(NodeAdvisor):
+    fits = LiveNodes
+
+    model: LiveNodes
+
+    def idle_faults(self) -> dict[str, str]:
+        return {}
+
+    def explain_invariant(self, trace: Trace, prop: Property) -> list[Statement]:
+        return Story(trace).explain(prop)
+
+    def left_out_by_default(self) -> dict[str, str]:
+        reasons = super().left_out_by_default()
+        if self.model._constants.leader_within is not None and UNLIMITED in (self.model.losses, self.model.duplicates):
+            reasons[LEADER_WITHIN] = "it needs numbers for losses= and duplicates="
+        return reasons
+
+
+def _system_for(node_class: type[Actor]) -> type[ExecutableSystem]:
+    return WITH_PROPERTY if limits_leaderless_time(node_class) else ExecutableSystem
+
+
+_LIVE_FACETS = (LiveTraits, LiveChecker, LiveRebinder, LiveReplayer, LiveCode, LiveWording, LiveNarrator, LiveAdvisor)
+_OTHER_FACETS = (ActorTraits, ActorChecker, ActorRebinder, ActorReplayer, ActorCode, ActorWording, NodeAdvisor)
+
+EXECUTABLES = SubjectKind(
+    _system_for, lambda config: NodeBinder(), facets=(*_LIVE_FACETS, NodeQueues, NodeDriving, *_OTHER_FACETS)
+)

@@ -1,0 +1,48 @@
+"""What live runs need of the processes of a subject. Programs and executable nodes implement it."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Hashable
+from contextlib import AbstractContextManager
+from typing import Any
+
+from conclave.systems.actors.local import LocalState
+from conclave.systems.programs.world import World
+
+
+class RunBehavior(ABC):
+    """A ``Behavior`` whose states are known only by their histories."""
+
+    writers: set[int]
+    """The processes that have taken a step within which they could have crashed."""
+
+    @property
+    @abstractmethod
+    def size(self) -> int:
+        """About the number of steps that it keeps in memory."""
+
+    @abstractmethod
+    def restarted(self) -> Any:
+        """Return a behavior without any steps, in the same world."""
+
+    @abstractmethod
+    def in_world(self, world: World, has_new_libraries: bool) -> Any:
+        """Return a behavior without any steps or processes."""
+
+    @abstractmethod
+    def stepping(self) -> AbstractContextManager[None]:
+        """Prepare once for all the steps in the block. Nothing can be printed in it."""
+
+    @abstractmethod
+    def stacks(self, local: LocalState) -> frozenset[Hashable]:
+        """Return where a process is in its code. The sweep puts each fault at each such place."""
+
+    def expect_steps(self, steps: int) -> None:  # noqa: B027
+        """Prepare for so many steps."""
+
+    def end_run(self) -> None:  # noqa: B027
+        """Release what the next run cannot use."""
+
+    def end_replay(self) -> None:  # noqa: B027
+        """Release what a replay has needed, except for what it takes to show its run."""
