@@ -7,6 +7,7 @@ of all actors, and long runs of one actor that repeat loops in which hidden stat
 from collections import deque
 from collections.abc import Hashable, Sequence
 from contextlib import ExitStack, closing
+from functools import singledispatch
 from random import Random
 
 from conclave.base.deadline import check_deadlines
@@ -216,6 +217,12 @@ class HiddenStateAudit:
         hint = f"; look at {', '.join(names[:6])}" if names else ""
         remedy = f"state() has to return all that the future depends on{hint}"
         return ModelMistake(problem, remedy, position_of(cls.state))
+
+
+@singledispatch
+def audit_of(behavior: Behavior, tables: Tables) -> HiddenStateAudit:
+    """Return the audit for the tables of a behavior. A subclass with other processes registers its own."""
+    return HiddenStateAudit(tables)
 
 
 def _describe_event(behavior: Behavior, move: ActorMove) -> str:

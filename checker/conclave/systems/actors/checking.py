@@ -45,7 +45,7 @@ from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 from conclave.semantics.traces.trace import Trace
 from conclave.systems.actors.actor import overrides
-from conclave.systems.actors.audit import HiddenStateAudit
+from conclave.systems.actors.audit import audit_of
 from conclave.systems.actors.binding import rebind
 from conclave.systems.actors.dead_handlers import handler_warnings
 from conclave.systems.actors.endless import search_or_simulate
@@ -148,7 +148,7 @@ class ActorCheck:
 
         try:
             with interruptible(request.deadline):
-                HiddenStateAudit(result.model._tables).run()
+                audit_of(result.model._tables.behavior, result.model._tables).run()
         except GaveUp as problem:
             cancel_alarm()
             reason = f"{problem}, while live actors were being compared with the tables"
@@ -167,7 +167,8 @@ def _describe_assumptions(model: ActorSystem) -> dict[str, str]:
 
     if harmless := sorted({name for member in classes for name in member.harmless}):
         parts[f"changes of {', '.join(harmless)} affect no actor"] = f"harmless {len(harmless)}"
-    if model._tables.shape.timed and not model.delays and not model.networks["net"].is_monotonic:
+    has_instant_messages = not (model.delays or behavior.has_latency or model.networks["net"].is_monotonic)
+    if model._tables.shape.timed and has_instant_messages:
         parts[Summarized("messages take less than a tick (see delays=)", "messages are faster than any timer")] = (
             "no delays"
         )

@@ -30,7 +30,7 @@ def handler_warnings(behavior: Behavior) -> Iterator[ModelWarning]:
     classes = behavior.config.classes
     timers = ((local.me, timer) for local in behavior.states.values() for timer in local.timers)
     timed = {classes[me] for me, timer in timers if not isinstance(timer, behavior.runtime_timers)}
-    for cls in dict.fromkeys(classes):
+    for cls in filter(behavior.has_handlers, dict.fromkeys(classes)):
         if cls in timed and cls.on_timeout is Actor.on_timeout:
             problem = f"{cls.__name__} sets a timer but has no on_timeout, so the timer has no effect"
             yield ModelWarning("missing handler", problem, "write def on_timeout(self, timer)", class_position(cls))

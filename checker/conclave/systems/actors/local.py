@@ -143,6 +143,8 @@ class Behavior:
     """The types of the names of those timers that the runtime sets, and no handler gets."""
     describes_start = False
     """Whether ``describe_assumptions`` says when the processes start."""
+    has_latency = False
+    """Whether a parameter of their own says how long the messages of these processes take."""
     has_stopwatches = False
     """Whether processes notice time by other means than timers, and each of their steps sets their timers again."""
     has_rare_choices = False
@@ -205,6 +207,10 @@ class Behavior:
     def clock_readings(self, max_ticks: int, has_clock: bool) -> int:
         """Return how many values the timer can have from which an actor's time is read."""
         return self.config.values["last_tick"] + 2 if has_clock else 1
+
+    def has_handlers(self, cls: type[Actor]) -> bool:
+        """Return whether the events of an actor reach methods of its class."""
+        return True
 
     def may_start_late(self, me: int) -> bool:
         return False

@@ -15,7 +15,7 @@ from conclave.language.tables import ROW_LOCK
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import format_step
 from conclave.systems.actors.actor import HANDLERS, Actor, Actors
-from conclave.systems.actors.audit import HiddenStateAudit
+from conclave.systems.actors.audit import audit_of
 from conclave.systems.actors.local import LocalState, MoveOutcome
 from conclave.systems.actors.model import ActorSystem
 from conclave.systems.actors.sandbox import capture_output
@@ -42,7 +42,8 @@ def confirm(trace: Trace) -> None:
     if trace.loop_start is not None:
         loop = [move for move in moves if move[0].number > trace.loop_start]
         moves += loop * (_LOOP_ITERATIONS - 1)
-    HiddenStateAudit(_system(trace.model)._tables).follow([(local, outcome) for _, local, outcome in moves])
+    tables = _system(trace.model)._tables
+    audit_of(tables.behavior, tables).follow([(local, outcome) for _, local, outcome in moves])
 
 
 def classes_of(model: Model) -> list[type[Actor]]:

@@ -18,6 +18,7 @@ STEP_KINDS = {
     "on_segment": LookupKind.MESSAGE,
     "on_timed": LookupKind.TIMEOUT,
     "on_untimed": LookupKind.TIMEOUT,
+    "on_timeout_in_range": LookupKind.TIMEOUT,
     "crash_in_start": LookupKind.CUT_START,
     "crash_in_message": LookupKind.CUT_MESSAGE,
     "crash_in_segment": LookupKind.CUT_MESSAGE,

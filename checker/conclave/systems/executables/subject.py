@@ -8,6 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager, closing, nullcontext, suppress
+from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from conclave.base.deadline import Deadline
@@ -38,7 +40,11 @@ from conclave.systems.executables.live.model import LiveNodes
 from conclave.systems.executables.live.timeline import Story
 from conclave.systems.executables.model import WITH_PROPERTY, ExecutableSystem
 from conclave.systems.executables.protocol import Reply
-from conclave.systems.programs.checking import RunThenProve, Search, simulate
+from conclave.systems.executables.search.behavior import SearchBehavior, obstacle_in
+from conclave.systems.executables.search.checking import search
+from conclave.systems.executables.search.model import bound_for_search
+from conclave.systems.executables.search.subject import NO_DEBUGGER, NO_PAGE, SEARCH_FACETS, SEARCH_TICK, SearchReplayer
+from conclave.systems.programs.checking import RunThenProve, search_alone, simulate
 from conclave.systems.programs.config import limits_leaderless_time
 from conclave.systems.programs.leaderless import LEADER_WITHIN
 from conclave.systems.programs.timeline.why import TimeWording
@@ -52,8 +58,6 @@ if TYPE_CHECKING:
     from conclave.semantics.traces.trace import Trace, TraceStep
 
 T = TypeVar("T")
-
-NO_STATE = 'only a node that reports its "state" can be searched'
 
 
 class LiveTraits(ActorTraits):
@@ -76,12 +80,19 @@ class LiveChecker(ActorChecker):
             raise UsageError(f"leader_within cannot be checked: {obstacle}")
 
         with closing(self.model._constants.behavior):
-            search = None if engine == SIMULATE else self._search_for(request, call)
-            if search is None and engine not in (AUTO, SIMULATE):
-                raise UsageError(f"--engine {engine} does not work with this node: {NO_STATE}; leave the option out")
-            if search is None:
-                return simulate(request, self.model)
-            return RunThenProve(request, self.model).check(search) if engine == AUTO else search(request)
+            reply = None if engine == SIMULATE else self.first_reply()
+            obstacle = None if reply is None else obstacle_in(reply)
+            if obstacle and engine != AUTO:
+                raise UsageError(f"--engine {engine} does not work with this node: {obstacle}")
+            if engine == SIMULATE or (engine == AUTO and (reply is None or obstacle)):
+                result = simulate(request, self.model)
+                is_surprise = obstacle and reply is not None and reply.state is not None
+                return replace(result, notes=(*result.notes, f"not searched: {obstacle}")) if is_surprise else result
+
+            searching = partial(search, engine=engine, call=call)
+            if engine != AUTO or self.model._tables.behavior.config.is_widened:  # the first check has taken the runs
+                return search_alone(request, searching)
+            return RunThenProve(request, self.model).check(searching)
 
     def first_reply(self) -> Reply | None:
         """Return the reply of node 0 to ``start``; None if it fails, which a live run then shows."""
@@ -90,19 +101,25 @@ class LiveChecker(ActorChecker):
             return dialogues.after(0, None, [dialogues.processes.config.start_event(0, None, 0, 0)])[0].reply
         return None
 
-    def _search_for(self, request: Request, call: EngineCall) -> Search | None:
-        """Return the exhaustive search, if the node allows one."""
-        return None
-
     def explain_growth(self, result: Run, deadline: Deadline) -> Run:
         return result  # there has been no search
 
     def for_page(self, properties: Sequence[str], call: EngineCall) -> Model:
-        raise UsageError(f"a page cannot take the steps of this node: {NO_STATE}")
+        raise UsageError(NO_PAGE)
 
 
 class LiveRebinder(ActorRebinder):
     fits = LiveNodes
+
+    model: LiveNodes
+
+    def for_search(self) -> Model:
+        """One model covers all runs only if no timer has a length."""
+        behavior = SearchBehavior.untimed(self.model._tables.behavior)
+        model = bound_for_search(self.model, behavior)
+        if behavior.lessons.has_lengths:
+            raise UsageError("the runs of executable nodes can be compared only if all their timers are [0, null]")
+        return model
 
     def for_single_runs(self, fit_sizes: Callable[[Model], Model]) -> Model:
         return self.model
@@ -118,6 +135,8 @@ class LiveReplayer(ActorReplayer):
         return {"is_live": True}
 
     def replaying(self, setup: Mapping[str, Any], attempt: Callable[[Model, int], T]) -> T:
+        if SEARCH_TICK in setup:
+            return SearchReplayer(self.model).replaying(setup, attempt)
         behavior = self.model._constants.behavior
         with closing(behavior.in_world(behavior.world, has_new_libraries=True)) as fresh:
             return attempt(rebind(self.model, fresh), 1)
@@ -126,7 +145,7 @@ class LiveReplayer(ActorReplayer):
         """The steps of a live run were executed, and not looked up."""
 
     def debugger(self) -> Callable[[Trace], None]:
-        raise UsageError("--debug replays the code of an Actor; for an executable node, --all shows each step")
+        raise UsageError(NO_DEBUGGER)
 
 
 class LiveCode(ActorCode):
@@ -166,14 +185,14 @@ class NodeAdvisor(ActorAdvisor):
         remedy = 'a leader replies with its own number as "leader"; if this is no election, write claims = ()'
         return Advice(remedy, class_position(type(self.model)))
 
+    def idle_faults(self) -> dict[str, str]:
+        return {}
+
 
 class LiveAdvisor(NodeAdvisor):
     fits = LiveNodes
 
     model: LiveNodes
-
-    def idle_faults(self) -> dict[str, str]:
-        return {}
 
     def explain_invariant(self, trace: Trace, prop: Property) -> list[Statement]:
         return Story(trace).explain(prop)
@@ -190,7 +209,7 @@ def _system_for(node_class: type[Actor]) -> type[ExecutableSystem]:
 
 
 _LIVE_FACETS = (LiveTraits, LiveChecker, LiveRebinder, LiveReplayer, LiveCode, LiveWording, LiveNarrator, LiveAdvisor)
-_OTHER_FACETS = (ActorTraits, ActorChecker, ActorRebinder, ActorReplayer, ActorCode, ActorWording, NodeAdvisor)
+_OTHER_FACETS = (*SEARCH_FACETS, ActorTraits, ActorRebinder, ActorCode, NodeAdvisor)
 
 EXECUTABLES = SubjectKind(
     _system_for, lambda config: NodeBinder(), facets=(*_LIVE_FACETS, NodeQueues, NodeDriving, *_OTHER_FACETS)

@@ -308,7 +308,7 @@ class RunThenProve:
             if _has_model_error(result) or NO_MODEL_ERROR.name in runs.found:
                 is_enough = runs.tally.is_sample and runs.tally.is_swept
                 return is_enough or not self._verdicts.is_any_open(decided | runs.found)
-            return not _is_stuck(result) or bool(runs.found & invariants)
+            return not (_is_stuck(result) or _is_left_to_runs(result, invariants)) or bool(runs.found & invariants)
 
         return self._wait(is_done)
 
@@ -506,6 +506,13 @@ def _is_stuck(result: Run) -> bool:
     has_obstacle = any(verdict.cause in (Cause.UNSUPPORTED, Cause.UNBOUNDED) for verdict in result.verdicts)
     is_refuted = any(verdict.trace is not None and not verdict.has_witness for verdict in result.verdicts)
     return has_obstacle and not is_refuted and not result.is_complete and not result.interrupted
+
+
+def _is_left_to_runs(result: Run, invariants: Container[str]) -> bool:
+    """Return whether the search has found nothing to fix, and cannot decide an invariant at all."""
+    is_refuted = any(verdict.trace is not None and not verdict.has_witness for verdict in result.verdicts)
+    is_left = any(v.cause is Cause.UNSUPPORTED and v.property in invariants for v in result.verdicts)
+    return is_left and not is_refuted and not result.interrupted
 
 
 def _has_model_error(result: Run) -> bool:

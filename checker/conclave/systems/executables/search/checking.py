@@ -1,0 +1,192 @@
+"""Verdicts of the search of executable nodes: first without time, then in ticks for what that leaves open."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+
+from conclave.base.deadline import Cause, interruptible
+from conclave.base.numerals import plural
+from conclave.base.text import Summarized
+from conclave.checking.asking.unknown import all_unknown, stop_with_remedy
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.semantics.requests.checker import EngineCall
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER, POR
+from conclave.semantics.results.reasons import with_remedies
+from conclave.semantics.results.verdict import STOPPED_AT_ERROR, Outcome, Run, Stop, Verdict, with_preamble
+from conclave.systems.actors.checking import ActorCheck
+from conclave.systems.actors.model import ActorSystem
+from conclave.systems.actors.sandbox import Retuned
+from conclave.systems.executables.search.behavior import SearchBehavior, TimingUnfit
+from conclave.systems.executables.search.fit import real_times
+from conclave.systems.executables.search.model import SearchedNodes, bound_for_search, search_behavior
+from conclave.systems.programs.leaderless import LEADER_WITHIN
+
+_ONLY_RUNS = Stop(Cause.UNSUPPORTED, "only random runs check this property")
+_ANY_TIMES = Summarized("nothing about time: timers may have any length, and messages any delay", "no limits of time")
+
+
+def search(request: Request, engine: str, call: EngineCall) -> Run:
+    """Search the configuration of a request. Raise ``HiddenState`` if its nodes cannot be searched."""
+    model = request.model
+    assert isinstance(model, ActorSystem)
+    behavior = SearchBehavior.untimed(model._tables.behavior)
+    try:
+        return _NodeSearch(request, EXPLORER if engine == POR else engine, call, behavior).run()
+    finally:
+        behavior.histories.close()
+
+
+class _NodeSearch:
+    def __init__(self, request: Request, engine: str, call: EngineCall, untimed: SearchBehavior) -> None:
+        self._request = request.with_resources(threads=1)  # the replies of a node come one after the other anyway
+        self._engine = engine
+        self._check = ActorCheck(call, has_live_runs=True).check
+        self._untimed = untimed
+        self._lessons = untimed.lessons
+        chosen = request.selection
+        errors = [NO_MODEL_ERROR.name] if chosen.errors else []
+        self._names = [*errors, *(prop.name for prop in chosen.properties if prop.name != LEADER_WITHIN)]
+        self._obstacle: TimingUnfit | None = None
+        """What has ended the search without time."""
+
+    def run(self) -> Run:
+        untimed = self._search_without_time() if self._names else None
+        if untimed is not None and not self._lessons.has_lengths:
+            self._report(untimed.verdicts)
+            return self._completed(untimed, _ONLY_RUNS)
+
+        fitted = [] if untimed is None else [self._fitted(verdict) for verdict in untimed.verdicts]
+        valid = {verdict.property: verdict for verdict in fitted if verdict is not None}
+        self._report(valid.values())
+        is_over = self._request.deadline.is_over or (untimed is not None and untimed.interrupted)
+        has_error = any(verdict.outcome is Outcome.MODEL_ERROR for verdict in valid.values())
+        stop = _stop_of(untimed) if is_over or has_error else _ONLY_RUNS
+
+        if not is_over and not has_error and not valid.keys() >= {*self._names}:
+            proved = [name for name, verdict in valid.items() if verdict.trace is None]
+            try:
+                ticked = self._search_in_ticks([name for name in self._names if name not in proved])
+                return self._completed(_joined(ticked, valid), _ONLY_RUNS)
+            except TimingUnfit as obstacle:
+                stop = self._explained(obstacle)
+        return self._completed(None if untimed is None else _without_unfit(untimed, valid, stop), stop)
+
+    def _bound(self, behavior: SearchBehavior) -> SearchedNodes:
+        assert isinstance(self._request.model, ActorSystem)
+        with interruptible(self._request.deadline):
+            return bound_for_search(self._request.model, behavior)
+
+    def _asking(self, model: SearchedNodes, names: Sequence[str]) -> Request:
+        request = self._request.about(model)
+        return request if request.selection.names == {*names} else request.for_properties(names)
+
+    def _search_without_time(self) -> Run | None:
+        """Return None if there is nothing to search for, or no end to it."""
+        temporal = self._request.selection.temporal_names
+        try:
+            model = self._bound(self._untimed)
+            names = [name for name in self._names if not (self._lessons.has_lengths and name in temporal)]
+            if not names:
+                return None
+            request = self._asking(model, names).withholding_verdicts()
+            if request.listener.on_progress is not None:
+                request = request.with_listener(on_progress=self._on_untimed_progress)
+            return _assuming(self._check(request, self._engine), _ANY_TIMES, "any times")
+        except TimingUnfit as obstacle:
+            self._obstacle = obstacle
+            return None
+
+    def _on_untimed_progress(self, progress: Progress) -> None:
+        self._request.report_progress(replace(progress, violated=()))  # a run may not fit
+
+    def _fitted(self, verdict: Verdict) -> Verdict | None:
+        """Return the verdict of the search without time, if it is also true of the real times."""
+        if verdict.property in self._request.selection.temporal_names:
+            return None
+        if verdict.trace is None:
+            return verdict if verdict.outcome is not Outcome.UNKNOWN or verdict.cause is Cause.HORIZON else None
+        times = real_times(verdict.trace)
+        if times is None:
+            return None
+        remark = f"these steps fit the real times: the last one may come after {max(times, default=0)} ms"
+        return replace(verdict, trace=replace(verdict.trace, remark=remark))
+
+    def _report(self, verdicts: Iterable[Verdict]) -> None:
+        report = self._request.listener.on_verdict
+        for verdict in verdicts:
+            if report is not None and verdict.trace is not None:
+                report(verdict)
+
+    def _search_in_ticks(self, names: Sequence[str]) -> Run:
+        values = self._untimed.config.values
+        while True:
+            try:
+                model = self._bound(self._untimed.with_tick(self._lessons.tick))
+                request = self._asking(model, names).with_listener(on_partial_result=None)
+                result = self._check(request, self._engine)
+            except Retuned:
+                continue
+            tick = search_behavior(model).tick
+            line = f"timers keep their lengths, and a message takes up to {values['latency']} ms"
+            timing = Summarized(f"{line}; ticks of {tick} ms cover all such times", line)
+            result = _assuming(result, timing, "real times")
+            has_trace = any(verdict.trace is not None for verdict in result.verdicts)
+            return replace(result, notes=(*result.notes, *[f"a tick of the search is {tick} ms"] * has_trace))
+
+    def _explained(self, obstacle: TimingUnfit) -> Stop:
+        remedies = [obstacle.remedy]
+        if self._obstacle is not None and not obstacle.remedy.startswith(self._obstacle.remedy):
+            remedies.insert(0, self._obstacle.remedy)
+        return Stop(Cause.UNSUPPORTED, with_remedies(obstacle.problem, *remedies))
+
+    def _completed(self, result: Run | None, stop: Stop) -> Run:
+        """Add an unknown verdict for each property that no search has been asked for."""
+        everything = all_unknown(self._request, EXPLORER, stop)
+        result = everything if result is None else result
+        found = {verdict.property: verdict for verdict in result.verdicts}
+        left_out = {**everything.left_out, **result.left_out}
+        verdicts = [found.get(verdict.property, verdict) for verdict in everything.verdicts]
+        verdicts = [v.as_unknown(_ONLY_RUNS) if v.property == LEADER_WITHIN else v for v in verdicts]
+        kept = tuple(verdict for verdict in verdicts if verdict.property in found or verdict.property not in left_out)
+        return replace(result, verdicts=kept, left_out=left_out)
+
+
+def _assuming(result: Run, line: str, subject: str) -> Run:
+    return result.assuming({line: subject}) if any(verdict.is_proof for verdict in result.verdicts) else result
+
+
+def _stop_of(result: Run | None) -> Stop:
+    """Return why a search has ended early."""
+    unknown = [verdict for verdict in result.verdicts if verdict.cause is not None] if result is not None else []
+    if unknown and unknown[0].cause is not None:
+        return Stop(unknown[0].cause, unknown[0].reason)
+    if result is not None and any(verdict.outcome is Outcome.MODEL_ERROR for verdict in result.verdicts):
+        return STOPPED_AT_ERROR
+    return stop_with_remedy(Cause.TIME, "out of time")
+
+
+def _joined(ticked: Run, valid: dict[str, Verdict]) -> Run:
+    """Add the verdicts of the search without time. Of two runs, that in ticks says more."""
+    final = {verdict.property for verdict in ticked.verdicts if verdict.is_final}
+    added = [verdict for name, verdict in valid.items() if name not in final]
+    others = [verdict for verdict in ticked.verdicts if verdict.property in final or verdict.property not in valid]
+    return replace(ticked, verdicts=(*others, *added)).with_assumptions(lambda _: ())
+
+
+def _without_unfit(untimed: Run, valid: dict[str, Verdict], stop: Stop) -> Run:
+    """Take back what the search without time cannot say of the real times."""
+    has_unfit_run = any(v.trace is not None and v.property not in valid for v in untimed.verdicts)
+
+    def revised(verdict: Verdict) -> Verdict:
+        if verdict.property in valid:
+            return valid[verdict.property]
+        if verdict.trace is not None:
+            unfit = f"a run of {plural(len(verdict.trace), 'step')} would decide this, but does not fit the real times"
+            return with_preamble(verdict.as_unknown(stop, keeps_trace=False), unfit)
+        is_cut_short = has_unfit_run and verdict.cause in (Cause.MODEL_ERROR, Cause.NOT_NEEDED)
+        return verdict.as_unknown(stop) if verdict.cause is None or is_cut_short else verdict
+
+    return replace(untimed, verdicts=tuple(map(revised, untimed.verdicts)))
