@@ -4,4 +4,5 @@
   ``protocol.schema.json`` says the same to tools. A change must keep the exchanges in ``tests/released`` valid.
 * ``pipe.py`` starts a node's process, and exchanges lines with it. ``building.py`` builds it first. Both use
   ``process_group.py``, which lets no process outlive Conclave, and ``log_tail.py`` for their errors.
+* ``search/`` explores all states of a node that reports its ``state``.
 """

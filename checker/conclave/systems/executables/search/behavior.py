@@ -1,4 +1,9 @@
-"""The local transition systems of executable nodes and their parties, for one assumption about time."""
+"""The local transition systems of executable nodes and their parties, for one assumption about time.
+
+A node's state is restored from its first history without any exchange, and only a new event reaches the real node. Each
+step also shows the lengths of timers. If one needs a finer tick, the step raises ``Retuned``, and the search begins
+again with the replies that are known.
+"""
 
 from __future__ import annotations
 
