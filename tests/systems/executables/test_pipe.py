@@ -74,7 +74,7 @@ def test_the_replies_before_a_failure_are_kept():
 
 
 def test_the_end_reveals_a_late_second_reply(monkeypatch):
-    monkeypatch.setattr("conclave.systems.executables.pipe._EXIT_SECONDS", 60)
+    monkeypatch.setattr("conclave.systems.executables.pipe._SURPLUS_SECONDS", 60)
     process = unruly("late")
     with pytest.raises(NodeError, match="more lines"):
         process.exchange([TIMER])

@@ -29,6 +29,8 @@ MAX_LINE_BYTES = 1 << 20
 _CHUNK_BYTES = 1 << 16
 _EXIT_SECONDS = 0.5
 """How long to wait for a process that is about to exit."""
+_SURPLUS_SECONDS = 0.1
+"""How long to wait for a surplus reply from a node that does not exit at the end of its input."""
 
 
 class Launch(NamedTuple):
@@ -51,6 +53,10 @@ class NodeError(ModelFault):
 
 class NodeHangs(NodeError):
     """A node has not replied in time. Each repetition of this error takes that time again."""
+
+
+class SurplusReply(NodeError):
+    """A node has written more lines than it has received events."""
 
 
 class NodeProcess:
@@ -105,9 +111,9 @@ class NodeProcess:
         return replies
 
     def finish(self) -> None:
-        """End the node's input, and close. Raises ``NodeError`` if it has written more replies than it had events.
+        """End the node's input, and close. Raises ``SurplusReply`` if the node has written more.
 
-        A surplus reply that comes late passes for the reply to the next event, so only the end reveals it for certain.
+        A surplus reply that comes late passes for the reply to the next event, so it may show only at the end.
         """
         if not self.is_open:
             return
@@ -115,7 +121,7 @@ class NodeProcess:
             assert self._group.child.stdin
             self._group.child.stdin.close()
             waited = 0.0
-            while not self._is_at_end and not self._unread and waited < _EXIT_SECONDS:
+            while not self._is_at_end and not self._unread and waited < _SURPLUS_SECONDS:
                 waited = self._wait(waited)
             self._refuse_surplus()
         finally:
@@ -196,7 +202,7 @@ class NodeProcess:
         if self._event and (self._unread or self._unsent):
             remedy = "Write exactly one line for each event, after reading it. Write logs to standard error."
             problem = "the node has written more lines than it has received events"
-            raise NodeError(self._report(problem, remedy, self._unread))
+            raise SurplusReply(self._report(problem, remedy, self._unread))
 
     def _exit_error(self) -> NodeError:
         child = self._group.child

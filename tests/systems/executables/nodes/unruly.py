@@ -68,7 +68,7 @@ def fail(way):
         write(b"{}\n{}\n")
     if way == "late":
         write({})
-        time.sleep(0.1)
+        time.sleep(0.02)
         write({})
     if way == "key":
         write({"timer": {"election": 5}})
@@ -76,6 +76,15 @@ def fail(way):
         write({"send": [{"to": 7, "message": "hello"}]})
     if way == "random":
         write({"leader": me, "values": {"luck": os.urandom(8).hex()}})
+    if way == "quietly-random":
+        write({"values": {"luck": os.urandom(8).hex()}})
+    if way == "stale":
+        write({"leader": me if starts > 1 else None})
+    if way == "once" and not os.path.exists("failed"):
+        open("failed", "w").close()
+        sys.exit("bad luck")
+    if way == "once":
+        write({})
     if way == "markup":
         send = [{"to": 1 - me, "message": MARKUP, "label": MARKUP}, {"to": 1 - me, "message": {MARKUP: MARKUP}}]
         write({"send": send, "values": {MARKUP: MARKUP}, "disk": MARKUP, "timers": {"<img src=x>": 5000}})
@@ -83,10 +92,12 @@ def fail(way):
         sys.exit(MARKUP)
 
 
+starts = 0
 for line in sys.stdin:
     event = json.loads(line)
     if event["event"] == "start":
         me = event["me"]
+        starts += 1
         write({"timers": {"first": 100}, "reusable": True})
     elif event.get("name") == "first":
         fail(sys.argv[1])

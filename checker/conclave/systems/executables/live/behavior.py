@@ -76,13 +76,21 @@ class NodeBehavior(Behavior, RunBehavior):
 
     def in_world(self, world: World, has_new_libraries: bool) -> NodeBehavior:
         """Each life of the result gets a new process."""
-        return NodeBehavior(self.config, self.may_crash, world, Processes(self.config, may_reuse=False))
+        processes = Processes(self.config, may_reuse=False, original=self.dialogues.processes.record)
+        return NodeBehavior(self.config, self.may_crash, world, processes)
 
     def close(self) -> None:
         self.dialogues.processes.close()
 
+    def end_run(self) -> None:
+        self.dialogues.processes.end_run()
+
     def end_replay(self) -> None:
-        self.close()
+        self.dialogues.end_replay()
+
+    @property
+    def has_hung(self) -> bool:
+        return self.dialogues.processes.has_hung
 
     @property
     def size(self) -> int:

@@ -7,13 +7,19 @@ is not, the process repeats the events that lead there. That also tests whether 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import closing
+from typing import NamedTuple
 
 from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.source_positions import class_position
 from conclave.systems.actors.config import ActorConfig
 from conclave.systems.executables.config import NodeConfig
-from conclave.systems.executables.pipe import NodeError, NodeProcess
+from conclave.systems.executables.pipe import NodeError, NodeHangs, NodeProcess, SurplusReply
 from conclave.systems.executables.protocol import Reply, other_replies
+
+_FIRST_AUDIT = 2
+"""The run before which the first audit takes place."""
+_AUDIT_SPACING = 8
 
 
 class Exchange:
@@ -36,10 +42,26 @@ class Exchange:
         return exchanges[::-1]
 
 
-class Processes:
-    """The process of each node, and its last exchange. With ``may_reuse``, a process may have several lives."""
+class Record(NamedTuple):
+    """What nodes have done with events, by the exchange before them."""
 
-    def __init__(self, config: ActorConfig, may_reuse: bool) -> None:
+    known: dict[tuple[Exchange | None, bytes], Exchange]
+    failures: dict[tuple[Exchange | None, bytes], NodeError]
+
+
+class Processes:
+    """The process of each node, and its last exchange. With ``may_reuse``, a process may have several lives.
+
+    original: for a replay, the record of the runs that it repeats.
+    """
+
+    def __init__(self, config: ActorConfig, may_reuse: bool, original: Record | None = None) -> None:
+        self.original = original
+        self.record = Record({}, {})
+        """That of the latest ``Dialogues``."""
+        self.has_hung = False
+        self._runs = 0
+        self._next_audit = _FIRST_AUDIT
         self.config = NodeConfig(config)
         self._node_class = config.classes[0]
         self._may_reuse = may_reuse
@@ -78,7 +100,9 @@ class Processes:
         missing = [] if last is None else last.since(self._last[me] if is_open else None)
         is_new_life = not missing or missing[0].before is None
         if process is None or not is_open or (is_new_life and me not in self._reusable):
-            if process is not None:
+            if process is not None and self.original is not None:
+                self._finish(process)
+            elif process is not None:
                 process.close()
             process = self._processes[me] = self.config.new_process(me)
 
@@ -91,6 +115,8 @@ class Processes:
         failure = None
         try:
             replies: Sequence[Reply] = process.exchange([exchange.event for exchange in exchanges])
+        except SurplusReply as error:
+            raise self._mistake(error.problem) from None
         except NodeError as error:
             failure = error
             replies = error.answered
@@ -98,13 +124,51 @@ class Processes:
 
         for exchange, reply in zip(exchanges, replies, strict=False):
             if reply != exchange.reply:
-                process.close()
-                history = [earlier.event for earlier in exchange.since(None)]
-                problem, _, details = other_replies(history, exchange.reply, reply).partition("\n")
-                raise ModelMistake(problem, f"\n{details}", class_position(self._node_class))
+                self._finish(process)  # a surplus reply shifts all later ones, and is the better explanation
+                self.compare(exchange, reply)
         if failure is not None:
-            problem = "the node is not deterministic: it fails on events that it has answered before"
-            raise ModelMistake(problem, failure.problem, class_position(self._node_class))
+            raise self.unsteady(failure)
+
+    def compare(self, earlier: Exchange, reply: Reply) -> None:
+        """Raise ``ModelMistake`` unless a reply to the same events is the same."""
+        if reply != earlier.reply:
+            history = [exchange.event for exchange in earlier.since(None)]
+            raise self._mistake(other_replies(history, earlier.reply, reply))
+
+    def unsteady(self, failure: NodeError) -> ModelMistake:
+        """Return the error for a failure that the same events do not always cause."""
+        return self._mistake(f"the node fails only sometimes after the same events: {failure.problem}")
+
+    def _mistake(self, text: str) -> ModelMistake:
+        problem, _, details = text.partition("\n")
+        return ModelMistake(problem, details.lstrip(), class_position(self._node_class))
+
+    def audit(self) -> None:
+        """Repeat the present life of each node on a new process, and compare the replies."""
+        for me, last in self._last.items():
+            if last is not None:
+                with closing(self.config.new_process(me)) as process:
+                    self._repeat(process, last.since(None))
+                    self._finish(process)
+
+    def end_run(self) -> None:
+        """Audit ever more rarely. Runs with different seeds share no events, so nothing else may compare replies."""
+        self._runs += 1
+        if self._runs == self._next_audit:
+            self._next_audit *= _AUDIT_SPACING
+            self.audit()
+
+    def finish(self) -> None:
+        """Close, and make sure that no process has written a surplus reply."""
+        with closing(self):
+            for process in self._processes.values():
+                self._finish(process)
+
+    def _finish(self, process: NodeProcess) -> None:
+        try:
+            process.finish()
+        except SurplusReply as error:
+            raise self._mistake(error.problem) from None
 
     def close(self) -> None:
         while self._processes:
@@ -113,12 +177,14 @@ class Processes:
 
 
 class Dialogues:
-    """All exchanges so far. Each is made only once."""
+    """All exchanges so far. Each is made only once. Those of a replay are compared with the ``original`` ones."""
 
     def __init__(self, processes: Processes) -> None:
         self.processes = processes
-        self._known: dict[tuple[Exchange | None, bytes], Exchange] = {}
-        self._failures: dict[tuple[Exchange | None, bytes], NodeError] = {}
+        processes.record = Record({}, {})
+        self._known, self._failures = processes.record
+        self._twins: dict[Exchange | None, Exchange | None] = {None: None}
+        """For an exchange of a replay, the original one with the same events."""
 
     def __len__(self) -> int:
         return len(self._known)
@@ -133,14 +199,41 @@ class Dialogues:
             exchanges.append(last := known)
         return exchanges
 
+    def end_replay(self) -> None:
+        """The original exchanges may be gone, or in another process. Then a second repetition stands in for them."""
+        if len(self._twins) <= len(self._known):
+            self.processes.audit()
+        self.processes.finish()
+
     def _new(self, me: int, last: Exchange | None, events: Sequence[bytes]) -> list[Exchange]:
         if self._failures and (last, b"".join(events)) in self._failures:  # a hang would take its time again
             raise self._failures[last, b"".join(events)]
         try:
-            exchanges = self.processes.extend(me, last, events)
+            is_replay = self.processes.original is not None and last in self._twins
+            exchanges = self._compared(me, last, events) if is_replay else self.processes.extend(me, last, events)
         except NodeError as error:
             self._failures[last, b"".join(events)] = error
+            self.processes.has_hung |= isinstance(error, NodeHangs)
             raise
         for exchange in exchanges:
             self._known[exchange.before, exchange.event] = exchange
+        return exchanges
+
+    def _compared(self, me: int, last: Exchange | None, events: Sequence[bytes]) -> list[Exchange]:
+        """Extend a life that has agreed with the original so far."""
+        original = self.processes.original
+        assert original is not None
+        failure = original.failures.get((self._twins[last], b"".join(events)))
+        if isinstance(failure, NodeHangs):
+            raise failure
+        exchanges = self.processes.extend(me, last, events)
+        if failure is not None:
+            raise self.processes.unsteady(failure)
+
+        for exchange in exchanges:
+            twin = original.known.get((self._twins[exchange.before], exchange.event))
+            if twin is None:
+                break
+            self.processes.compare(twin, exchange.reply)
+            self._twins[exchange] = twin
         return exchanges

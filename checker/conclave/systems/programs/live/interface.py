@@ -38,6 +38,11 @@ class RunBehavior(ABC):
     def stacks(self, local: LocalState) -> frozenset[Hashable]:
         """Return where a process is in its code. The sweep puts each fault at each such place."""
 
+    @property
+    def has_hung(self) -> bool:
+        """Whether a process has run into a limit of real time, for which further runs would wait again."""
+        return False
+
     def expect_steps(self, steps: int) -> None:  # noqa: B027
         """Prepare for so many steps."""
 

@@ -156,6 +156,7 @@ class LiveSimulation:
                 yield self._shrunk(name, run.choices[: run.violations[name]])
                 self._open = [prop for prop in self._open if prop.name != name]
             self.tally.is_sample = self.tally.runs >= _SAMPLE_RUNS or self.tally.steps >= LONG_RUN // 2
+            self.tally.is_sample |= run_behavior(self._rules.model).has_hung
             yield None
 
     def _schedule(self) -> Iterator[Drive]:
@@ -290,6 +291,8 @@ class LiveSimulation:
         finding = Finding(name, choices, deepcopy(world))
         self.on_violation(finding)
         if len(choices) > self._shrinking_steps // 2 or self.tally.runs == 1:  # the first run is short and plain
+            return finding
+        if run_behavior(self._rules.model).has_hung:
             return finding
 
         try:
