@@ -56,7 +56,7 @@ class NodeAudit(HiddenStateAudit):
     def run(self) -> None:
         behavior = self._behavior
         if behavior.config.parties:
-            super().run()
+            HiddenStateAudit(self._tables).run()  # its random runs need no new processes
         behavior.check_unchanged()
 
         searched = behavior.histories.work
