@@ -63,7 +63,7 @@ class _TickAdvice(Rerun):
 
 def with_tiny_tick(result: Run, advice: str) -> Run:
     """Add the advice to each verdict that has run out of time or memory, unless it has some."""
-    if not advice or result.model.parameters["tick_ms"]:
+    if not advice or result.model.parameters.get("tick_ms") != 0:  # executable nodes have none
         return result
     verdicts = (
         replace(verdict, reason=Text(verdict.reason, detail(". "), advice))

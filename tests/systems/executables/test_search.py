@@ -1,0 +1,152 @@
+"""The exhaustive search of executable nodes: its verdicts, what it assumes of time, and its tests of ``state``."""
+
+from pathlib import Path
+
+import pytest
+
+from conclave import check
+from conclave.base.errors import ModelMistake
+from conclave.command.main import main
+from conclave.semantics.results.verdict import Outcome
+
+CLASSES = Path(__file__).with_name("searched.py")
+
+
+def search(name, properties="uniqueness", **parameters):
+    return check(f"{CLASSES}:{name}", properties=properties, engine="explorer", **parameters)
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize(
+    ("parameters", "outcome"),
+    [
+        ({"n": 2, "crashes": 1, "restarts": 1}, Outcome.HOLDS),
+        ({"n": 3, "crashes": 1, "restarts": 1}, Outcome.HOLDS),
+        ({"n": 3, "losses": 1, "duplicates": 1, "order": "any"}, Outcome.HOLDS),
+        ({"n": 3, "crashes": 1, "restarts": 1, "stores_vote": False}, Outcome.VIOLATED),
+        ({"n": 4, "duplicates": 2, "counts_voters": False}, Outcome.VIOLATED),
+    ],
+)
+def test_a_node_has_the_verdicts_and_the_states_of_the_same_actor(parameters, outcome):
+    asked = ("uniqueness", "no model error") if outcome is Outcome.HOLDS else "uniqueness"
+    node, actor = (search(name, asked, **parameters) for name in ("Voter", "PlainVoter"))
+    found, expected = node.verdict("uniqueness"), actor.verdict("uniqueness")
+    assert found.outcome is expected.outcome is outcome
+    assert found.qualifier == expected.qualifier
+    assert len(found.trace or ()) == len(expected.trace or ())
+    if outcome is Outcome.HOLDS:
+        assert (node.figures.states, node.figures.transitions) == (actor.figures.states, actor.figures.transitions)
+
+
+def test_a_proof_names_what_it_assumes():
+    verdict = search("Voter", n=2).verdict("uniqueness")
+    assert (verdict.sign, verdict.qualifier) == ("◐", " while term <= 1")
+    assumed = " ".join(one.text for one in verdict.assumptions)
+    assert 'depends only on its "state"' in assumed
+    assert "timers may have any length" in assumed
+
+
+@pytest.mark.parametrize(
+    ("faults", "delay"),
+    [
+        ({"latency": 0, "slow_links": 0}, 0),
+        ({"latency": 20, "slow_links": 0}, 20),
+        ({"latency": 20, "slow_links": 0, "order": "any"}, 20),
+        ({"latency": 10, "longest_stall": 20}, 30),
+        ({"latency": 10, "slow_links": 0, "pauses": 1, "longest_stall": 10}, 20),
+    ],
+)
+def test_a_lease_is_safe_exactly_if_its_holder_gives_it_up_in_time(faults, delay):
+    """The store frees the lease 60 ms after the grant, and the holder leads until the delay plus ``hold``."""
+    safe = search("Tenant", n=2, hold=50 - delay, **faults).verdict("uniqueness")
+    assert (safe.sign, safe.qualifier) == ("✓", "")
+    assert any("timers keep their lengths" in one.text for one in safe.assumptions)
+    assert search("Tenant", n=2, hold=60 - delay, **faults).verdict("uniqueness").outcome is Outcome.VIOLATED
+
+
+def test_a_stall_of_any_length_breaks_a_lease():
+    assert "slow_link" in str(search("Tenant", n=2, hold=10).verdict("uniqueness").trace.names)
+
+
+@pytest.mark.parametrize(("lease", "outcome"), [(20, Outcome.HOLDS), (30, Outcome.MODEL_ERROR)])
+def test_a_timer_expires_from_its_least_length_on(lease, outcome):
+    """The node asks again at least 10 + 20 ms after a grant, and fails if the store refuses."""
+    run = search("Tenant", "no model error", n=1, quirk=4, lease=lease, slow_links=0)
+    assert run.verdict("no model error").outcome is outcome
+
+
+def test_a_run_that_does_not_fit_the_real_times_is_no_counterexample():
+    verdict = search("Tenant", n=2, lease=601, slow_links=0).verdict("uniqueness")
+    assert (verdict.outcome, verdict.trace) == (Outcome.UNKNOWN, None)
+    assert "does not fit the real times" in verdict.reason
+    assert "601 ms are too many ticks of 1 ms" in verdict.reason
+
+
+def test_a_run_that_fits_the_real_times_needs_no_ticks():
+    """A latency of 1 ms would give too many ticks. No election begins before 150 ms."""
+    verdict = search("Voter", n=3, crashes=1, restarts=1, stores_vote=False, latency=1).verdict("uniqueness")
+    assert verdict.outcome is Outcome.VIOLATED
+    assert verdict.trace.remark.endswith("after 150 ms")
+
+
+def test_heartbeats_need_a_bound_on_the_links_or_on_the_delays():
+    unbounded = search("Voter", n=2, heartbeats=True).verdict("uniqueness")
+    assert unbounded.outcome is Outcome.UNKNOWN
+    assert "room=2" in unbounded.reason
+    assert "at most 2 messages" in search("Voter", n=2, heartbeats=True, room=2).verdict("uniqueness").qualifier
+    assert search("Voter", n=2, heartbeats=True, slow_links=0).verdict("uniqueness").qualifier == " while term <= 1"
+
+
+def test_an_incomplete_state_is_an_error_that_shows_both_histories():
+    with pytest.raises(ModelMistake, match='two histories of node . end in the same "state"') as error:
+        search("Tenant", n=2, quirk=3, slow_links=0)
+    head, _, histories = str(error.value).partition("one history:")
+    one, _, other = histories.partition("the other history:")
+    refusal = '"message":{"granted":false}'
+    assert (head.count(refusal), one.count(refusal), other.count(refusal)) == (1, 0, 2)
+    assert '"leader": null' in one
+    assert '"leader": null' not in other
+
+
+def test_a_node_that_depends_on_its_seed_gets_no_plain_proof():
+    verdict = search("Tenant", n=2, quirk=1, slow_links=0).verdict("uniqueness")
+    assert (verdict.sign, verdict.qualifier) == ("◐", " for one seed of each node")
+
+
+def test_a_node_that_depends_on_the_time_of_its_restart_gets_no_proof():
+    verdict = search("Tenant", n=2, quirk=2, crashes=1, restarts=1, slow_links=0).verdict("uniqueness")
+    assert verdict.outcome is Outcome.UNKNOWN
+    assert 'depends on "now"' in verdict.reason
+
+
+def test_a_counterexample_is_replayed_on_new_processes():
+    with pytest.raises(ModelMistake, match="two different replies|two histories"):
+        search("Tenant", n=2, quirk=5)
+
+
+def test_the_failure_of_a_node_is_a_model_error_with_its_standard_error():
+    verdict = search("Tenant", n=2, quirk=4).verdict("no model error")
+    assert verdict.outcome is Outcome.MODEL_ERROR
+    assert "AssertionError: refused" in "\n".join(verdict.trace[-1].output)
+
+
+@pytest.mark.parametrize(("parameter", "need"), [("uses_advance=true", '"timers"'), ("reports_state=false", '"state"')])
+def test_the_explorer_says_what_a_node_lacks(parameter, need, capsys):
+    assert main(["run", f"{CLASSES}:Voter", "n=2", parameter, "--engine", "explorer"]) == 2
+    assert need in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("question", ["Voter n=3 crashes=1 restarts=1 stores_vote=false", "Tenant n=2 hold=50"])
+def test_a_saved_counterexample_replays(question, tmp_path, capsys):
+    saved = str(tmp_path / "run.json")
+    arguments = [*f"{CLASSES}:{question}".split(), "--property", "uniqueness", "--engine", "explorer"]
+    assert main(["run", *arguments, "--save", saved]) == 1
+    capsys.readouterr()
+    assert main(["replay", saved]) == 1
+    assert "both lead" in capsys.readouterr().out
+
+
+def test_the_default_check_searches_beside_its_live_runs():
+    run = check(f"{CLASSES}:Tenant", n=2, slow_links=0)
+    assert run.holds
+    assert run.is_complete
