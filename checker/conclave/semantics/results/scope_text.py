@@ -246,7 +246,7 @@ def effective_faults(model: Model) -> list[str]:
         if name == PARTY_CUTS and not (model.declared_parties and getattr(cls, "__has_party_cuts__", False)):
             continue
         if name == SLOW_LINKS:  # without durations, it is the model's own
-            if timing_of(model).links:
+            if timing_of(model).links or getattr(cls, "__has_stalls__", False):
                 names.append(name)
             continue
         steps = [step for step, budget in budgets.items() if budget == name]

@@ -20,6 +20,8 @@ class ExecutableSystem(ActorSystem):
         0, "milliseconds for which a link may stall or a node be paused (0: any time)", least=0, most=_DAY
     )
 
+    __has_stalls__ = True
+
     def _is_leader_in_time(self) -> bool:
         """Only live runs count the time without a leader."""
         return True

@@ -64,8 +64,9 @@ from conclave.systems.programs.leaderless import LEADER_WITHIN
 from conclave.systems.programs.live.beside import SEED as DEFAULT_SEED
 from conclave.systems.programs.live.beside import RunsBeside
 from conclave.systems.programs.live.binding import LiveSystem
-from conclave.systems.programs.live.replay import Finding, Leaderless, Replayer
-from conclave.systems.programs.live.simulation import MAX_LENGTH, Driving, LiveSimulation, Tally
+from conclave.systems.programs.live.driving import Driving
+from conclave.systems.programs.live.replay import Finding, Leaderless, Replayer, run_details
+from conclave.systems.programs.live.simulation import MAX_LENGTH, LiveSimulation, Tally
 from conclave.systems.programs.remarks import with_tiny_tick
 
 RUN_SECONDS = 20.0
@@ -111,7 +112,9 @@ def simulate(request: Request, model: LiveSystem) -> Run:
                     found.append(finding)
                     verdicts.confirm(finding)
                 _report_progress(request, simulation.tally, verdicts.found, simulation.leaderless)
-                if driving.ends_at_violation and runs is None and verdicts.is_refuted and simulation.tally.is_sample:
+                if verdicts.is_refuted:
+                    end = min(end, driving.seconds() + driving.seconds_after_violation)
+                if driving.is_stuck():
                     break
     except (GaveUp, KeyboardInterrupt):
         interrupted = deadline.is_ctrl_c()
@@ -426,7 +429,7 @@ class _Verdicts:
         """Whether a search needs the libraries to stay as they are. A replay may import more, so it gets new ones."""
 
     def builder(self, tally: Tally) -> VerdictBuilder:
-        extent = Extent(Method.RANDOM_RUNS, steps=tally.max_steps, details=(f"seed {self._seed}",))
+        extent = Extent(Method.RANDOM_RUNS, steps=tally.max_steps, details=run_details(self._model, self._seed))
         return VerdictBuilder(SIMULATE, self._model, extent, finds_shortest=False)
 
     @property

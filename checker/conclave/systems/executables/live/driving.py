@@ -6,6 +6,7 @@ import time
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
+from conclave.language.model import Rule
 from conclave.language.network import FIFO
 from conclave.language.steps import Step
 from conclave.systems.actors.local import EventOutcomes
@@ -13,9 +14,18 @@ from conclave.systems.executables.live.model import LiveNodes
 from conclave.systems.executables.live.states import TimedState
 from conclave.systems.programs.live.behavior import SEEDS
 from conclave.systems.programs.live.binding import ALARM
+from conclave.systems.programs.live.driving import Driving
 from conclave.systems.programs.live.events import EventQueue, Queues
-from conclave.systems.programs.live.simulation import Driving
-from conclave.systems.programs.live.swarm import Swarm, seeded
+from conclave.systems.programs.live.places import OF_LINKS
+from conclave.systems.programs.live.swarm import Swarm, possible_faults, seeded
+
+_SOURCE = 1
+"""The place of the sender among the arguments of a rule on messages."""
+_RATES = (0.0, 0.5, 1.0, 1.0, 1.5)
+"""How often a fault strikes in as many steps that send as there are nodes."""
+_AT_ONCE = 0.7
+_SHRINKING_ROUNDS = 50
+_MAX_SHRINKING_STEPS = 6000
 
 
 class _PlainNodes(LiveNodes):
@@ -87,10 +97,63 @@ class _NodeSwarm(Swarm):
         return seeded(step, self._seed) if step.rule == "on_start" else step
 
 
+class _ElectionSwarm(_NodeSwarm):
+    """A brief run whose faults all fall into the first election, each on a node that has just sent something.
+
+    Most mistakes of elections need two candidates and a fault between two of their messages. Such runs hit that often.
+    """
+
+    def run(self, max_length: int) -> None:
+        run = self._run
+        random = self._random
+        n = run.rules.model.n
+        rates = [(rule, random.choice(_RATES) / n) for rule in possible_faults(run.rules)]
+        aftermath = random.choice((3, 3, 3, 10)) * n
+        while len(run.steps) < max_length and not run.is_over and not run.violations:
+            if run.first_leader is not None and len(run.steps) > run.first_leader + aftermath:
+                return
+            if self._recover():
+                continue
+            if not self._take_urgent():
+                self._faults = []  # nothing is left to strike when the run is idle
+                if not self._pass_time():
+                    run.end()
+            elif not run.is_over and run.queue.last_event.outcomes[0].sent:
+                for rule, rate in rates:
+                    if random.random() < rate and not run.is_spent(rule) and self._strike_sender(rule):
+                        self._plan_recoveries()
+
+    def _strike_sender(self, rule: Rule) -> bool:
+        run = self._run
+        place = _SOURCE if rule.network is not None else 0
+        steps = run.steps_of(rule)
+        if rule.network is not None or rule.subject is not None or rule.name in OF_LINKS:
+            steps = [step for step in steps if step.arguments[place].value == self._last_process]
+        self._random.shuffle(steps)
+        return any(map(run.take, steps))
+
+    def _duration(self, recovery: Rule) -> int:
+        """A node that is back at once has lost only its memory."""
+        if recovery.name.startswith("restart") and self._random.random() < _AT_ONCE:
+            return 0
+        return super()._duration(recovery)
+
+
 class NodeDriving(Driving):
     swarm_class = _NodeSwarm
-    shrinking_steps = 10_000
-    ends_at_violation = True
+    brief_class = _ElectionSwarm
+    seconds_after_violation = 1.0
+
+    model: LiveNodes
+
+    def shrinking_steps(self, length: int) -> int:
+        return 0 if self.is_stuck() else min(_SHRINKING_ROUNDS * length, _MAX_SHRINKING_STEPS)
+
+    def is_stuck(self) -> bool:
+        return self.model._constants.behavior.dialogues.processes.has_hung
+
+    def details(self) -> tuple[str, ...]:
+        return (f"latencies up to {self.model.latency} ms",)
 
     def seconds(self) -> float:
         """The processor time of this process would leave out that of the nodes."""

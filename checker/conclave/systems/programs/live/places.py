@@ -21,7 +21,7 @@ CHOICE = "choice"
 WITHIN_STEPS = {"lose_segment": SPARING, "preemption": DEVIATION, CHOICE: DEVIATION}
 """These happen as a choice within the next step of a process. Each has the seed that puts it at the first choice."""
 _OF_PROCESSES = ("crash", "sigterm", "pause", "start_comes_late", "gain_tick", "miss_tick", "suspect_wrongly")
-_OF_LINKS = ("link_fails", "cut_link", "slow_link")
+OF_LINKS = ("link_fails", "cut_link", "slow_link")
 
 
 class Place(NamedTuple):
@@ -100,7 +100,7 @@ class Survey:
             named = [side[0] for side in sides if len(side) == 1]
             if not named:
                 return None
-        elif rule.name in _OF_LINKS:
+        elif rule.name in OF_LINKS:
             named = values
             if not self._is_in_transit(*values):  # nothing changes until the link is used
                 return None

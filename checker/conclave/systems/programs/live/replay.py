@@ -20,6 +20,7 @@ from conclave.semantics.traces.trace import DeferredChanges, Trace
 from conclave.systems.actors.binding import rebind
 from conclave.systems.actors.sandbox import Retuned, without_collector
 from conclave.systems.programs.live.binding import LiveSystem, run_behavior
+from conclave.systems.programs.live.driving import Driving
 from conclave.systems.programs.live.run import Choice, LiveRun, Rules
 from conclave.systems.programs.world import World
 
@@ -53,7 +54,7 @@ class Replayer:
     has_new_libraries: bool
 
     def confirm(self, finding: Finding, prop: Property, seed: int) -> Verdict | None:
-        extent = Extent(Method.RANDOM_RUNS, steps=max(len(finding.choices), 1), details=(f"seed {seed}",))
+        extent = Extent(Method.RANDOM_RUNS, steps=max(len(finding.choices), 1), details=run_details(self.model, seed))
         with self._in_time():
             for _, trace in self._attempts(finding):
                 builder = VerdictBuilder(SIMULATE, trace.model, extent, finds_shortest=False)
@@ -93,6 +94,10 @@ class Replayer:
                 if trace is not None:
                     yield run, trace
             behavior = run_behavior(fresh).restarted()
+
+
+def run_details(model: LiveSystem, seed: int) -> tuple[str, ...]:
+    return *Driving.of(model).details(), f"seed {seed}"
 
 
 def _followed(run: LiveRun, choices: list[Choice]) -> Trace | None:

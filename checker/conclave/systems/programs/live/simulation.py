@@ -18,13 +18,11 @@ from dataclasses import dataclass, replace
 from functools import partial
 from itertools import chain
 from random import Random
-from typing import ClassVar
 
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import plural
 from conclave.base.text import Text
 from conclave.language.properties import Property
-from conclave.semantics.interpreter.subject import Facet
 from conclave.semantics.results.outage import Outage
 from conclave.semantics.results.reasons import detail
 from conclave.systems.actors.binding import rebind
@@ -32,10 +30,11 @@ from conclave.systems.actors.sandbox import Retuned
 from conclave.systems.programs.leaderless import LEADER_WITHIN
 from conclave.systems.programs.live.behavior import LiveBehavior
 from conclave.systems.programs.live.binding import LiveSystem, live_behavior, run_behavior
+from conclave.systems.programs.live.driving import Driving
 from conclave.systems.programs.live.replay import Finding, Leaderless
 from conclave.systems.programs.live.run import Choice, LiveRun, Rules
 from conclave.systems.programs.live.shrinking import shrink
-from conclave.systems.programs.live.swarm import Swarm, possible_faults, run_plainly, run_with_long_fault
+from conclave.systems.programs.live.swarm import possible_faults, run_plainly, run_with_long_fault
 from conclave.systems.programs.live.sweep import Drive, Sweep
 from conclave.systems.programs.remarks import describe_leaderless, describe_tiny_tick
 
@@ -55,20 +54,6 @@ _FIRST_RUN = 60
 _SMALL_SWEEP = 2000
 """Beside a sweep of up to so many steps, random runs get half as many: they combine faults, and vary the order of
 events. Beyond that, their steps grow with the square root, so that a large sweep ends soon."""
-
-
-class Driving(Facet):
-    """What differs between subjects in the choice of their live runs. This is the implementation for programs."""
-
-    swarm_class: ClassVar[type[Swarm]] = Swarm
-    shrinking_steps: ClassVar[int] = 500
-    """For shorter runs that violate the same property; and as many again for leaving steps out."""
-    ends_at_violation: ClassVar[bool] = False
-    """Whether runs without a limit end soon after a violation, although other properties are open."""
-
-    def seconds(self) -> float:
-        """Return a reading of the clock that limits the runs if the user does not."""
-        return time.process_time()
 
 
 @dataclass
@@ -122,9 +107,8 @@ class LiveSimulation:
     def __init__(self, model: LiveSystem, properties: Sequence[Property], seed: int, max_length: int) -> None:
         self._rules = Rules(rebind(model, run_behavior(model).restarted()))
 
-        driving = Driving.of(model)
-        self._swarm = driving.swarm_class
-        self._shrinking_steps = driving.shrinking_steps
+        self._driving = Driving.of(model)
+        self._swarm = self._driving.swarm_class
         self._open = [prop for prop in properties if not prop.is_about_steps]
         self._random = Random(seed)
         self._max_length = max_length
@@ -148,7 +132,7 @@ class LiveSimulation:
 
     def findings(self) -> Iterator[Finding | None]:
         """Run forever. Yield a shrunk run for each property that is violated, and None after each run."""
-        for drive in self._schedule():
+        for drive in self._with_brief_runs(self._schedule()):
             run = self._perform(drive)
             self._note_outage(run)
             for name in [name for name in run.violations if name not in self.found]:
@@ -176,6 +160,20 @@ class LiveSimulation:
             length = min(2 * length, MAX_LENGTH, self._max_length)
             yield from self._short_runs(length)
             yield lambda run: self._swarm(run, self._random, span=length // 3 + 1).run(length)  # noqa: B023
+
+    def _with_brief_runs(self, drives: Iterator[Drive]) -> Iterator[Drive]:
+        def drive_briefly(run: LiveRun) -> None:
+            assert self._driving.brief_class is not None
+            self._driving.brief_class(run, self._random, self._span).run(min(20 * self._span, self._max_length))
+            self.tally.brief_runs += 1
+
+        brief_steps = 0
+        for drive in drives:
+            yield drive
+            while self._driving.brief_class is not None and 2 * brief_steps < self.tally.steps:
+                before = self.tally.steps
+                yield drive_briefly
+                brief_steps += self.tally.steps - before + 1
 
     def _swept_runs(self) -> Iterator[Drive]:
         drawn = 0
@@ -290,22 +288,24 @@ class LiveSimulation:
         world = self._rules.model._constants.world
         finding = Finding(name, choices, deepcopy(world))
         self.on_violation(finding)
-        if len(choices) > self._shrinking_steps // 2 or self.tally.runs == 1:  # the first run is short and plain
+        steps = self._driving.shrinking_steps(len(choices))
+        if len(choices) > steps // 2 or self.tally.runs == 1:  # the first run is short and plain
             return finding
         if run_behavior(self._rules.model).has_hung:
             return finding
 
         try:
             # Most steps of a run only wait for its fault. Other runs have that earlier.
-            budget = self._shrinking_steps
+            budget = steps
             while budget > 0 and choices:
                 run = self._new_run()
-                self._swarm(run, self._random, span=len(choices) // 3 + 1).run(len(choices) - 1)
+                swarm = self._driving.brief_class or self._swarm
+                swarm(run, self._random, span=len(choices) // 3 + 1).run(len(choices) - 1)
                 budget -= len(run.steps) + 1
                 if name in run.violations:
                     choices = run.choices[: run.violations[name]]
                     finding = finding._replace(choices=choices)
-            return finding._replace(choices=shrink(choices, name, self._new_run, self._shrinking_steps))
+            return finding._replace(choices=shrink(choices, name, self._new_run, steps))
         except Retuned:  # later runs count in other ticks
             self._rules = Rules(rebind(self._rules.model))
             return finding

@@ -1,0 +1,34 @@
+"""``Driving``: what differs between subjects in the choice and the length of their live runs."""
+
+import math
+import time
+from typing import ClassVar
+
+from conclave.semantics.interpreter.subject import Facet
+from conclave.systems.programs.live.swarm import Swarm
+
+
+class Driving(Facet):
+    """This is the implementation for programs."""
+
+    swarm_class: ClassVar[type[Swarm]] = Swarm
+    brief_class: ClassVar[type[Swarm] | None] = None
+    """Steers brief runs, which then get as many steps as all others. They pay if a new run costs little."""
+    seconds_after_violation: ClassVar[float] = math.inf
+    """How long runs without a limit go on for the other properties."""
+
+    def shrinking_steps(self, length: int) -> int:
+        """Return the steps for shorter runs that violate the same property; and as many again for leaving steps out."""
+        return 500
+
+    def is_stuck(self) -> bool:
+        """Return whether further runs would take long only to meet the same model error again."""
+        return False
+
+    def details(self) -> tuple[str, ...]:
+        """Return what a verdict has to say about the runs besides their length and their seed."""
+        return ()
+
+    def seconds(self) -> float:
+        """Return a reading of the clock that limits the runs if the user does not."""
+        return time.process_time()
