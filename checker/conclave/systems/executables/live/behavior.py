@@ -218,7 +218,7 @@ class NodeBehavior(Behavior, RunBehavior):
         cause = None
         try:
             if event.kind is EventKind.START:
-                life = life.next(local.me, event.seed, event.now)
+                life = life.next(local.me, self.config.n, event.seed, event.now)
                 start = self.dialogues.processes.config.start_event(local.me, local.view.disk, life.seed, event.now)
                 exchanges = self.dialogues.after(local.me, None, [start])
                 life = life._replace(advance=exchanges[0].reply.advance or 0)
@@ -325,7 +325,9 @@ class NodeBehavior(Behavior, RunBehavior):
 
     def _party_step(self, local: TimedState, event: ActorEvent) -> MoveOutcome:
         now = event.now
-        life = local.life.next(local.me, event.seed, now) if event.kind is EventKind.START else local.life
+        life = (
+            local.life.next(local.me, self.config.n, event.seed, now) if event.kind is EventKind.START else local.life
+        )
         cause = _first_due(local) if event.kind is EventKind.TIMEOUT else None
         payload = cause
         if isinstance(event.payload, InternedMessage) and event.kind is EventKind.MESSAGE:

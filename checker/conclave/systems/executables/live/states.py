@@ -42,16 +42,19 @@ class Life(NamedTuple):
     """The time from the start of a process to its crash.
 
     habits: decides how latencies and timeouts are drawn. The processes of a random run share it.
+    is_early: whether its first timeouts are short. In most runs two nodes are, so that their elections meet.
     advance: the longest time between two ``advance`` events; 0 if the node needs none.
     """
 
     seed: int
     habits: int
     start: int
+    is_early: bool = False
     advance: int = 0
 
-    def next(self, me: int, habits: int, now: int) -> Life:
-        return Life(draw(self.seed, me, habits, now) % (1 << 31), habits or self.habits, now)
+    def next(self, me: int, n: int, habits: int, now: int) -> Life:
+        is_early = habits // 4 % 4 > 0 and (me + habits // 16) % n < 2
+        return Life(draw(self.seed, me, habits, now) % (1 << 31), habits or self.habits, now, is_early)
 
     def latency(self, longest: int, now: int, target: int, index: int) -> int:
         """Uniform latencies rarely let one message overtake two others, so half of the runs have only the extremes."""
@@ -64,15 +67,14 @@ class Life(NamedTuple):
         return longest * (number % 2) if style == 2 else number % (longest + 1)
 
     def timeout(self, timer: Timer, now: int, name: object, latency: int) -> int:
-        """In half of the runs, the first timeouts of all nodes lie close together, so that their elections meet."""
         least, most = timer
         if least == most:
             return least
         number = draw(self.seed, now, name)
         if most is None:
             return least + round(math.pow(_OPEN_RANGE, number % 1000 / 999))
-        if now == self.start and self.habits // 4 % 2:
-            most = min(most, least + 2 * latency)
+        if now == self.start and self.is_early:
+            most = min(most, least + latency)
         return least + number % (most - least + 1)
 
     def next_advance(self, after: int) -> int:
