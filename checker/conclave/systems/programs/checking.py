@@ -114,8 +114,6 @@ def simulate(request: Request, model: LiveSystem) -> Run:
                 _report_progress(request, simulation.tally, verdicts.found, simulation.leaderless)
                 if verdicts.is_refuted:
                     end = min(end, driving.seconds() + driving.seconds_after_violation)
-                if driving.is_stuck():
-                    break
     except (GaveUp, KeyboardInterrupt):
         interrupted = deadline.is_ctrl_c()
 

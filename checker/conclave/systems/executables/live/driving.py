@@ -147,10 +147,7 @@ class NodeDriving(Driving):
     model: LiveNodes
 
     def shrinking_steps(self, length: int) -> int:
-        return 0 if self.is_stuck() else min(_SHRINKING_ROUNDS * length, _MAX_SHRINKING_STEPS)
-
-    def is_stuck(self) -> bool:
-        return self.model._constants.behavior.dialogues.processes.has_hung
+        return min(_SHRINKING_ROUNDS * length, _MAX_SHRINKING_STEPS)
 
     def details(self) -> tuple[str, ...]:
         return (f"latencies up to {self.model.latency} ms",)

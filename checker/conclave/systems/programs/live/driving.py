@@ -21,10 +21,6 @@ class Driving(Facet):
         """Return the steps for shorter runs that violate the same property; and as many again for leaving steps out."""
         return 500
 
-    def is_stuck(self) -> bool:
-        """Return whether further runs would take long only to meet the same model error again."""
-        return False
-
     def details(self) -> tuple[str, ...]:
         """Return what a verdict has to say about the runs besides their length and their seed."""
         return ()
