@@ -130,7 +130,8 @@ class _NodeSearch:
             except Retuned:
                 continue
             tick = search_behavior(model).tick
-            line = f"timers keep their lengths, and a message takes up to {values['latency']} ms"
+            latency = f"up to {values['latency']} ms" if values["latency"] else "no time"
+            line = f"timers keep their lengths, and a message takes {latency}"
             timing = Summarized(f"{line}; ticks of {tick} ms cover all such times", line)
             result = _assuming(result, timing, "real times")
             has_trace = any(verdict.trace is not None for verdict in result.verdicts)

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from conclave.base.errors import ModelMistake
-from conclave.base.work import ACTOR_MOVE, spend
+from conclave.base.work import NODE_EVENT, spend
 from conclave.language.diagnostics.source_positions import class_position
 from conclave.systems.actors.config import ActorConfig
 from conclave.systems.executables.config import NodeConfig
@@ -128,7 +128,7 @@ class Histories:
 
     def _spend(self, events: int) -> None:
         self.work += events
-        spend(ACTOR_MOVE, events)
+        spend(NODE_EVENT, events)
 
     def _exchange(self, me: int, events: Sequence[Event]) -> Sequence[Reply | NodeError]:
         self._spend(len(events))
