@@ -6,7 +6,7 @@ import time
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from conclave.language.model import Rule
+from conclave.language.model import Rule, State
 from conclave.language.network import FIFO
 from conclave.language.steps import Step
 from conclave.systems.actors.local import EventOutcomes
@@ -37,6 +37,7 @@ class _PlainNodes(LiveNodes):
 
     def _apply(self, i: int, step: EventOutcomes) -> None:
         vars(self)["_last_event"] = step
+        vars(self).pop("_next_alarm", None)
         super()._apply(i, step)
 
     def _ticks_to_next_alarm(self) -> int | None:
@@ -55,12 +56,15 @@ class _PlainNodes(LiveNodes):
 class _NodeQueue(EventQueue):
     steady = ("is_up", "is_paused", "_is_active")
 
+    def load(self, state: State) -> None:
+        super().load(state)
+        self._values.pop("_next_alarm", None)
+
     def pending(self) -> list[tuple[str, tuple[int, ...]]]:
         if self._pending is not None:
             return self._pending
 
         system: Any = self.system
-        vars(system).pop("_next_alarm", None)
         now = system._clock
         messages = system._tables.numbering.messages
         is_fifo = system.order is FIFO
