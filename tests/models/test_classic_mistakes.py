@@ -36,7 +36,7 @@ EDITS = {
     ("lamport-timed", TIMER): ("follow", "restart_timer(self.stand, i)", "pass"),
     ("lamport-timed", STAYS): ("on_message", "self.follow(i, None)", "pass"),
     ("ring", QUORUM): ("on_message", "self.has_come_round(i, message)", "len(message.passed) > 0"),
-    ("ring", REVERSED): ("highest", "max(", "min("),
+    ("ring", REVERSED): ("highest", "max(j for j in self.Node if j == i", "min(j for j in self.Node if j == i"),
     ("ring", STAYS): ("follow", "= leader", "= i if self.is_leader(i) else leader"),
     ("ring-timed", REVERSED): ("on_message", "max(", "min("),
     ("ring-timed", TIMER): ("forward", "restart_timer(self.no_heartbeat, i)", "pass"),
