@@ -103,7 +103,7 @@ def is_settled_by_graph(request: Request, result: Run) -> bool:
 
 def default_timing(cls: type[Model]) -> dict[str, Any]:
     """Return the parameters for the faults of timing, each with the value that a check has unless one is given."""
-    names = [SLOW_LINKS] if has_durations(cls) else []
+    names = [SLOW_LINKS] if has_durations(cls) or getattr(cls, "__has_stalls__", False) else []
     if has_timeouts(cls):
         names.append(EARLY_TIMEOUTS)
     supplied = parse_parameters(cls, ())

@@ -21,9 +21,6 @@ from conclave.semantics.traces.author_code import AuthorCode
 NOT_SEARCHED = "a saved run has failed first"
 """Why the other properties of a configuration are left out."""
 
-_LIVE_RUNS = 100
-"""The default for programs, whose steps take far longer than compiled ones."""
-
 
 def is_unrefuted(verdict: Verdict) -> bool:
     """Return whether random runs or a bounded search have ended without a violation."""
@@ -34,7 +31,7 @@ def is_unrefuted(verdict: Verdict) -> bool:
 
 def simulation_options(configuration: Configuration, model: Model) -> dict[str, Any]:
     """Return options with which random runs do not depend on the clock."""
-    runs = _LIVE_RUNS if Traits.of(model).machine_version is not None else DEFAULT_RUNS
+    runs = Traits.of(model).suite_runs or DEFAULT_RUNS
     return {RUNS.name: runs, SEED.name: SEED.default, **configuration.options}
 
 

@@ -63,6 +63,8 @@ class Traits(Facet):
 
     Such a run fits no other binding of its configuration: it counts in its own ticks, and has seeds for choices.
     """
+    suite_runs: ClassVar[int | None] = None
+    """How many random runs a suite takes by default, if they are far slower than those of compiled steps."""
     machine_version: ClassVar[int | None] = None
     """The version of the virtual machine, if the numbers of states depend on one."""
 

@@ -12,14 +12,16 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from conclave.base.deadline import Deadline
+from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import ModelFault, UsageError
+from conclave.checking.asking.unknown import all_unknown
 from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.semantics.requests.checker import EngineCall
 from conclave.semantics.results.advisor import Advice
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE
+from conclave.semantics.results.verdict import Run, Stop
 from conclave.semantics.traces.narrator import Narrator
 from conclave.systems.actors.actor import Actor
 from conclave.systems.actors.binding import rebind
@@ -53,7 +55,6 @@ if TYPE_CHECKING:
     from conclave.language.properties import Property
     from conclave.semantics.requests.request import Request
     from conclave.semantics.results.statements import Statement
-    from conclave.semantics.results.verdict import Run
     from conclave.semantics.traces.timeline import Timeline
     from conclave.semantics.traces.trace import Trace, TraceStep
 
@@ -65,6 +66,7 @@ class LiveTraits(ActorTraits):
     bounding_parameters = ()
     has_timeline = True
     has_live_runs = True
+    suite_runs = 1000
     machine_version = 1  # raise it in each release that changes what a saved run of executable nodes means
 
 
@@ -80,14 +82,15 @@ class LiveChecker(ActorChecker):
             raise UsageError(f"leader_within cannot be checked: {obstacle}")
 
         with closing(self.model._constants.behavior):
-            reply = None if engine == SIMULATE else self.first_reply()
-            obstacle = None if reply is None else obstacle_in(reply)
-            if obstacle and engine != AUTO:
-                raise UsageError(f"--engine {engine} does not work with this node: {obstacle}")
+            reply = self.first_reply()
+            obstacle = "" if reply is None else obstacle_in(reply)
+            if obstacle and engine not in (AUTO, SIMULATE):
+                return all_unknown(request, engine, Stop(Cause.UNSUPPORTED, obstacle))
             if engine == SIMULATE or (engine == AUTO and (reply is None or obstacle)):
                 result = simulate(request, self.model)
-                is_surprise = obstacle and reply is not None and reply.state is not None
-                return replace(result, notes=(*result.notes, f"not searched: {obstacle}")) if is_surprise else result
+                if obstacle and engine == AUTO and reply is not None and reply.state is not None:
+                    result = replace(result, notes=(*result.notes, f"not searched: {obstacle}"))
+                return _without_temporal(request, result, obstacle)
 
             searching = partial(search, engine=engine, call=call)
             if engine != AUTO or self.model._tables.behavior.config.is_widened:  # the first check has taken the runs
@@ -202,6 +205,23 @@ class LiveAdvisor(NodeAdvisor):
         if self.model._constants.leader_within is not None and UNLIMITED in (self.model.losses, self.model.duplicates):
             reasons[LEADER_WITHIN] = "it needs numbers for losses= and duplicates="
         return reasons
+
+
+def _without_temporal(request: Request, result: Run, obstacle: str) -> Run:
+    """Random runs decide no temporal property. Only one that is named, or for which a run is a hint, gets a verdict."""
+    names = request.selection.temporal_names
+    reason = "; ".join(filter(None, ("random runs cannot check this property", obstacle)))
+    stop = Stop(Cause.UNSUPPORTED, f"{reason}; leader_within in the class limits the time without a leader")
+    left_out = dict(result.left_out)
+    verdicts = []
+    for verdict in result.verdicts:
+        if verdict.property not in names or verdict.trace is not None:
+            verdicts.append(verdict)
+        elif request.properties:
+            verdicts.append(verdict.as_unknown(stop))
+        else:
+            left_out[verdict.property] = "random runs check leader_within instead"
+    return replace(result, verdicts=tuple(verdicts), left_out=left_out)
 
 
 def _system_for(node_class: type[Actor]) -> type[ExecutableSystem]:

@@ -92,6 +92,7 @@ _SPECULATIVE_MOVES = 1000
 class ProgramTraits(ActorTraits):
     bounding_parameters = ()
     has_timeline = True
+    suite_runs = 100
     machine_version = 6  # raise it in each release that changes the states of programs
 
     model: ProgramSystem

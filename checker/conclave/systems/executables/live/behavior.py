@@ -257,7 +257,7 @@ class NodeBehavior(Behavior, RunBehavior):
         if local.alarm > event.now:  # it has resumed after a pause
             return exchanges, None
 
-        name = _first_due(local)
+        name = local.first_due()
         return self.dialogues.after(local.me, exchanges[0] if exchanges else last, [timer_event(str(name))]), name
 
     def _outcome(
@@ -328,7 +328,7 @@ class NodeBehavior(Behavior, RunBehavior):
         life = (
             local.life.next(local.me, self.config.n, event.seed, now) if event.kind is EventKind.START else local.life
         )
-        cause = _first_due(local) if event.kind is EventKind.TIMEOUT else None
+        cause = local.first_due() if event.kind is EventKind.TIMEOUT else None
         payload = cause
         if isinstance(event.payload, InternedMessage) and event.kind is EventKind.MESSAGE:
             message = event.payload.value.message
@@ -387,10 +387,6 @@ class NodeBehavior(Behavior, RunBehavior):
             view=View(is_running),
             last=None,
         )
-
-
-def _first_due(local: TimedState) -> Hashable:
-    return min(local.deadlines, key=local.deadlines.__getitem__)
 
 
 def _shows(reply: Reply, view: View) -> bool:

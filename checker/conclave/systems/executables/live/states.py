@@ -125,3 +125,6 @@ class TimedState(LocalState):
     """The time of that event."""
     wakes_at: int = NEVER
     """The time of the first one that has an effect, once it is known."""
+
+    def first_due(self) -> Hashable:
+        return min(self.deadlines, key=self.deadlines.__getitem__)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Hashable, Sequence
+
 from conclave.language.model import RuleAction
 from conclave.language.properties import Property
 from conclave.language.steps import Message
@@ -35,9 +37,8 @@ class Story:
         self._moments = [Moment(step, self._times[step.number], process_of(step)) for step in trace]
 
     def timeline(self) -> Timeline:
-        entries = [entry for entry in self._entries() if not entry.is_clock]
-        if self._moments and self._moments[-1].rule == "tick":
-            entries.append(self._entries()[-1])
+        steps = self._entries()
+        entries = [entry for entry in steps if not entry.is_clock or entry is steps[-1]]
         if not self._everything:
             fold(entries, self._model.n, [entry for entry in entries if entry.takes_lead])
         return Timeline([*map(printable, self._names)], entries)
@@ -52,15 +53,18 @@ class Story:
             limit = format_seconds(self._model._constants.allowed_ticks)
             return [Fact.of(trace, FactForm.LEADERLESS, end=format_seconds(self._times[-1]), limit=limit)]
 
-        events = []
+        events: dict[int, str] = {}
         entries = self._entries()
         if prop.name == "uniqueness" and entries:
             since = {entry.process: entry for entry in entries if entry.takes_lead}
-            leading = sorted((since[node] for node in entries[-1].leaders), key=lambda entry: entry.steps)
-            events += [f"{self._names[entry.process or 0]} leads from {entry.time} on" for entry in leading]
+            for node in entries[-1].leaders:
+                events[since[node].steps[0]] = f"{self._names[node]} leads from {since[node].time} on"
         faults = [moment for moment in self._moments if moment.step.is_fault_of_environment][-_MAX_FAULTS:]
-        events += [self._clause(fault).in_full(self._names, format_seconds(fault.milliseconds)) for fault in faults]
-        facts: list[Statement] = [Fact.of(trace, FactForm.EVENT, event=printable(event)) for event in events]
+        for fault in faults:
+            events.setdefault(
+                fault.number, self._clause(fault).in_full(self._names, format_seconds(fault.milliseconds))
+            )
+        facts: list[Statement] = [Fact.of(trace, FactForm.EVENT, event=printable(events[k])) for k in sorted(events)]
         return [*facts, Fact.of(trace, FactForm.NO_FAULT)] if facts and not faults else facts
 
     def _entries(self) -> list[Entry]:
@@ -73,7 +77,8 @@ class Story:
                 standing = Standing(after.leader, after.term)
                 if standing != standings[after.me]:
                     entry.standing = standing
-                    entry.outcome = describe_standing(self._names, after.me, standing, standings)
+                    if after.is_running or standings[after.me].leader == after.me:
+                        entry.outcome = describe_standing(self._names, after.me, standing, standings)
                     standings[after.me] = standing
             entry.leaders = frozenset(node for node, standing in standings.items() if standing.leader == node)
             self._model.load(moment.step.state or moment.step.before)
@@ -88,7 +93,7 @@ class Story:
         step = moment.step
         entry = Entry(moment.milliseconds, [step.number], moment.process, "")
         if moment.rule == "tick":
-            entry.text = f"{format_seconds(step.step.arguments[0].value)} has passed"
+            entry.text = f"{format_seconds(step.step.arguments[0].value)} passes"
             entry.is_clock = True
         elif moment.rule in ("on_start", "on_message", "on_timed", "restart"):
             self._describe_move(moment, entry)
@@ -107,21 +112,19 @@ class Story:
 
     def _describe_move(self, moment: Moment, entry: Entry) -> None:
         step = moment.step
-        after = self._local(step, moment.process, is_after=True)
         if step.received is not None:
             cause = f"gets {self._label(step.received)} from {self._names[step.received.source]}"
         elif moment.rule != "on_timed":
             cause = "restarts" if moment.rule == "restart" else "starts"
-        elif after is not None and after.cause is not None:
-            cause = f"the timer {after.cause if isinstance(after.cause, str) else format_message(after.cause)} expires"
+        elif (timer := self._timer_of(moment)) is not None:
+            cause = f"the timer {timer if isinstance(timer, str) else format_message(timer)} expires"
         else:
             cause = "" if step.sent else "its clock advances"
 
-        targets: dict[str, list[str]] = {}
+        by_label: dict[str, list[Message]] = {}
         for message in step.sent:
-            fate = " (never arrives)" if message.vanished else ""
-            targets.setdefault(self._label(message), []).append(self._names[message.target] + fate)
-        sends = [f"{label} to {join_with_and(names)}" for label, names in targets.items()]
+            by_label.setdefault(self._label(message), []).append(message)
+        sends = [f"{label} to {self._targets(messages)}" for label, messages in by_label.items()]
         if step.received is not None and [message.target for message in step.sent] == [step.received.source]:
             sends = []
             cause += f" → {self._label(step.sent[0])}{' (never arrives)' * step.sent[0].vanished}"
@@ -135,12 +138,31 @@ class Story:
             entry.peers = tuple(dict.fromkeys(message.target for message in step.sent))
             entry.direction = Direction.OUT
 
+    def _timer_of(self, moment: Moment) -> Hashable:
+        after = self._local(moment.step, moment.process, is_after=True)
+        if after is not None:
+            return after.cause
+        before = self._local(moment.step, moment.process, is_after=False)
+        return before.first_due() if before is not None and before.alarm <= moment.milliseconds else None
+
+    def _targets(self, messages: Sequence[Message]) -> str:
+        """Return text such as "nodes 1 and 2 (never arrives at node 2)"."""
+        targets = dict.fromkeys(message.target for message in messages)
+        if len(targets) == 1:
+            return self._names[messages[0].target] + " (never arrives)" * messages[0].vanished
+        if max(targets) < self._model.n:
+            text = f"nodes {join_with_and(map(str, targets))}"
+        else:
+            text = join_with_and(self._names[target] for target in targets)
+        lost = dict.fromkeys(self._names[message.target] for message in messages if message.vanished)
+        return f"{text} (never arrives at {join_with_and(lost)})" if lost else text
+
     def _clause(self, moment: Moment) -> Clause:
         step = moment.step
         if step.received is not None:
             verb = "is lost" if step.rule.action is RuleAction.LOSE else "is duplicated"
             link = f"from {self._names[step.received.source]} to {self._names[step.received.target]}"
-            return Clause(None, f"{self._label(step.received)} {link} {verb}")
+            return Clause(None, f"the message {self._label(step.received)} {link} {verb}")
         if moment.rule.startswith("slow_link"):
             source, target = (self._names[argument.value] for argument in step.step.arguments)
             verb = "stalls" if moment.rule == "slow_link" else "recovers"
