@@ -208,7 +208,7 @@ class SearchBehavior(Behavior):
     def describe_assumptions(self) -> dict[str, str]:
         seed = "" if self.lessons.uses_seed else ", not on seed or now"
         line = f'a node depends only on its "state", its disk and its timers{seed} (tested by replays, not proved)'
-        lines = {Summarized(line, '"state" is complete'): "abstract state"}
+        lines: dict[str, str] = {Summarized(line, '"state" is complete'): "abstract state"}
         if self.config.parties:
             lines |= super().describe_assumptions()
         return lines

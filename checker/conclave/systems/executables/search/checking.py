@@ -1,11 +1,16 @@
-"""Verdicts of the search of executable nodes: first without time, then in ticks for what that leaves open."""
+"""Verdicts of the search of executable nodes: first without time, then in ticks for what that leaves open.
+
+The search without time has all runs of the configuration, and more. So what it proves of states is true, and a run that
+it finds counts if it fits the real times. Its fairness would let every timer expire, so it decides no temporal property
+unless no timer has a length. The search in ticks has the runs of the configuration, but often far more states.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from conclave.base.deadline import Cause, interruptible
+from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.numerals import plural
 from conclave.base.text import Summarized
 from conclave.checking.asking.unknown import all_unknown, stop_with_remedy
@@ -21,11 +26,13 @@ from conclave.systems.actors.model import ActorSystem
 from conclave.systems.actors.sandbox import Retuned
 from conclave.systems.executables.search.behavior import SearchBehavior, TimingUnfit
 from conclave.systems.executables.search.fit import real_times
-from conclave.systems.executables.search.model import SearchedNodes, bound_for_search, search_behavior
+from conclave.systems.executables.search.model import SearchedNodes, bound_for_search
 from conclave.systems.programs.leaderless import LEADER_WITHIN
 
 _ONLY_RUNS = Stop(Cause.UNSUPPORTED, "only random runs check this property")
-_ANY_TIMES = Summarized("nothing about time: timers may have any length, and messages any delay", "no limits of time")
+_ANY_TIMES = Summarized(
+    "nothing about timing: timers may have any length, and messages any delay", "nothing about timing"
+)
 
 
 def search(request: Request, engine: str, call: EngineCall) -> Run:
@@ -51,37 +58,54 @@ class _NodeSearch:
         self._names = [*errors, *(prop.name for prop in chosen.properties if prop.name != LEADER_WITHIN)]
         self._obstacle: TimingUnfit | None = None
         """What has ended the search without time."""
+        self._reported: set[str] = set()
+        """The properties for which that search has found a run that fits."""
 
     def run(self) -> Run:
-        untimed = self._search_without_time() if self._names else None
-        if untimed is not None and not self._lessons.has_lengths:
-            self._report(untimed.verdicts)
-            return self._completed(untimed, _ONLY_RUNS)
-
+        untimed = self._search_without_time()
         fitted = [] if untimed is None else [self._fitted(verdict) for verdict in untimed.verdicts]
         valid = {verdict.property: verdict for verdict in fitted if verdict is not None}
-        self._report(valid.values())
-        is_over = self._request.deadline.is_over or (untimed is not None and untimed.interrupted)
-        has_error = any(verdict.outcome is Outcome.MODEL_ERROR for verdict in valid.values())
-        stop = _stop_of(untimed) if is_over or has_error else _ONLY_RUNS
 
-        if not is_over and not has_error and not valid.keys() >= {*self._names}:
+        stop = self._stop_after(untimed, valid)
+        if stop is None:
             proved = [name for name, verdict in valid.items() if verdict.trace is None]
             try:
                 ticked = self._search_in_ticks([name for name in self._names if name not in proved])
                 return self._completed(_joined(ticked, valid), _ONLY_RUNS)
             except TimingUnfit as obstacle:
                 stop = self._explained(obstacle)
-        return self._completed(None if untimed is None else _without_unfit(untimed, valid, stop), stop)
+            except GaveUp as problem:  # it must not cost the verdicts so far
+                cancel_alarm()
+                stop = stop_with_remedy(problem.cause, problem)
+
+        if untimed is not None:
+            untimed = _assuming(_without_unfit(untimed, valid, stop), _ANY_TIMES, "any times")
+        return self._completed(untimed, stop)
+
+    def _stop_after(self, untimed: Run | None, valid: Mapping[str, Verdict]) -> Stop | None:
+        """Return why no search in ticks follows; None if one does."""
+        if valid.keys() >= {*self._names}:
+            return _ONLY_RUNS
+        if any(verdict.outcome is Outcome.MODEL_ERROR for verdict in valid.values()):
+            return STOPPED_AT_ERROR
+        if untimed is not None and untimed.interrupted and self._request.deadline.is_ctrl_c():
+            return stop_with_remedy(Cause.INTERRUPT, "interrupted")
+        return stop_with_remedy(Cause.TIME, "out of time") if self._request.deadline.is_over else None
 
     def _bound(self, behavior: SearchBehavior) -> SearchedNodes:
         assert isinstance(self._request.model, ActorSystem)
         with interruptible(self._request.deadline):
             return bound_for_search(self._request.model, behavior)
 
-    def _asking(self, model: SearchedNodes, names: Sequence[str]) -> Request:
-        request = self._request.about(model)
+    def _asking(self, model: SearchedNodes, names: Sequence[str], is_timed: bool) -> Request:
+        def on_progress(progress: Progress) -> None:
+            violated = {*self._reported, *(progress.violated if is_timed else ())}
+            self._request.report_progress(replace(progress, violated=tuple(sorted(violated))))
+
+        request = self._request.about(model).with_listener(on_progress=on_progress, on_partial_result=None)
         return request if request.selection.names == {*names} else request.for_properties(names)
+
+    # Without time
 
     def _search_without_time(self) -> Run | None:
         """Return None if there is nothing to search for, or no end to it."""
@@ -91,19 +115,23 @@ class _NodeSearch:
             names = [name for name in self._names if not (self._lessons.has_lengths and name in temporal)]
             if not names:
                 return None
-            request = self._asking(model, names).withholding_verdicts()
-            if request.listener.on_progress is not None:
-                request = request.with_listener(on_progress=self._on_untimed_progress)
-            return _assuming(self._check(request, self._engine), _ANY_TIMES, "any times")
+            request = self._asking(model, names, is_timed=False)
+            return self._check(request.with_listener(on_verdict=self._report), self._engine)
         except TimingUnfit as obstacle:
             self._obstacle = obstacle
             return None
 
-    def _on_untimed_progress(self, progress: Progress) -> None:
-        self._request.report_progress(replace(progress, violated=()))  # a run may not fit
+    def _report(self, untimed: Verdict) -> None:
+        verdict = self._fitted(untimed)
+        if verdict is not None and verdict.trace is not None:
+            self._reported.add(verdict.property)
+            if self._request.listener.on_verdict is not None:
+                self._request.listener.on_verdict(verdict)
 
     def _fitted(self, verdict: Verdict) -> Verdict | None:
-        """Return the verdict of the search without time, if it is also true of the real times."""
+        """Return the verdict of the search without time, if ticks would not say more."""
+        if not self._lessons.has_lengths:
+            return verdict
         if verdict.property in self._request.selection.temporal_names:
             return None
         if verdict.trace is None:
@@ -114,28 +142,24 @@ class _NodeSearch:
         remark = f"these steps fit the real times: the last one may come after {max(times, default=0)} ms"
         return replace(verdict, trace=replace(verdict.trace, remark=remark))
 
-    def _report(self, verdicts: Iterable[Verdict]) -> None:
-        report = self._request.listener.on_verdict
-        for verdict in verdicts:
-            if report is not None and verdict.trace is not None:
-                report(verdict)
+    # In ticks
 
     def _search_in_ticks(self, names: Sequence[str]) -> Run:
-        values = self._untimed.config.values
         while True:
             try:
                 model = self._bound(self._untimed.with_tick(self._lessons.tick))
-                request = self._asking(model, names).with_listener(on_partial_result=None)
-                result = self._check(request, self._engine)
+                return self._with_timing(self._check(self._asking(model, names, is_timed=True), self._engine))
             except Retuned:
                 continue
-            tick = search_behavior(model).tick
-            latency = f"up to {values['latency']} ms" if values["latency"] else "no time"
-            line = f"timers keep their lengths, and a message takes {latency}"
-            timing = Summarized(f"{line}; ticks of {tick} ms cover all such times", line)
-            result = _assuming(result, timing, "real times")
-            has_trace = any(verdict.trace is not None for verdict in result.verdicts)
-            return replace(result, notes=(*result.notes, *[f"a tick of the search is {tick} ms"] * has_trace))
+
+    def _with_timing(self, ticked: Run) -> Run:
+        tick = self._lessons.tick
+        latency = self._untimed.config.values["latency"]
+        line = f"timers keep their lengths, and a message takes {f'up to {latency} ms' if latency else 'no time'}"
+        ticked = _assuming(ticked, Summarized(f"{line}; ticks of {tick} ms cover all such times", line), "real times")
+        if ticked.with_traces:
+            return replace(ticked, notes=(*ticked.notes, f"a tick of the search is {tick} ms"))
+        return ticked
 
     def _explained(self, obstacle: TimingUnfit) -> Stop:
         remedies = [obstacle.remedy]
@@ -159,17 +183,7 @@ def _assuming(result: Run, line: str, subject: str) -> Run:
     return result.assuming({line: subject}) if any(verdict.is_proof for verdict in result.verdicts) else result
 
 
-def _stop_of(result: Run | None) -> Stop:
-    """Return why a search has ended early."""
-    unknown = [verdict for verdict in result.verdicts if verdict.cause is not None] if result is not None else []
-    if unknown and unknown[0].cause is not None:
-        return Stop(unknown[0].cause, unknown[0].reason)
-    if result is not None and any(verdict.outcome is Outcome.MODEL_ERROR for verdict in result.verdicts):
-        return STOPPED_AT_ERROR
-    return stop_with_remedy(Cause.TIME, "out of time")
-
-
-def _joined(ticked: Run, valid: dict[str, Verdict]) -> Run:
+def _joined(ticked: Run, valid: Mapping[str, Verdict]) -> Run:
     """Add the verdicts of the search without time. Of two runs, that in ticks says more."""
     final = {verdict.property for verdict in ticked.verdicts if verdict.is_final}
     added = [verdict for name, verdict in valid.items() if name not in final]
@@ -177,7 +191,7 @@ def _joined(ticked: Run, valid: dict[str, Verdict]) -> Run:
     return replace(ticked, verdicts=(*others, *added)).with_assumptions(lambda _: ())
 
 
-def _without_unfit(untimed: Run, valid: dict[str, Verdict], stop: Stop) -> Run:
+def _without_unfit(untimed: Run, valid: Mapping[str, Verdict], stop: Stop) -> Run:
     """Take back what the search without time cannot say of the real times."""
     has_unfit_run = any(v.trace is not None and v.property not in valid for v in untimed.verdicts)
 

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 
 NO_DEBUGGER = "--debug replays the code of an Actor; for an executable node, --all shows each step"
-NO_PAGE = "a page cannot take the steps of an executable node; conclave run --html shows its runs"
+NO_PAGE = "a page cannot take the steps of an executable node; a report of conclave run shows its runs"
 SEARCH_TICK = "search_tick"
 """In the setup of a saved run that a search has found, its tick in milliseconds; 0 without time."""
 
