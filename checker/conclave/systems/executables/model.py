@@ -13,7 +13,7 @@ from conclave.systems.programs.leaderless import LEADER_WITHIN
 _DAY = 86_400_000
 
 
-class ExecutableSystem(ActorSystem):
+class NodeSystem(ActorSystem):
     latency = Param(10, "longest time that a message takes, in milliseconds", least=0, most=_DAY)
     slow_links = Param(1, "times a link stalls in a run", least=0, unlimited=True)
     longest_stall = Param(
@@ -27,11 +27,11 @@ class ExecutableSystem(ActorSystem):
         return True
 
 
-def leader_within(self: ExecutableSystem) -> bool:
+def leader_within(self: NodeSystem) -> bool:
     """Some node leads at most leader_within seconds after the start, the last leader and the last fault."""
     return self._is_leader_in_time()
 
 
-WITH_PROPERTY: type[ExecutableSystem] = type(
-    "ExecutableSystem", (ExecutableSystem,), {"__module__": __name__, LEADER_WITHIN: invariant(leader_within)}
+WITH_PROPERTY: type[NodeSystem] = type(
+    "NodeSystem", (NodeSystem,), {"__module__": __name__, LEADER_WITHIN: invariant(leader_within)}
 )

@@ -40,7 +40,7 @@ from conclave.systems.executables.live.binding import REFUSED_FAULTS, NodeBinder
 from conclave.systems.executables.live.driving import NodeDriving, NodeQueues
 from conclave.systems.executables.live.model import LiveNodes
 from conclave.systems.executables.live.timeline import Story
-from conclave.systems.executables.model import WITH_PROPERTY, ExecutableSystem
+from conclave.systems.executables.model import WITH_PROPERTY, NodeSystem
 from conclave.systems.executables.protocol import Reply
 from conclave.systems.executables.search.behavior import SearchBehavior, obstacle_in
 from conclave.systems.executables.search.checking import search
@@ -224,8 +224,8 @@ def _without_temporal(request: Request, result: Run, obstacle: str) -> Run:
     return replace(result, verdicts=tuple(verdicts), left_out=left_out)
 
 
-def _system_for(node_class: type[Actor]) -> type[ExecutableSystem]:
-    return WITH_PROPERTY if limits_leaderless_time(node_class) else ExecutableSystem
+def _system_for(node_class: type[Actor]) -> type[NodeSystem]:
+    return WITH_PROPERTY if limits_leaderless_time(node_class) else NodeSystem
 
 
 _LIVE_FACETS = (LiveTraits, LiveChecker, LiveRebinder, LiveReplayer, LiveCode, LiveWording, LiveNarrator, LiveAdvisor)

@@ -20,7 +20,7 @@ from conclave.systems.actors.process import ActorEvent, EventKind
 from conclave.systems.actors.tables import LEADER, RIGHTFUL, RUNNING, TERM
 from conclave.systems.executables.live.constants import NodeConstants
 from conclave.systems.executables.live.states import NEVER, TimedState
-from conclave.systems.executables.model import ExecutableSystem
+from conclave.systems.executables.model import NodeSystem
 from conclave.systems.programs.live.binding import LiveTables
 from conclave.systems.programs.machine.packets import Alarm
 
@@ -36,7 +36,7 @@ _EVENTS = {
 }
 
 
-class LiveNodes(ExecutableSystem):
+class LiveNodes(NodeSystem):
     """Stands before the model's own class. A time of 0 in the variables of faults means that there is none."""
 
     _clock = Var(Time, initial=0)

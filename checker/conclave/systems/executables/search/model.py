@@ -20,7 +20,7 @@ from conclave.systems.actors.binding import rebind
 from conclave.systems.actors.constants import ActorConstants
 from conclave.systems.actors.model import CUT_MESSAGE, MESSAGE, TIMEOUT, ActorSystem, Numbered
 from conclave.systems.actors.tables import Tables
-from conclave.systems.executables.model import ExecutableSystem
+from conclave.systems.executables.model import NodeSystem
 from conclave.systems.executables.protocol import Timer
 from conclave.systems.executables.search.audit import NodeAudit
 from conclave.systems.executables.search.behavior import SearchBehavior
@@ -31,7 +31,7 @@ Member = ActorSystem.Member
 audit_of.register(SearchBehavior, lambda behavior, tables: NodeAudit(tables))
 
 
-class SearchedNodes(ExecutableSystem):
+class SearchedNodes(NodeSystem):
     """Stands before the model's own class in a search. Without ticks, the rules of actors are all that it needs."""
 
 

@@ -53,9 +53,12 @@ _REPEATED = ("delay", "gain_tick", "miss_tick")
 _RESTARTABLE = ("crash", "sigterm")
 _TITLES = {
     CHOICE: "another choice",
+    "cut_from_party": "a cut from an external process",
     "cut_link": "a cut link",
+    "duplicate": "a duplicated message",
     "gain_tick": "a fast clock",
     "link_fails": "a broken link",
+    "lose": "a lost message",
     "lose_segment": "a lost segment",
     "miss_tick": "a slow clock",
     "sigterm": "a SIGTERM",
