@@ -146,6 +146,16 @@ def test_a_saved_counterexample_replays(question, tmp_path, capsys):
     assert "both lead" in capsys.readouterr().out
 
 
+def test_a_saved_counterexample_is_fixed_by_a_longer_timer(tmp_path, capsys):
+    saved = str(tmp_path / "run.json")
+    question = "n=2", "lease=21", "latency=30", "slow_links=0", "--property", "uniqueness", "--engine", "explorer"
+    assert main(["run", f"{CLASSES}:Tenant", *question, "--save", saved]) == 1
+    assert main(["replay", saved]) == 1
+    capsys.readouterr()
+    assert main(["replay", saved, "lease=100"]) == 0
+    assert "do not fit the lengths of the timers" in " ".join(capsys.readouterr().out.split())
+
+
 def test_the_default_check_searches_beside_its_live_runs():
     run = check(f"{CLASSES}:Tenant", n=2, slow_links=0)
     assert run.holds

@@ -120,6 +120,8 @@ def _within_bounds(saved: SavedRun, model: Model, ticks: int = 1) -> Replayed:
             result = _judged(followed, partial(judge, name=saved.property))
             if result.verdict is not None and result.verdict.trace is not None:
                 Replayer.of(model).confirm(result.verdict.trace)
+                if not Replayer.of(model).fits_real_times(result.verdict.trace):
+                    return Replayed(followed, reason="its steps do not fit the lengths of the timers and the latency")
             return result
         if overflow.needed == INFINITE_SIZE:
             break

@@ -167,7 +167,8 @@ class _Presentation:
         if len(verdict.trace) > Replayer.of(self._result.model).max_reordered_steps:
             return verdict
         if verdict.property in self._states:
-            return _reorder_safety(verdict, verdict.trace, self._states[verdict.property])
+            reordered = _reorder_safety(verdict, verdict.trace, self._states[verdict.property])
+            return reordered if _fits_real_times(reordered) else verdict
         if verdict.property in self._temporal:
             return _reorder_lasso(verdict, verdict.trace, *self._temporal[verdict.property])
         return verdict
@@ -305,13 +306,17 @@ def _shrink_all(
     for name in diagnoses:
         with _attempt(result.model, None if deadline is None else limit):
             smaller, diagnosis = shrink(verdicts[name], search)
-            if not is_due_to_rounding(smaller):
+            if not is_due_to_rounding(smaller) and _fits_real_times(smaller):
                 verdicts[name] = smaller
                 diagnoses[name] = diagnosis
 
     interrupted = result.interrupted or limit.is_interrupted or search.deadline.is_interrupted
     notes = (*result.notes, *_notes_on_replaced_ends(todo, verdicts))
     return replace(result, verdicts=tuple(verdicts.values()), notes=notes, interrupted=interrupted), diagnoses
+
+
+def _fits_real_times(verdict: Verdict) -> bool:
+    return verdict.trace is None or Replayer.of(verdict.trace.model).fits_real_times(verdict.trace)
 
 
 def _notes_on_replaced_ends(found: list[Verdict], shown: dict[str, Verdict]) -> list[str]:

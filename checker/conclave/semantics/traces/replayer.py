@@ -28,6 +28,10 @@ class Replayer(Facet):
         """Call ``attempt`` with a model that fits ``setup``, and the number of its ticks in one tick of the run."""
         return attempt(self.model, 1)
 
+    def fits_real_times(self, trace: Trace) -> bool:
+        """Return whether a run can happen, if its model allows more times than the configuration does."""
+        return True
+
     def confirm(self, trace: Trace) -> None:
         """Raise ``ModelMistake`` if the author's code does not take the steps that the interpreter has looked up."""
 

@@ -19,6 +19,7 @@ from conclave.systems.actors.subject import (
 )
 from conclave.systems.executables.search.behavior import SearchBehavior
 from conclave.systems.executables.search.checking import search
+from conclave.systems.executables.search.fit import real_times
 from conclave.systems.executables.search.model import SearchedNodes, bound_for_search, search_behavior
 from conclave.systems.programs.checking import search_alone
 
@@ -78,6 +79,12 @@ class SearchReplayer(ActorReplayer):
             with suppress(Retuned):  # a changed node may need a finer tick
                 bound = bound_for_search(model, untimed.with_tick(untimed.lessons.tick) if tick else untimed)
                 return attempt(bound, max(1, tick // untimed.lessons.tick))
+
+    def fits_real_times(self, trace: Trace) -> bool:
+        behavior = search_behavior(self.model)
+        if behavior.tick is not None or not behavior.lessons.has_lengths:
+            return True
+        return trace.loop_start is None and real_times(trace) is not None
 
     def debugger(self) -> Callable[[Trace], None]:
         raise UsageError(NO_DEBUGGER)
