@@ -61,6 +61,10 @@ def test_a_lease_is_safe_exactly_if_its_holder_gives_it_up_in_time(faults, delay
     safe = search("Tenant", n=2, hold=50 - delay, **faults).verdict("uniqueness")
     assert (safe.sign, safe.qualifier) == ("✓", "")
     assert any("timers keep their lengths" in one.text for one in safe.assumptions)
+    live = check(
+        f"{CLASSES}:Tenant", n=2, hold=50 - delay, engine="simulate", options={"runs": 20, "steps": 300}, **faults
+    )
+    assert not live.violated
     assert search("Tenant", n=2, hold=60 - delay, **faults).verdict("uniqueness").outcome is Outcome.VIOLATED
 
 
@@ -130,10 +134,13 @@ def test_the_failure_of_a_node_is_a_model_error_with_its_standard_error():
     assert "AssertionError: refused" in "\n".join(verdict.trace[-1].output)
 
 
-@pytest.mark.parametrize(("parameter", "need"), [("uses_advance=true", '"timers"'), ("reports_state=false", '"state"')])
-def test_the_explorer_says_what_a_node_lacks(parameter, need, capsys):
-    assert main(["run", f"{CLASSES}:Voter", "n=2", parameter, "--engine", "explorer"]) == 2
-    assert need in capsys.readouterr().err
+@pytest.mark.parametrize(
+    ("parameters", "need"), [({"uses_advance": True}, '"timers"'), ({"reports_state": False}, '"state"')]
+)
+def test_the_explorer_says_what_a_node_lacks(parameters, need):
+    verdict = search("Voter", n=2, **parameters).verdict("uniqueness")
+    assert verdict.outcome is Outcome.UNKNOWN
+    assert need in verdict.reason
 
 
 @pytest.mark.parametrize("question", ["Voter n=3 crashes=1 restarts=1 stores_vote=false", "Tenant n=2 hold=50"])
