@@ -1,10 +1,11 @@
 """Real code and logs, held against the model checker. The core knows nothing of this layer.
 
-Two packages make a model of Python code, which the engines then check like any other. Start with the first.
+Three packages make a model of real code, which the engines then check like any other. Start with the first.
 
 * ``actors/``: classes with handlers, written for Conclave, which also run on a real network.
 * ``programs/``: unmodified programs, on a virtual machine with threads, sockets, files, clocks and stores such as
   Redis. A program is an actor to everything else.
+* ``executables/``: nodes in any language, as processes that answer events in JSON. They use the live runs of programs.
 
 ``executables/`` does the same for a node in any language, which answers lines of JSON in a process of its own.
 

@@ -19,7 +19,8 @@ from conclave.command.manual.pages import Section, anchor
 from conclave.command.manual.places import linked
 
 TOPICS = {
-    "Base classes": "Model Election Actor Program Crashes FailureDetector Clocks UnreliableLinks Coordination override",
+    "Base classes": "Model Election Actor Program Executable Crashes FailureDetector Clocks UnreliableLinks "
+    "Coordination override",
     "Servers for programs": "RedisServer PostgresServer ZooKeeperServer KubernetesServer Server HttpServer",
     "Parameters and variables": (
         "Param UNLIMITED Var Map Instant START Truncation Timer Party Among Anything Permutations"

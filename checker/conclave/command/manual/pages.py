@@ -9,7 +9,7 @@ GROUPS = {
     "Start": "start-draw start-timeouts start-ci tutorial",
     "Models": "language time services bounds faults choose-timeouts quantities models",
     "Results": "verdicts unknown engines proofs suites",
-    "Code and logs": "programs stores actors conformance logs",
+    "Code and logs": "programs stores executables actors conformance logs",
     "Reference": "glossary reference language-reference time-reference program-reference protocol output limits",
     "Background": "suite-reference internals compatibility upgrading",
 }

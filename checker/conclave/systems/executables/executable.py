@@ -41,6 +41,8 @@ class Executable(Actor):
     values: Mapping[str, Any] = MappingProxyType({})
     """The ``values`` of the node's last reply."""
 
+    __is_virtual__ = True
+
     @property
     def disk(self) -> Any:
         """What the node has last stored, or None."""

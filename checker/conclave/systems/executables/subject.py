@@ -38,8 +38,8 @@ from conclave.systems.actors.subject import (
 )
 from conclave.systems.executables.live.binding import REFUSED_FAULTS, NodeBinder
 from conclave.systems.executables.live.driving import NodeDriving, NodeQueues
-from conclave.systems.executables.live.model import LiveNodes
-from conclave.systems.executables.live.timeline import Story
+from conclave.systems.executables.live.model import LiveNodes, as_live_system
+from conclave.systems.executables.live.timeline import Story, describe_step
 from conclave.systems.executables.model import WITH_PROPERTY, NodeSystem
 from conclave.systems.executables.protocol import Reply
 from conclave.systems.executables.search.behavior import SearchBehavior, obstacle_in
@@ -52,7 +52,9 @@ from conclave.systems.programs.leaderless import LEADER_WITHIN
 from conclave.systems.programs.timeline.why import TimeWording
 
 if TYPE_CHECKING:
+    from conclave.language.model import Rule
     from conclave.language.properties import Property
+    from conclave.language.steps import Step
     from conclave.semantics.requests.request import Request
     from conclave.semantics.results.statements import Statement
     from conclave.semantics.traces.timeline import Timeline
@@ -87,7 +89,7 @@ class LiveChecker(ActorChecker):
             if obstacle and engine not in (AUTO, SIMULATE):
                 return all_unknown(request, engine, Stop(Cause.UNSUPPORTED, obstacle))
             if engine == SIMULATE or (engine == AUTO and (reply is None or obstacle)):
-                result = simulate(request, self.model)
+                result = simulate(request, as_live_system(self.model))
                 if obstacle and engine == AUTO and reply is not None and reply.state is not None:
                     result = replace(result, notes=(*result.notes, f"not searched: {obstacle}"))
                 return _without_temporal(request, result, obstacle)
@@ -95,7 +97,7 @@ class LiveChecker(ActorChecker):
             searching = partial(search, engine=engine, call=call)
             if engine != AUTO or self.model._tables.behavior.config.is_widened:  # the first check has taken the runs
                 return search_alone(request, searching)
-            return RunThenProve(request, self.model).check(searching)
+            return RunThenProve(request, as_live_system(self.model)).check(searching)
 
     def first_reply(self) -> Reply | None:
         """Return the reply of node 0 to ``start``; None if it fails, which a live run then shows."""
@@ -171,6 +173,10 @@ class LiveNarrator(Narrator):
 
     def stepwise_timeline(self, trace: Trace, first: int = 1) -> Timeline:
         return Story(trace, everything=True).stepwise_timeline(first)
+
+    def describe_step(self, rule: Rule, step: Step) -> tuple[str, str]:
+        assert isinstance(self.model, LiveNodes)
+        return describe_step(self.model, rule, step)
 
     def step_wording(self, trace: Trace) -> TimeWording:
         return TimeWording(trace)

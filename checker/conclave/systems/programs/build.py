@@ -1,7 +1,9 @@
-"""Builds the model class of any actor class: on the virtual machine if it, or one of its parties, is a ``Program``."""
+"""Builds the model class of any actor class: of an ``Executable``, of one with a ``Program``, or of plain actors."""
 
 from functools import lru_cache
 
+from conclave.base.errors import ModelMistake
+from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.model import Model
 from conclave.systems.actors.actor import Actor
 from conclave.systems.actors.build import build_model_class, party_classes
@@ -22,6 +24,10 @@ def model_class(cls: type[Actor]) -> type[Model]:
         from conclave.systems.executables.subject import EXECUTABLES
 
         return build_model_class(cls, EXECUTABLES)
+    for party in party_classes(cls):
+        if issubclass(party, Executable):
+            problem = f"{party.__name__} is an Executable, which can only be a node"
+            raise ModelMistake(problem, "write the party as a subclass of Actor", class_position(cls))
     if not any(issubclass(member, Program) for member in (cls, *party_classes(cls))):
         return build_model_class(cls, ACTORS)
 

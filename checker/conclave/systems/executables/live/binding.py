@@ -5,10 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from conclave.base.errors import UsageError
+from conclave.base.errors import ModelMistake, UsageError
 from conclave.language.classes.bound_rules import Rule
+from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.network import ANY
 from conclave.language.params import UNLIMITED
+from conclave.systems.actors.actor import HANDLERS, overrides
 from conclave.systems.actors.binder import Binder
 from conclave.systems.actors.config import ActorConfig
 from conclave.systems.actors.local import LocalState, MoveOutcome
@@ -55,6 +57,7 @@ class NodeBinder(Binder):
     mixins = (LiveNodes,)
 
     def new_behavior(self, config: ActorConfig, may_crash: Sequence[bool]) -> NodeBehavior:
+        _refuse_python_code(config)
         values = config.values
         for name, reason in REFUSED_FAULTS.items():
             if values[name]:
@@ -73,3 +76,17 @@ class NodeBinder(Binder):
         if rule.name.startswith("crash_in_"):  # a reply is one atomic step
             return None
         return for_live_runs(rule, tick, lambda: Binder.specialize(self, rule, model))
+
+
+def _refuse_python_code(config: ActorConfig) -> None:
+    """Refuse a handler that would never be called, and a party that needs the virtual machine or a command."""
+    node_class = config.classes[0]
+    for name in HANDLERS:
+        if overrides(node_class, name):
+            problem = f"{node_class.__name__}.{name} is never called: the command of an Executable gets all events"
+            raise ModelMistake(problem, "remove it, or derive from Actor", position_of(getattr(node_class, name)))
+    for cls, name in zip(config.classes[config.n :], config.names[config.n :], strict=True):
+        if cls.__is_virtual__:
+            problem = f"executable nodes cannot talk to the party {name}, since {cls.__name__} is no plain actor"
+            remedy = "write the store as a subclass of Actor, which gets their messages in on_message"
+            raise ModelMistake(problem, remedy, class_position(node_class))

@@ -24,7 +24,6 @@ class NodeConstants(ActorConstants):
         self.world = behavior.world
         self.local_states = cast("list[TimedState]", tables.numbering.states)
         self.is_program = tuple(i < config.n for i in range(config.size))
-        self.is_networked = (True,) * config.size
         self.leader_within = leader_within_of(config)
         self.allowed_ticks = self.leader_within or 0
         self.needed_parties = tuple(needed_parties_of(config).values())

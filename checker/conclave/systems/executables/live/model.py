@@ -6,7 +6,7 @@ the next of these. The model is only ever interpreted, so its methods ask ``Node
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, ClassVar
+from typing import TYPE_CHECKING, Any, ClassVar, cast
 
 from conclave.base.errors import Disabled
 from conclave.language.classes.overriding import override
@@ -21,7 +21,7 @@ from conclave.systems.actors.tables import LEADER, RIGHTFUL, RUNNING, TERM
 from conclave.systems.executables.live.constants import NodeConstants
 from conclave.systems.executables.live.states import NEVER, TimedState
 from conclave.systems.executables.model import NodeSystem
-from conclave.systems.programs.live.binding import LiveTables
+from conclave.systems.programs.live.binding import LiveSystem, LiveTables
 from conclave.systems.programs.machine.packets import Alarm
 
 Member = ActorSystem.Member
@@ -238,6 +238,11 @@ class LiveNodes(NodeSystem):
 
     def _answer(self, predicate: int, field: int) -> bool:
         return self._constants.answers(predicate, [self._local(i) for i in self.Member])[field]
+
+
+def as_live_system(model: LiveNodes) -> LiveSystem:
+    """The live runs of programs are typed by their own model. This one has all the members that they read."""
+    return cast(LiveSystem, model)
 
 
 def tick(model: LiveNodes, count: int) -> None:

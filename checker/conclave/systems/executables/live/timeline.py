@@ -4,15 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
 
-from conclave.language.model import RuleAction
+from conclave.language.model import Rule, RuleAction
+from conclave.language.partitions import side_of
 from conclave.language.properties import Property
-from conclave.language.steps import Message
+from conclave.language.steps import Message, Step
 from conclave.semantics.results.statements import Fact, FactForm, Statement
 from conclave.semantics.traces.timeline import Direction, Entry, Standing, Timeline, format_seconds
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import join_with_and, printable
 from conclave.systems.actors.formatting import format_message
-from conclave.systems.executables.live.model import LiveNodes
+from conclave.systems.executables.live.model import LiveNodes, as_live_system
 from conclave.systems.executables.live.states import TimedState
 from conclave.systems.programs.leaderless import LEADER_WITHIN
 from conclave.systems.programs.timeline.faults import Clause, describe_fault, describe_standing
@@ -20,6 +21,7 @@ from conclave.systems.programs.timeline.folding import fold
 from conclave.systems.programs.timeline.moments import Moment, process_of, times_of
 
 _MAX_FAULTS = 4
+_ROUTINE = {"on_start": "starts", "on_message": "gets", "on_timed": "wakes up", "pause": "is paused"}
 
 
 class Story:
@@ -128,7 +130,7 @@ class Story:
         if step.received is not None and [message.target for message in step.sent] == [step.received.source]:
             sends = []
             cause += f" → {self._label(step.sent[0])}{' (never arrives)' * step.sent[0].vanished}"
-        entry.text = "; ".join(filter(None, (cause, sends and f"sends {', '.join(sends)}")))
+        entry.text = "; ".join(filter(None, (cause, f"sends {', '.join(sends)}" if sends else "")))
         entry.is_fault = moment.rule == "restart"
 
         if step.received is not None:
@@ -163,14 +165,7 @@ class Story:
             verb = "is lost" if step.rule.action is RuleAction.LOSE else "is duplicated"
             link = f"from {self._names[step.received.source]} to {self._names[step.received.target]}"
             return Clause(None, f"the message {self._label(step.received)} {link} {verb}")
-        if moment.rule.startswith("slow_link"):
-            source, target = (self._names[argument.value] for argument in step.step.arguments)
-            verb = "stalls" if moment.rule == "slow_link" else "recovers"
-            return Clause(None, f"the link from {source} to {target} {verb}")
-        if moment.rule in ("cut_from_party", "reconnect_party"):
-            verb = "is cut off from" if moment.rule == "cut_from_party" else "reconnects to"
-            return Clause(moment.process, f"{verb} {self._names[step.step.arguments[1].value]}")
-        return describe_fault(self._model, moment, self._moments) or Clause(moment.process, "resumes")
+        return _describe_fault(self._model, moment, self._moments)
 
     def _label(self, message: Message) -> str:
         return self._behavior.format_message(self._model._tables.numbering.messages[message.content].value)
@@ -179,7 +174,7 @@ class Story:
         state = step.state if is_after else step.before
         if process is None or state is None:
             return None
-        return self._model._constants.local_states[state[self._actors][process]]
+        return self._model._constants.local_states[int(state[self._actors][process])]
 
     def _changes(self, step: TraceStep, process: int | None) -> list[str]:
         before = self._local(step, process, is_after=False)
@@ -191,3 +186,33 @@ class Story:
         return [
             f"{name} = {new[name]}" for name in new if new[name] != old.get(name) and name not in ("leader", "term")
         ]
+
+
+def describe_step(model: LiveNodes, rule: Rule, step: Step) -> tuple[str, str]:
+    """See ``Narrator.describe_step``."""
+    if rule.action is not RuleAction.METHOD:
+        return "network", "loses" if rule.action is RuleAction.LOSE else "duplicates"
+    moment = Moment(TraceStep(0, step, rule, (), None, None, (), (), None), 0)
+    moment.process = process_of(moment.step)
+    if moment.rule == "tick":
+        return "clock", f"{format_seconds(step.arguments[0].value)} passes"
+
+    is_routine = moment.rule in _ROUTINE
+    clause = Clause(moment.process, _ROUTINE[moment.rule]) if is_routine else _describe_fault(model, moment, ())
+    return "network" if clause.process is None else model._tables.behavior.config.names[clause.process], clause.text
+
+
+def _describe_fault(model: LiveNodes, moment: Moment, moments: Sequence[Moment]) -> Clause:
+    names = model._tables.behavior.config.names
+    values = [argument.value for argument in moment.step.step.arguments]
+    if moment.rule.startswith("slow_link"):
+        verb = "stalls" if moment.rule == "slow_link" else "recovers"
+        return Clause(None, f"the link from {names[values[0]]} to {names[values[1]]} {verb}")
+    if moment.rule in ("cut_from_party", "reconnect_party"):
+        verb = "is cut off from" if moment.rule == "cut_from_party" else "reconnects to"
+        return Clause(moment.process, f"{verb} {names[values[1]]}")
+    if moment.rule == "partition":  # unlike that of programs, it spares the parties
+        sides = ([names[i] for i in model.Node if bool(side_of(model, values[0], i)) is side] for side in (True, False))
+        few, many = sorted(sides, key=len)
+        return Clause(None, f"{join_with_and(few)} {'are' if few[1:] else 'is'} cut off from {join_with_and(many)}")
+    return describe_fault(as_live_system(model), moment, moments) or Clause(moment.process, "resumes")
