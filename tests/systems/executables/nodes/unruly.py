@@ -2,6 +2,7 @@
 """A node that fails when its first timer expires, in the way that its first argument names.
 
 With a second argument, it appends the ids of its processes to that file.
+If REPORTS_STATE is set, it is also searched.
 """
 
 import json
@@ -15,6 +16,8 @@ MARKUP = "\x1b[2J\x1b]0;title\x07</script><img src=x onerror=alert(1)>"
 
 
 def write(data):
+    if isinstance(data, dict) and os.environ.get("REPORTS_STATE"):
+        data = {"state": [event.get("name"), event["event"]], **data}
     sys.stdout.buffer.write(data if isinstance(data, bytes) else json.dumps(data).encode() + b"\n")
     sys.stdout.flush()
 
