@@ -5,6 +5,7 @@ import shutil
 import signal
 import subprocess
 import sys
+from xml.etree import ElementTree
 
 import pytest
 
@@ -20,6 +21,11 @@ def folder(tmp_path, monkeypatch):
     for name in ("unruly.py", "voter.py"):
         shutil.copy(NODES / name, tmp_path)
     return tmp_path
+
+
+@pytest.fixture(params=["", "yes"], ids=["live", "searched"])
+def either_kind(request, monkeypatch):
+    monkeypatch.setenv("REPORTS_STATE", request.param)
 
 
 def write_class(folder, *lines):
@@ -51,6 +57,7 @@ def flat(text):
         ("markup-log", ["\\x1b[2J"]),
     ],
 )
+@pytest.mark.usefixtures("either_kind")
 def test_a_failure_is_a_model_error_with_its_run(way, parts, folder, capsys):
     write_unruly(folder, way)
     status, output = run(capsys)
@@ -116,26 +123,29 @@ def test_a_node_that_cannot_start_is_a_usage_error(lines, message, folder, capsy
     assert message in flat(output)
 
 
+@pytest.mark.usefixtures("either_kind")
 def test_the_text_of_a_node_stays_text(folder, capsys):
     write_unruly(folder, "markup")
-    status, output = run(capsys, "--property", "uniqueness", "--html", "run.html")
+    status, output = run(capsys, "--all", "--report", "run.html", "--picture", "run.svg")
     assert status == EXIT_FAILED
     assert "onerror" in output
     assert not re.search("[\x07\x1b]", output)
     page = (folder / "run.html").read_text()
     assert "onerror" in page
     assert "<img src=x" not in page
+    assert not ElementTree.parse(folder / "run.svg").findall(".//{*}img")
 
 
 @pytest.mark.parametrize("way", [signal.SIGINT, signal.SIGTERM, signal.SIGKILL], ids=lambda way: way.name)
-@pytest.mark.parametrize("stage", ["node", "build"])
-def test_no_process_outlives_the_command(stage, way, folder):
+@pytest.mark.parametrize("stage", ["build", "live", "searched"])
+def test_no_process_outlives_the_command(stage, way, folder, monkeypatch):
+    monkeypatch.setenv("REPORTS_STATE", "yes" * (stage == "searched"))
     build = ["build = 'sleep 120 & echo $$ $! > ids; wait'"] * (stage == "build")
     write_unruly(folder, "hang", "reply_seconds = 600", *build)
     words = [sys.executable, "-m", "conclave", "run", "./check_node.py", "n=2"]
     with subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as command:
         try:
-            wait_until(lambda: noted(folder / "ids"))
+            wait_until(lambda: noted(folder / "ids") or command.poll() is not None)
             command.send_signal(way)
             assert "Traceback" not in command.communicate(timeout=60)[0]
         finally:
@@ -143,6 +153,7 @@ def test_no_process_outlives_the_command(stage, way, folder):
     assert_all_end(folder / "ids")
 
 
+@pytest.mark.usefixtures("either_kind")
 def test_the_time_limit_cuts_a_hang_short(folder):
     write_unruly(folder, "hang", "reply_seconds = 600")
     result = check(folder / "check_node.py", n=2, seconds=3)

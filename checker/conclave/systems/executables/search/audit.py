@@ -17,7 +17,7 @@ from conclave.language.tables import ROW_LOCK
 from conclave.systems.actors.audit import HiddenStateAudit
 from conclave.systems.actors.local import HiddenState, LocalState, MoveOutcome
 from conclave.systems.actors.process import EventKind
-from conclave.systems.executables.pipe import NodeError
+from conclave.systems.executables.pipe import NodeError, NodeHangs
 from conclave.systems.executables.protocol import canonical, quoted
 from conclave.systems.executables.search.behavior import SearchBehavior
 from conclave.systems.executables.search.histories import Event, History
@@ -89,8 +89,10 @@ class NodeAudit(HiddenStateAudit):
                 if not local.is_running:
                     lives.append((local.me, [], local.parent is not None))
                 steps = next(steps for me, steps, _ in reversed(lives) if me == local.me)
-                steps.append(_Step(process.event_for(outcome.move.event), process.ask(outcome.move.event)))
-        return lives
+                expected = process.ask(outcome.move.event)
+                if not isinstance(expected, NodeHangs):  # it would take its time again
+                    steps.append(_Step(process.event_for(outcome.move.event), expected))
+        return [(me, steps, is_restart) for me, steps, is_restart in lives if steps]
 
     # Trials
 
