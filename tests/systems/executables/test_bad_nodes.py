@@ -126,7 +126,7 @@ def test_a_node_that_cannot_start_is_a_usage_error(lines, message, folder, capsy
 @pytest.mark.usefixtures("either_kind")
 def test_the_text_of_a_node_stays_text(folder, capsys):
     write_unruly(folder, "markup")
-    status, output = run(capsys, "--all", "--report", "run.html", "--picture", "run.svg")
+    status, output = run(capsys, "--property", "uniqueness", "--all", "--report", "run.html", "--picture", "run.svg")
     assert status == EXIT_FAILED
     assert "onerror" in output
     assert not re.search("[\x07\x1b]", output)
@@ -166,11 +166,13 @@ model = "./check_node.py"
 
 [[configuration]]
 parameters = { n = 2 }
+engine = "simulate"
 only = ["uniqueness"]
 expect = { uniqueness = "violated" }
 
 [[configuration]]
 parameters = { n = 3 }
+engine = "simulate"
 only = ["uniqueness"]
 expect = { uniqueness = "violated" }
 """
