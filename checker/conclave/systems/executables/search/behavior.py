@@ -117,7 +117,7 @@ class SearchBehavior(Behavior):
         for name, length in process.started.items():
             self._note_length(name, length, local.me)
         if move.event.kind is EventKind.TIMEOUT and outcome.after is local and outcome.sent:
-            self._require_room(move.event.payload, local.me)
+            self._require_room(move.event.payload)
         return outcome
 
     def _note_length(self, name: Hashable, length: Timer, me: int) -> None:
@@ -137,12 +137,12 @@ class SearchBehavior(Behavior):
         if lessons.tick != self.tick:
             raise Retuned
 
-    def _require_room(self, timer: Hashable, me: int) -> None:
+    def _require_room(self, timer: Hashable) -> None:
         """A timer that sends, and changes nothing, fills a link whose messages may wait for any time."""
         values = self.config.values
         may_wait = self.tick is None or (has_holds(values) and not values["longest_stall"])
         if may_wait and not values["room"]:
-            problem = f"the messages of the timer {timer!r} of {self.config.names[me]} can pile up on a link"
+            problem = f"the messages of the timer {timer!r} can pile up without room=2"
             remedy = "" if self.tick is None else ", or give slow_links=0 and no pauses, or longest_stall="
             raise TimingUnfit(problem, f"bound the links with room=2{remedy}")
 
