@@ -8,7 +8,7 @@ from contextlib import redirect_stdout
 from functools import partial
 from pathlib import Path
 
-from benchmarks import brief, commands, first_runs, page, records, tchecker
+from benchmarks import brief, commands, executables, first_runs, page, records, tchecker
 from benchmarks.cases import BENCHMARKS
 from benchmarks.peers import PEERS, Checker, Conclave
 from benchmarks.process import Failed
@@ -49,6 +49,8 @@ TABLES: dict[str, Callable[[], object]] = {
     "races": partial(commands.print_table, "races"),
     "threads": partial(commands.print_table, "threads"),
     "engines": partial(commands.print_table, "engines"),
+    "executables": executables.print_verdicts,
+    "executable-runs": executables.print_random_runs,
 }
 """Each prints what stands between ``<!-- measured: NAME -->`` and ``<!-- end -->``."""
 

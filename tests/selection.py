@@ -29,6 +29,8 @@ NEVER_SAMPLED = (
     # The promises to users.
     "tests/released/test_stored_files.py",
     "tests/test_docs.py",
+    "tests/systems/executables/test_libraries.py",
+    "tests/command/test_new_executable.py",
     # The laws of verdicts.
     "tests/laws/",
     # The stand-ins against a search in plain Python.

@@ -36,13 +36,16 @@ from conclave.checking.loading.find_model import shipped_models, unload_edited
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from conclave.language.model import Model
-from tests import random_cases
+from tests import random_cases, toolchains
 from tests.published.test_counts import FILES as PUBLISHED
 
 pytestmark = pytest.mark.usefixtures("wrapping")
 
 TOP = Path(__file__).parent.parent
 PAGES = [TOP / "README.md", *sorted((TOP / "docs").glob("*.md"))]
+NEEDS = {"start-go": toolchains.EXAMPLES["hashicorp"]}
+"""The pages that are skipped if a tool is missing."""
+
 PICTURES = {
     "bully.svg": "run bully n=3 crashes=1 restarts=1 --property uniqueness",
     "ring.svg": "run chang-roberts identities=3,7,12,5,9 initiators=7",
@@ -195,7 +198,11 @@ def _compact(text: str) -> str:
     return "".join(f"{line.rstrip()}\n" for line in text.splitlines() if line.strip())
 
 
-@pytest.mark.parametrize("page", PAGES, ids=lambda page: str(page.relative_to(TOP)))
+@pytest.mark.parametrize(
+    "page",
+    [pytest.param(page, marks=NEEDS.get(page.stem, ())) for page in PAGES],
+    ids=lambda page: str(page.relative_to(TOP)),
+)
 def test_everything_works_as_it_is_written(
     page: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -49,8 +49,12 @@ def built(how: str, at: Path, has_links: bool = True) -> Path:
     for name in ("pyproject.toml", "setup.py", "README.md"):
         shutil.copy(TOP / name, source)
     for name in ("checker", "models", "specs", "docs", "examples"):
-        left_out = shutil.ignore_patterns("__pycache__", "*.egg-info")
+        left_out = shutil.ignore_patterns("__pycache__", "*.egg-info", "node_modules")
         shutil.copytree(TOP / name, source / name, symlinks=True, ignore=left_out)
+    library = source / "examples/executables/liferaft/node_modules/library"  # as running the example leaves it
+    library.mkdir(parents=True)
+    for name in ("index.js", "package.json", "configure.py"):
+        (library / name).touch()
     for link in [] if has_links else [path for path in source.rglob("*") if path.is_symlink()]:
         target = link.readlink()
         link.unlink()
@@ -110,8 +114,12 @@ def test_a_source_without_links_gives_a_whole_wheel(wheel_file: Path) -> None:
         *TOP.glob("specs/**/*.py"),
         *TOP.glob("specs/**/*.toml"),
         *TOP.glob("docs/*.md"),
-        *TOP.glob("examples/**/*.py"),
+        *TOP.glob("examples/*.py"),
+        *(path for path in TOP.glob("examples/executables/*/*.*") if path.is_file()),
     ]
+    templates = TOP.glob("checker/conclave/command/new_election/[gj]*/*.*")
+    assert {str(path.relative_to(TOP / "checker")) for path in templates} - names == set()
+    assert [name for name in names if "node_modules" in name or name.endswith("/adapter")] == []
     assert {f"conclave/{path.relative_to(TOP)}" for path in files} - names == set()
 
 

@@ -9,6 +9,7 @@ from pygments.formatters import HtmlFormatter
 from pygments.lexers import TextLexer, get_lexer_for_filename
 from pygments.util import ClassNotFound
 
+from conclave.command.new import BUILT
 from website.links import Links, relative_link, source_page
 
 
@@ -27,7 +28,7 @@ def _listing(path: str, links: Links) -> str:
     page = source_page(path)
     items = []
     for file in sorted((links.manual.top / path).iterdir()):
-        if file.name.startswith((".", "__pycache__")):
+        if file.name.startswith(".") or file.name in BUILT:
             continue
         if address := links.address_of(f"{path}/{file.name}", page):
             name = escape(file.name) + "/" * file.is_dir()

@@ -44,6 +44,12 @@ jobs:
             3.11
       - name: Install the programs that tests compare with
         run: sudo apt-get update && sudo apt-get install -y etcd-server redis-server spin
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          cache: false # there is no go.sum
+      - name: Install the libraries of the examples in Go
+        run: sudo apt-get install -y --no-install-recommends golang-etcd-server-dev golang-github-hashicorp-raft-dev
       - name: Default and middle tests
         if: env.FULL != 'true'
         run: .ci/run --middle

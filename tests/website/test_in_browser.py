@@ -51,7 +51,7 @@ def test_the_sidebar_begins_with_the_starts_and_the_gallery(chromium: Browser, s
     visit(chromium, site / "index.html")
     links = chromium.js("return [...document.querySelectorAll('.toctree-l1 > a')].map(a => a.getAttribute('href'))")
     pages = [link.removesuffix(".html") for link in links]
-    assert pages[:5] == ["start-draw", "start-timeouts", "start-ci", "tutorial", "gallery/index"]
+    assert pages[:6] == ["start-draw", "start-timeouts", "start-ci", "start-go", "tutorial", "gallery/index"]
     assert pages[-4:] == ["upgrading", "contributing", "architecture", "benchmarks"]
 
 

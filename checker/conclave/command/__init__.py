@@ -9,5 +9,6 @@ Start with ``main.py``, which dispatches to one module per subcommand. Each has 
 * ``manual/`` finds what ``conclave help`` shows.
 * ``watch.py`` repeats a command when a file is saved, and ``forked_command.py`` starts each repetition.
 * ``api.py`` is the Python interface, and ``public_names.py`` lists what ``import conclave`` offers.
-* ``new_election/`` has the files that ``conclave new`` writes.
+* ``new_election/`` has the files that ``conclave new`` writes, and ``new_executable.py`` writes those in other
+  languages.
 """

@@ -80,6 +80,7 @@ Where to start:
   conclave help start-draw      draw a textbook election
   conclave help start-timeouts  check Kubernetes, Patroni or etcd
   conclave help start-ci        guard a model in CI
+  conclave help start-go        check a library in Go
   conclave help MODEL           describe a shipped model, such as bully
   conclave help WORD            explain a word or mark of the output"""
 

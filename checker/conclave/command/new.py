@@ -12,6 +12,8 @@ from conclave.command.common import EXIT_OK, Subcommands
 
 _TEMPLATES = Path(__file__).parent / "new_election"
 _EXAMPLES = Path(__file__).parent.parent / "examples"
+BUILT = {"__pycache__", "node_modules", "adapter"}
+"""The names of what running the examples leaves in a checkout."""
 
 _FILES = {
     "{}.py": "the algorithm",
@@ -30,38 +32,72 @@ def add_to(commands: Subcommands) -> None:
     )
     command.add_argument("name", nargs="?", metavar="NAME", help="the name of the algorithm, such as my_election")
     command.add_argument("--examples", action="store_true", help="write the manual's examples into examples/ instead")
+    command.add_argument(
+        "--language",
+        choices=("go", "javascript"),
+        help="write the election in this language, with its adapter and a suite, into the folder NAME",
+    )
     command.set_defaults(action=run)
 
 
 def run(args: argparse.Namespace) -> int:
     if args.examples == (args.name is not None):
         raise UsageError("give either a NAME, as in conclave new my_election, or --examples")
+    if args.examples and args.language:
+        raise UsageError("--language does not work with --examples, which writes the examples of all languages")
     if args.examples:
         return _write_examples(Path("examples"))
 
     module = _module_name(args.name)
+    _require_valid(args.name, module)
     class_name = "".join(part[:1].upper() + part[1:] for part in module.split("_"))
+    if args.language:
+        _write_executable(args.language, module, class_name)
+    else:
+        _write_model(module, class_name)
+    return EXIT_OK
+
+
+def _write_model(module: str, class_name: str) -> None:
     texts = {file: (_TEMPLATES / file.format("my_election")).read_text("utf-8") for file in _FILES}
-    _require_unused(args.name, module, class_name, texts["{}.py"].replace("MyElection", ""))
+    for file in (file.format(module) for file in _FILES):
+        if Path(file).exists():
+            raise UsageError(f"{file} is there already: choose another name, or remove it")
+    _require_unused(module, class_name, texts["{}.py"])
 
     for file, text in texts.items():
         with open(file.format(module), "x", encoding="utf-8") as target:
             target.write(text.replace("my_election", module).replace("MyElection", class_name))
 
     written = {file.format(module): purpose for file, purpose in _FILES.items()}
+    _introduce(written, f"{module}.toml", f"{module}.py n=3 crashes=1 --watch")
+    print(f"  pytest test_{module}.py")
+
+
+def _write_executable(language: str, module: str, class_name: str) -> None:
+    from conclave.command.new_executable import write_folder
+
+    if Path(module).exists():
+        raise UsageError(f"{module} is there already: choose another name, or remove it")
+    _require_unused(module, class_name, (_TEMPLATES / language / "check_my_election.py").read_text("utf-8"))
+    written = write_folder(language, module, class_name)
+    arguments = f"{module}/check_{module}.py n=3 crashes=1 restarts=1 durable=false"
+    _introduce(written, f"{module}/{module}.toml", arguments)
+
+
+def _introduce(written: dict[str, str], suite: str, run_arguments: str) -> None:
+    """List the suite in the project. Print the files with their purposes, and the commands to try."""
     check = "conclave check"
     note = ""
     try:
-        written |= _list_in_project(f"{module}.toml")
+        written = written | _list_in_project(suite)
     except UsageError as problem:
-        check += f" {module}.toml"
+        check += f" {suite}"
         note = f"\n\nnote: {problem}\nFor conclave check without arguments, add the suite to suites in [tool.conclave]."
 
     width = max(map(len, written))
     print("\n".join(f"{file:<{width}}  {purpose}" for file, purpose in written.items()) + note)
-    print(f"\nTry:\n  conclave run {module}.py n=3 crashes=1 --watch")
-    print(f"  {check}\n  pytest test_{module}.py")
-    return EXIT_OK
+    print(f"\nTry:\n  conclave run {run_arguments}\n  {check}")
 
 
 def _list_in_project(suite: str) -> dict[str, str]:
@@ -80,7 +116,7 @@ def _write_examples(folder: Path) -> int:
     """Copy the packaged examples into ``folder``, and keep the files that exist there."""
     for source in sorted(_EXAMPLES.rglob("*")):
         target = folder / source.relative_to(_EXAMPLES)
-        if source.is_dir() or "__pycache__" in target.parts:
+        if source.is_dir() or not BUILT.isdisjoint(target.parts):
             continue
         if target.exists():
             print(f"{target} exists already, and is kept")
@@ -99,14 +135,15 @@ def _module_name(name: str) -> str:
     return re.sub(r"[\W_]+", "_", separated).strip("_").lower()
 
 
-def _require_unused(name: str, module: str, class_name: str, template: str) -> None:
-    """Raise ``UsageError`` if the name is invalid, or clashes with a file, a module or a name in ``template``."""
+def _require_valid(name: str, module: str) -> None:
     if "/" in name:
         raise UsageError(f"{name}: files are written into the working directory: go there, and give a name alone")
     if not module.isidentifier() or iskeyword(module):
         raise UsageError(f"{name!r} cannot be the name of a module: begin with a letter, as in my_election")
-    for file in (file.format(module) for file in _FILES):
-        if Path(file).exists():
-            raise UsageError(f"{file} is there already: choose another name, or remove it")
-    if find_spec(module) is not None or iskeyword(class_name) or re.search(rf"\b{class_name}\b", template):
+
+
+def _require_unused(module: str, class_name: str, template: str) -> None:
+    """Raise ``UsageError`` if the name clashes with a module, or with a name in ``template``."""
+    is_in_template = re.search(rf"\b{class_name}\b", template.replace("MyElection", ""))
+    if find_spec(module) is not None or iskeyword(class_name) or is_in_template:
         raise UsageError(f"something else is called {module} already: try my_{module}")

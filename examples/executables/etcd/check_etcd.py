@@ -12,7 +12,7 @@ from conclave import Executable, Param
 class Etcd(Executable):
     """A member of a cluster that uses etcd's Raft library."""
 
-    build = "env CGO_ENABLED=0 GO111MODULE=off GOPATH=/usr/share/gocode go build -o adapter"
+    build = "CGO_ENABLED=0 GO111MODULE=off GOPATH=/usr/share/gocode go build -o adapter"
     command = "./adapter"
     needs_majority = True
     claims = ("uniqueness",)

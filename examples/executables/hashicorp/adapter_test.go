@@ -28,7 +28,7 @@ type Event struct {
 	Me, N      int
 	Parameters Parameters
 	Disk       Disk
-	Seed       int64
+	Seed, Now  int64
 	From       int
 	Message    Message
 	By         int
@@ -57,32 +57,43 @@ type Server struct {
 	disk      Disk // as last reported
 }
 
+var events, replies = json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
+
+// TestAdapter gives each life a bubble of its own, so that nothing is left of an earlier one, not even its time.
 func TestAdapter(t *testing.T) {
-	synctest.Test(t, func(*testing.T) {
-		events, replies := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
-		var server *Server
-		for events.More() { // The bubble's clock stands still during this read.
-			var event Event
-			must(events.Decode(&event))
-			var reply Reply
-			switch event.Event {
-			case "start":
-				if server != nil {
-					server.stop()
-				}
-				server = start(event)
-				reply.Advance, reply.Reusable = 20, true
-			case "message":
-				server.transport.deliver(event.From, event.Message)
-			case "advance":
-				time.Sleep(time.Duration(event.By) * time.Millisecond)
-			}
-			synctest.Wait() // The step ends when all goroutines are blocked.
-			server.report(&reply)
-			must(replies.Encode(reply))
+	for event := read(); ; {
+		synctest.Test(t, func(*testing.T) { event = live(event) })
+	}
+}
+
+// live answers the events of one life, from its "start" on, and returns the next "start".
+func live(event Event) Event {
+	time.Sleep(time.Duration(event.Now) * time.Millisecond)
+	server := start(event)
+	defer server.stop()
+	for reply := (Reply{Advance: 20, Reusable: true}); ; reply = (Reply{}) {
+		synctest.Wait() // The step ends when all goroutines are blocked.
+		server.report(&reply)
+		must(replies.Encode(reply))
+
+		switch event = read(); event.Event {
+		case "start":
+			return event
+		case "message":
+			server.transport.deliver(event.From, event.Message)
+		case "advance":
+			time.Sleep(time.Duration(event.By) * time.Millisecond)
 		}
-		os.Exit(0) // Otherwise the test would print PASS, which is no reply.
-	})
+	}
+}
+
+// read returns the next event. The bubble's clock stands still while it waits.
+func read() (event Event) {
+	if !events.More() {
+		os.Exit(0) // If the test ended, it would print PASS, which is no reply.
+	}
+	must(events.Decode(&event))
+	return event
 }
 
 // start creates a server from its disk. In its first life, it bootstraps the cluster.
@@ -110,11 +121,10 @@ func start(event Event) *Server {
 	return &Server{node, transport, stores, event.Disk}
 }
 
-// stop ends all goroutines of this life, so that the process can begin another.
+// stop ends all goroutines of this life, since a bubble cannot end before them.
 func (s *Server) stop() {
 	close(s.transport.closed)
 	must(s.raft.Shutdown().Error())
-	synctest.Wait()
 }
 
 // report fills in what the server has done in this step.

@@ -12,7 +12,7 @@ from conclave import Executable, Param
 class Hashicorp(Executable):
     """A server of a cluster that uses HashiCorp's Raft library."""
 
-    build = "env CGO_ENABLED=0 GO111MODULE=off GOPATH=/usr/share/gocode go test -c -o adapter"
+    build = "CGO_ENABLED=0 GO111MODULE=off GOPATH=/usr/share/gocode go test -c -o adapter"
     command = "./adapter"
     environment = {"GOMAXPROCS": "1"}  # so that goroutines run in the same order each time
     needs_majority = True

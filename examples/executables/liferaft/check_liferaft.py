@@ -13,7 +13,7 @@ from conclave import Executable, Param
 class Liferaft(Executable):
     """A member of a cluster that uses liferaft."""
 
-    build = "sh -c 'test -d node_modules/liferaft || npm install --ignore-scripts --no-package-lock'"
+    build = "test -d node_modules/liferaft || npm install --ignore-scripts --no-package-lock"
     command = ("node", "adapter.js")
     needs_majority = True
     claims = ("uniqueness",)

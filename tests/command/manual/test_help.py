@@ -200,7 +200,7 @@ def test_what_a_definition_shows() -> None:
 def test_all_pages_are_listed_in_their_groups(ask: Ask) -> None:
     groups = {text.split()[0]: re.findall(r"^  (\S+)", text, re.M) for text in ask("").split("\n\n")[:-1]}
     assert list(groups) == ["Start", "Models", "Results", "Code", "Reference", "Background"]
-    assert groups["Start"] == ["start-draw", "start-timeouts", "start-ci", "tutorial"]
+    assert groups["Start"] == ["start-draw", "start-timeouts", "start-ci", "start-go", "tutorial"]
     assert "programs" in groups["Code"] and "limits" in groups["Reference"]
     assert ask("index") == ask("")
     assert sorted(page for group in groups.values() for page in group) == sorted(pages())

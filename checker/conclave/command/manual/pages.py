@@ -6,7 +6,7 @@ from functools import cache
 from importlib.resources import files
 
 GROUPS = {
-    "Start": "start-draw start-timeouts start-ci tutorial",
+    "Start": "start-draw start-timeouts start-ci start-go tutorial",
     "Models": "language time services bounds faults choose-timeouts quantities models",
     "Results": "verdicts unknown engines proofs suites",
     "Code and logs": "programs stores executables actors conformance logs",

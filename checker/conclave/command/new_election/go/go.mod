@@ -1,0 +1,3 @@
+module my_election
+
+go 1.25

@@ -1,0 +1,116 @@
+"""``conclave new NAME --language``: what it writes passes, and it refuses a toolchain that would not do."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from conclave.command import new
+from conclave.command.main import main
+from tests.toolchains import GO, JAVASCRIPT
+
+
+@pytest.fixture(autouse=True)
+def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """An empty working directory."""
+    (tmp_path / "project").mkdir()
+    monkeypatch.chdir(tmp_path / "project")
+    return tmp_path / "project"
+
+
+@pytest.fixture
+def tools(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """An empty folder, which is all of ``PATH``."""
+    (tmp_path / "tools").mkdir()
+    monkeypatch.setenv("PATH", str(tmp_path / "tools"))
+    return tmp_path / "tools"
+
+
+def install(program: Path, script: str) -> None:
+    program.write_text(f"#!/bin/sh\n{script}\n")
+    program.chmod(0o755)
+
+
+@pytest.mark.parametrize("language", [pytest.param("go", marks=GO), pytest.param("javascript", marks=JAVASCRIPT)])
+def test_all_that_is_written_passes(language: str, capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["new", f"Loudest {language}", "--language", language]) == 0
+    run, check = (line.split()[1:] for line in capsys.readouterr().out.splitlines()[-2:])
+
+    assert main([*check, "--processes", "1"]) == 0, capsys.readouterr()
+    assert "all as expected" in capsys.readouterr().out
+    assert main(run) == 1
+    assert "✗ uniqueness" in capsys.readouterr().out
+
+
+@GO
+def test_the_adapter_is_hidden_from_the_users_own_tests(folder: Path) -> None:
+    assert main(["new", "mine", "--language", "go"]) == 0
+    done = subprocess.run(["go", "test", "-vet=off"], cwd=folder / "mine", capture_output=True, text=True)
+    assert done.returncode == 0 and "no test files" in done.stdout, done
+
+
+@pytest.mark.parametrize(
+    ("language", "program", "script", "message"),
+    [
+        ("go", "other", "", "needs Go 1.25 or later, but there is no `go` on PATH"),
+        ("go", "go", "echo go version go1.9.7 linux/amd64", "needs Go 1.25 or later, but `go` has version 1.9"),
+        ("go", "go", "echo no GOROOT >&2; exit 2", "`go version` prints no version (no GOROOT)"),
+        ("javascript", "other", "", "needs Node.js 18.0 or later, but there is no `node` on PATH"),
+        ("javascript", "node", "echo v16.20.2", "`node` has version 16.20"),
+    ],
+)
+def test_a_missing_or_old_toolchain_is_named(
+    folder: Path,
+    tools: Path,
+    capsys: pytest.CaptureFixture[str],
+    language: str,
+    program: str,
+    script: str,
+    message: str,
+) -> None:
+    install(tools / program, script)
+    assert main(["new", "mine", "--language", language]) == 2
+    assert message in " ".join(capsys.readouterr().err.split())
+    assert list(folder.iterdir()) == []
+
+
+def test_the_files_get_the_name_and_nothing_is_overwritten(
+    folder: Path, tools: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    install(tools / "go", "echo go version go1.25rc1 linux/amd64")
+    assert main(["new", "my-ring", "--language", "go"]) == 0
+    texts = {path.name: path.read_text() for path in (folder / "my_ring").iterdir()}
+    assert set(texts) == {"election.go", "adapter_test.go", "go.mod", "check_my_ring.py", "my_ring.toml", ".gitignore"}
+    assert "class MyRing(Executable):" in texts["check_my_ring.py"]
+    assert [name for name, text in texts.items() if "my_election" in text] == []
+
+    (folder / "my_ring" / "election.go").write_text("mine")
+    assert main(["new", "my_ring", "--language", "go"]) == 2
+    assert "my_ring is there already" in capsys.readouterr().err
+    assert (folder / "my_ring" / "election.go").read_text() == "mine"
+
+
+def test_examples_take_no_language(capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["new", "--examples", "--language", "go"]) == 2
+    assert "--language does not work with --examples" in capsys.readouterr().err
+
+
+def test_a_project_does_not_check_the_suites_of_the_examples(capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["new", "--examples"]) == main(["new", "mine"]) == 0
+    capsys.readouterr()
+    assert main(["check", "--only", "message", "--processes", "1", "--json"]) == 0  # liferaft.toml has the word, too
+    assert [result["suite"] for result in json.loads(capsys.readouterr().out)] == ["mine"]
+
+
+def test_examples_are_copied_without_what_was_built(
+    folder: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for name in ("a/adapter.go", "a/adapter", "a/node_modules/b/index.js"):
+        (tmp_path / "shipped" / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / "shipped" / name).touch()
+    monkeypatch.setattr(new, "_EXAMPLES", tmp_path / "shipped")
+    assert main(["new", "--examples"]) == 0
+    assert [path.name for path in (folder / "examples" / "a").iterdir()] == ["adapter.go"]
