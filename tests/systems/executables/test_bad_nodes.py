@@ -76,6 +76,15 @@ def test_other_replies_to_the_same_events_are_an_error_with_remedies(way, folder
     assert all(remedy in flat(output) for remedy in ("seed", "GOMAXPROCS", "real clock", "hash map", "reusable"))
 
 
+def test_a_replay_shows_the_failure_again(folder, capsys):
+    write_unruly(folder, "panic")
+    run(capsys, "--engine", "simulate", "--runs", "1")
+    assert main(["replay"]) == EXIT_FAILED
+    output = capsys.readouterr().out
+    assert "exited with status 2" in output
+    assert "panic: index out of range" in output
+
+
 def test_a_failure_that_does_not_repeat_is_not_forgotten(folder, capsys):
     write_unruly(folder, "once")
     status, output = run(capsys)

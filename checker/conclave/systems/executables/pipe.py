@@ -18,7 +18,7 @@ from subprocess import TimeoutExpired
 from typing import NamedTuple
 
 from conclave.base.deadline import POLL_SECONDS, check_deadlines
-from conclave.base.errors import ModelFault, UsageError
+from conclave.base.errors import ModelFault, Position, UsageError
 from conclave.systems.executables.executable import Executable
 from conclave.systems.executables.log_tail import LogTail
 from conclave.systems.executables.process_group import ProcessGroup, ending
@@ -26,6 +26,7 @@ from conclave.systems.executables.protocol import BadReply, Reply, is_start_even
 
 MAX_LINE_BYTES = 1 << 20
 
+_NEXT_LINE = "\n    "
 _CHUNK_BYTES = 1 << 16
 _EXIT_SECONDS = 0.5
 """How long to wait for a process that is about to exit."""
@@ -49,6 +50,11 @@ class NodeError(ModelFault):
     """
 
     answered: Sequence[Reply] = ()
+
+    def for_step(self, position: Position | None) -> tuple[ModelFault, list[str]]:
+        """Return the first line as a model error, and the others as the output of the step that fails."""
+        problem, *details = self.problem.split(_NEXT_LINE)
+        return ModelFault(problem, position), details
 
 
 class NodeHangs(NodeError):
@@ -229,7 +235,7 @@ class NodeProcess:
             lines.append(remedy)
         if log := self._log.lines():
             lines += ["standard error:", *(f"  {line}" for line in log)]
-        return "\n    ".join(lines)
+        return _NEXT_LINE.join(lines)
 
 
 def _obstacle(launch: Launch, error: OSError) -> str:

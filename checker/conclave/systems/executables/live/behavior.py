@@ -230,7 +230,8 @@ class NodeBehavior(Behavior, RunBehavior):
             else:
                 exchanges, cause = self._expire(local, event)
         except NodeError as error:
-            return MoveOutcome(move, None, failure=ModelFault(error.problem, class_position(self.config.classes[0])))
+            failure, details = error.for_step(class_position(self.config.classes[0]))
+            return MoveOutcome(move, None, output=tuple(details), failure=failure)
         return self._outcome(local, move, life, exchanges, cause)
 
     def _catch_up(self, local: TimedState, event: ActorEvent) -> tuple[Exchange | None, list[bytes]]:

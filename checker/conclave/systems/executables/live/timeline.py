@@ -107,6 +107,7 @@ class Story:
         if step.fault is not None:
             entry.is_error = True
             entry.outcome = "fails"
+            entry.details.append(step.fault.problem)
         entry.details += step.output
         if self._everything:
             entry.details += self._changes(step, entry.process)

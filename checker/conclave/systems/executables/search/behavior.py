@@ -178,8 +178,7 @@ class SearchBehavior(Behavior):
 
     def _to_model_error(self, error: BaseException, me: int) -> tuple[ModelFault, list[str]]:
         if isinstance(error, NodeError):
-            problem, *details = error.problem.split("\n    ")
-            return ModelFault(problem, class_position(self.config.classes[me])), details
+            return error.for_step(class_position(self.config.classes[me]))
         return super()._to_model_error(error, me)
 
     # Texts
