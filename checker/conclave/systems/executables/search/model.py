@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, ClassVar
 
@@ -56,7 +56,7 @@ class TickConstants(ActorConstants):
 
     def _slacks(self, number: int) -> list[int]:
         history = self._behavior.history_of(self._numbering.states[number])
-        running: dict[Hashable, Timer] = {} if history is None else {**history.timers}
+        running: Mapping[Any, Timer] = {} if history is None else history.timers
         slack = self._behavior.node_states.slack
         slacks = [slack(running[name]) or 0 if name in running else 0 for name in self._numbering.timers]
         return (slacks + [0] * len(self.slacks.widths))[: len(self.slacks.widths)]
