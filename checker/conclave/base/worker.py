@@ -28,7 +28,7 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext, supp
 from dataclasses import dataclass
 from pathlib import Path
 from tempfile import TemporaryFile
-from typing import Any, NoReturn
+from typing import Any, NoReturn, Protocol
 
 from conclave.base.channel import Channel
 from conclave.base.deadline import POLL_SECONDS, Cause, GaveUp, OutOfMemory, check_deadlines, uninterrupted
@@ -264,6 +264,15 @@ def api_calls() -> int:
     return _api_calls
 
 
+class _Closable(Protocol):
+    def close(self) -> None: ...
+
+
+def close_after_call(resource: _Closable) -> None:
+    """Let the present block of ``contained``, if there is one, close a resource at its end."""
+    _resources.add(resource)
+
+
 @contextmanager
 def contained() -> Iterator[Callable[[], None]]:
     """After the block, no worker or thread that it has started is at work.
@@ -275,6 +284,7 @@ def contained() -> Iterator[Callable[[], None]]:
     if not was_contained:
         _api_calls += 1
     older = set(_workers)
+    older_resources = set(_resources)
 
     def let_finish() -> None:
         for worker in set(_workers) - older:
@@ -293,11 +303,14 @@ def contained() -> Iterator[Callable[[], None]]:
         finally:
             for worker in set(_workers) - older:
                 worker.stop()
+            for resource in set(_resources) - older_resources:
+                resource.close()
 
 
 # The process.
 
 _workers: weakref.WeakSet[Worker] = weakref.WeakSet()
+_resources: weakref.WeakSet[_Closable] = weakref.WeakSet()
 _is_worker = False
 _is_contained = False
 _api_calls = 0

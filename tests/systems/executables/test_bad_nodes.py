@@ -5,11 +5,13 @@ import shutil
 import signal
 import subprocess
 import sys
+from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
 
 from conclave import check
+from conclave.base.errors import ModelMistake
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from tests.systems.executables.processes import NODES, assert_all_end, noted, wait_until
@@ -168,6 +170,22 @@ def test_the_time_limit_cuts_a_hang_short(folder):
     result = check(folder / "check_node.py", n=2, seconds=3)
     assert {verdict.outcome.value for verdict in result.verdicts} == {"unknown"}
     assert_all_end(folder / "ids")
+
+
+def children():
+    return {pid for file in Path("/proc/self/task").glob("*/children") for pid in file.read_text().split()}
+
+
+@pytest.mark.usefixtures("either_kind")
+@pytest.mark.parametrize("way", ["markup", "key", "random"])
+def test_no_process_outlives_a_call_of_the_api(way, folder):
+    write_unruly(folder, way)
+    before = children()
+    try:
+        result = check(folder / "check_node.py", n=2, properties="uniqueness")
+    except ModelMistake as mistake:
+        result = mistake  # its traceback keeps the processes from the garbage collector
+    assert children() <= before, result
 
 
 SUITE = """

@@ -15,6 +15,7 @@ from contextlib import suppress
 from subprocess import DEVNULL, PIPE, STDOUT, Popen
 
 from conclave.base.deadline import uninterrupted
+from conclave.base.worker import close_after_call
 
 _GUARD = ("/bin/sh", "-c", "trap '' HUP INT TERM; read line; kill -s KILL 0")
 
@@ -32,6 +33,7 @@ class ProcessGroup:
         with uninterrupted():
             self._end = weakref.finalize(self, _kill, self._members)
             _groups.add(self)
+            close_after_call(self)
             try:
                 guard = Popen(_GUARD, bufsize=0, stdin=PIPE, stdout=DEVNULL, stderr=DEVNULL, env={}, process_group=0)
                 self._members.append(guard)
