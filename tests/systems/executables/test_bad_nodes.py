@@ -78,6 +78,13 @@ def test_other_replies_to_the_same_events_are_an_error_with_remedies(way, folder
     assert all(remedy in flat(output) for remedy in ("seed", "GOMAXPROCS", "real clock", "hash map", "reusable"))
 
 
+def test_runs_without_a_violation_are_audited(folder, capsys):
+    write_unruly(folder, "quietly-random")
+    status, output = run(capsys, "slow_links=0", "--property", "uniqueness", "--engine", "simulate", "--runs", "2")
+    assert status == EXIT_USAGE
+    assert "not deterministic" in output
+
+
 def test_a_replay_shows_the_failure_again(folder, capsys):
     write_unruly(folder, "panic")
     run(capsys, "--engine", "simulate", "--runs", "1")
