@@ -39,8 +39,8 @@ from conclave.systems.programs.live.behavior import SEEDS, LiveWorld
 from conclave.systems.programs.live.interface import RunBehavior
 from conclave.systems.programs.world import World
 
-IDLE_ADVANCES = 20_000
-"""A node that has not reacted to so many ``advance`` events in a row is taken to wait only for messages."""
+_IDLE_ADVANCES = 1000
+_IDLE_DURATIONS = 4
 _NO_MACHINE = MachineView()
 _NO_TIMERS: dict[Hashable, bool] = {}
 _UNBORN = Life(seed=0, habits=0, start=0)
@@ -158,6 +158,11 @@ class NodeBehavior(Behavior, RunBehavior):
 
     # Time
 
+    def patience(self, states: Sequence[TimedState]) -> int:
+        """Return after how much silence a run ends if nothing else is due. The nodes may wait only for messages."""
+        interval = min(state.life.advance for state in states)
+        return max(_IDLE_ADVANCES * interval, _IDLE_DURATIONS * self.world.longest_duration().length)
+
     def next_wake(self, states: Sequence[TimedState], limit: int) -> int:
         """Return the first time up to ``limit`` at which ``advance`` has an effect on a node, or else ``NEVER``."""
         while True:
@@ -165,7 +170,7 @@ class NodeBehavior(Behavior, RunBehavior):
             first = None
             for state in states:
                 time = state.life.next_advance(state.silent_until)
-                if time < earliest and time - state.time <= IDLE_ADVANCES * state.life.advance:
+                if time < earliest:
                     earliest = time
                     first = state
             if first is None:

@@ -37,20 +37,20 @@ class _PlainNodes(LiveNodes):
 
     def _apply(self, i: int, step: EventOutcomes) -> None:
         vars(self)["_last_event"] = step
-        vars(self).pop("_next_alarm", None)
+        vars(self).pop("_last_outlook", None)
         super()._apply(i, step)
 
-    def _ticks_to_next_alarm(self) -> int | None:
+    def _outlook(self) -> tuple[int, list[TimedState]]:
         """A run asks several times before each tick."""
         values = vars(self)
-        if "_next_alarm" not in values:
-            values["_next_alarm"] = super()._ticks_to_next_alarm()
-        alarm: int | None = values["_next_alarm"]
-        return alarm
+        if "_last_outlook" not in values:
+            values["_last_outlook"] = super()._outlook()
+        outlook: tuple[int, list[TimedState]] = values["_last_outlook"]
+        return outlook
 
     def _pass_ticks(self, count: int) -> None:
         super()._pass_ticks(count)
-        vars(self).pop("_next_alarm", None)
+        vars(self).pop("_last_outlook", None)
 
 
 class _NodeQueue(EventQueue):
@@ -58,7 +58,7 @@ class _NodeQueue(EventQueue):
 
     def load(self, state: State) -> None:
         super().load(state)
-        self._values.pop("_next_alarm", None)
+        self._values.pop("_last_outlook", None)
 
     def pending(self) -> list[tuple[str, tuple[int, ...]]]:
         if self._pending is not None:
@@ -131,8 +131,11 @@ class _ElectionSwarm(_NodeSwarm):
         run = self._run
         place = _SOURCE if rule.network is not None else 0
         steps = run.steps_of(rule)
+        victim = self._last_process
+        if rule.name == "pause" and self._random.random() < 0.5:  # a receiver then gets its message late
+            victim, _ = self._random.choice(run.queue.last_event.outcomes[0].sent)
         if rule.network is not None or rule.subject is not None or rule.name in OF_LINKS:
-            steps = [step for step in steps if step.arguments[place].value == self._last_process]
+            steps = [step for step in steps if step.arguments[place].value == victim]
         self._random.shuffle(steps)
         return any(map(run.take, steps))
 

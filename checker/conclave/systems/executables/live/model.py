@@ -158,9 +158,19 @@ class LiveNodes(NodeSystem):
     # Time
 
     def _ticks_to_next_alarm(self) -> int | None:
-        """Return how long nothing is due; None if nothing ever is."""
+        """Return how long nothing is due; None if nothing ever seems to be."""
         now = self._clock
-        times = [end for end in self._fault_ends() if end > now]
+        alarm, clocked = self._outlook()
+        if clocked:
+            behavior = self._constants.behavior
+            limit = alarm if alarm < NEVER else min(now + behavior.patience(clocked), NEVER - 1)
+            alarm = min(alarm, behavior.next_wake(clocked, limit))
+        return alarm - now if now < alarm < NEVER else None
+
+    def _outlook(self) -> tuple[int, list[TimedState]]:
+        """Return the next deadline that is known, and the nodes that may react to ``advance`` before it."""
+        now = self._clock
+        times = self._fault_ends()
         if self._is_counting():
             times.append(now + self._constants.allowed_ticks + 1 - self._leaderless)
 
@@ -178,11 +188,7 @@ class LiveNodes(NodeSystem):
                 link = tuple(self.net.between(j, i))
                 if link and self._stall_ends[j][i] == 0:
                     times += [messages[number].value.due for number in (link[:1] if is_fifo else link)]
-
-        alarm = min([time for time in times if time > now], default=NEVER)
-        if clocked:
-            alarm = min(alarm, self._constants.behavior.next_wake(clocked, min(alarm, NEVER - 1)))
-        return None if alarm >= NEVER or alarm <= now else alarm - now
+        return min([time for time in times if time > now], default=NEVER), clocked
 
     def _fault_ends(self) -> list[int]:
         if not self.longest_stall:
@@ -191,12 +197,14 @@ class LiveNodes(NodeSystem):
         return [end for end in (*stalls, *(self._pause_ends[i] for i in self.Node)) if end]
 
     def _pass_ticks(self, count: int) -> None:
-        alarm = self._ticks_to_next_alarm()
-        when(count <= alarm if alarm is not None else self._does_fault_last())
-        when(self._clock + count < NEVER and all(self._clock + count <= end for end in self._fault_ends()))
+        later = self._clock + count
+        alarm, clocked = self._outlook()
+        when(alarm < NEVER or bool(clocked) or self._does_fault_last())
+        when(later <= alarm and later < NEVER and all(later <= end for end in self._fault_ends()))
+        when(not clocked or self._constants.behavior.next_wake(clocked, later - 1) == NEVER)
         if self._constants.leader_within is not None:
             self._count_leaderless(count)
-        self._clock += count
+        self._clock = later
 
     def _count_leaderless(self, count: int) -> None:
         # The network loses and duplicates without calling a method, so only its budgets tell of that.

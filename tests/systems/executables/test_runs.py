@@ -1,0 +1,189 @@
+"""Live runs of executable nodes: their time, their faults, their stores, and what is told of them."""
+
+import json
+import re
+
+import pytest
+
+from conclave import Actor, Executable, Party, RedisServer, check
+from conclave.command.main import main
+from conclave.errors import ModelMistake, UsageError
+from conclave.semantics.traces.narrator import Narrator
+from tests.systems.executables import running
+from tests.systems.executables.running import Lease, Lives, Ranged, Sleeper, Stream, Voter
+
+FILE = running.__file__
+
+
+def simulated(cls, runs=40, **arguments):
+    return check(cls, engine="simulate", options={"runs": runs}, **arguments)
+
+
+def entries_of(verdict):
+    return Narrator.of(verdict.trace.model).timeline(verdict.trace).entries
+
+
+def witnessed(result):
+    return {verdict.property for verdict in result.verdicts if verdict.has_witness}
+
+
+@pytest.mark.parametrize("uses_advance", [False, True])
+def test_a_forgotten_vote_gives_two_leaders(uses_advance):
+    faults = {"crashes": 1, "restarts": 1, "uses_advance": uses_advance, "properties": "uniqueness"}
+    result = simulated(Voter, runs=3000, stores_vote=False, **faults)
+    entries = entries_of(result.violated["uniqueness"])
+
+    assert len(entries) <= 30
+    assert entries[-1].outcome.endswith(", too")
+    [voter] = {entry.process for entry in entries if entry.text == "restarts"}
+    votes = [entry for entry in entries if entry.process == voter and re.search(r"→ vote term \d+$", entry.text)]
+    assert len({entry.peers for entry in votes}) == 2
+
+
+def test_a_correct_node_is_unknown_under_all_faults():
+    faults = dict.fromkeys(("crashes", "restarts", "pauses", "losses", "duplicates", "partitions"), 1)
+    result = simulated(Voter, runs=100, order="any", uses_advance=True, **faults)
+
+    assert not result.violated
+    assert not result.holds
+    reasons = {verdict.property: str(verdict.reason) for verdict in result.verdicts}
+    assert "no violation in 100 runs" in reasons["uniqueness"]
+    assert "no violation in 100 runs" in reasons["stores its term"]
+    assert {"termination", "recovery"} <= result.left_out.keys()
+
+
+def test_a_named_temporal_property_says_what_it_needs():
+    result = simulated(Voter, runs=1, properties="recovery")
+    [verdict] = [verdict for verdict in result.verdicts if verdict.property == "recovery"]
+    assert 'needs "state"' in str(verdict.reason)
+    assert "leader_within" in str(verdict.reason)
+
+
+@pytest.mark.parametrize(
+    ("parameters", "violated"),
+    [
+        ({"latency": 10, "limit": 10}, set()),
+        ({"latency": 10, "limit": 9}, {"in time"}),
+        ({"latency": 0, "limit": 0}, set()),
+        ({"latency": 10, "limit": 10, "order": "any"}, {"in order"}),
+        ({"latency": 0, "limit": 0, "slow_links": 1}, {"in time"}),
+        ({"latency": 0, "limit": 5, "slow_links": 1, "longest_stall": 5}, set()),
+        ({"latency": 0, "limit": 4, "slow_links": 1, "longest_stall": 5}, {"in time"}),
+        ({"latency": 0, "limit": 5, "pauses": 1, "longest_stall": 5}, set()),
+        ({"latency": 0, "limit": 4, "pauses": 1, "longest_stall": 5}, {"in time"}),
+    ],
+)
+def test_messages_take_what_the_parameters_allow(parameters, violated):
+    result = simulated(Stream, n=2, **{"slow_links": 0, **parameters})
+    assert result.violated.keys() == violated
+
+
+def test_a_timer_takes_each_length_of_its_range_and_no_other():
+    result = simulated(Ranged, n=2)
+    assert not result.violated
+    assert witnessed(result) == {"least", "most"}
+
+
+def test_each_life_has_its_own_seed_and_the_disk_of_the_last():
+    result = simulated(Lives, crashes=2, restarts=2, runs=100)
+    assert not result.violated
+    assert witnessed(result) == {"third life"}
+
+
+def test_silent_advances_are_no_steps():
+    verdict = simulated(Sleeper, n=2, properties="uniqueness").violated["uniqueness"]
+    assert [entry.milliseconds for entry in entries_of(verdict)] == [0, 0, 20, 20, 1000, 1000]
+    assert len(verdict.trace) == 8
+
+
+def test_only_a_pause_makes_an_advance_longer():
+    assert not simulated(Sleeper, n=1, runs=2, properties="small steps").violated
+    assert simulated(Sleeper, n=1, pauses=1, slow_links=0, properties="small steps").violated
+
+
+@pytest.mark.parametrize(("wakes", "is_late"), [(1000, False), (1001, True)])
+def test_leader_within_is_exact(wakes, is_late):
+    result = simulated(Sleeper, n=1, wakes=wakes, runs=5, properties="leader within")
+    assert bool(result.violated) == is_late
+
+
+def test_no_leader_is_owed_without_a_majority():
+    assert not simulated(Voter, crashes=2, properties="leader within").violated
+
+
+@pytest.mark.parametrize(
+    ("parameters", "is_safe"),
+    [
+        ({"crashes": 1, "party_cuts": 1}, True),
+        ({"hold": 1500, "crashes": 0, "party_cuts": 1}, False),
+        ({"pauses": 1}, False),
+    ],
+)
+def test_a_node_talks_to_a_store(parameters, is_safe):
+    result = simulated(Lease, n=2, slow_links=0, runs=80, **parameters)
+    assert result.violated.keys() == (set() if is_safe else {"uniqueness", "holds the lease"})
+
+
+def test_a_store_must_send_json():
+    class Sets(running.Store):
+        def on_message(self, sender, message):
+            self.send(sender, {1, 2})
+
+    class Node(Lease):
+        command = (*running.scripted("lease")[:2], FILE.replace("running.py", "nodes/scripted.py"), "lease")
+        store = Party("store", actor=Sets)
+
+    errors = [verdict for verdict in simulated(Node, n=1, runs=1).verdicts if verdict.trace is not None]
+    assert "store sends a node a message that is no JSON" in str(errors[0].trace.fault)
+
+
+def test_a_violation_is_saved_replayed_and_reported(tmp_path, capsys):
+    saved, page = str(tmp_path / "run.json"), tmp_path / "run.html"
+    question = [f"{FILE}:Lease", "n=2", "slow_links=0", "pauses=1", "--property", "uniqueness"]
+    assert main(["run", *question, "--save", saved, "--report", str(page), "--json"]) == 1
+    assert json.loads(capsys.readouterr().out)["properties"]["uniqueness"]["verdict"] == "violated"
+    assert "is paused" in page.read_text()
+
+    assert main(["replay", saved]) == 1
+    output = capsys.readouterr().out
+    assert "still violated" in output
+    assert 'gets {"op":"get"} from node' in output
+
+
+def test_a_suite_guards_with_a_number_of_runs(tmp_path, capsys):
+    suite = tmp_path / "lease.toml"
+    suite.write_text(
+        f'model = "{FILE}:Lease"\n[[configuration]]\nparameters = {{ n = 2, party_cuts = 1, hold = 900 }}\n'
+        'engine = "simulate"\noptions = { runs = 80 }\n'
+    )
+    assert main(["check", str(suite), "--record"]) == 0
+    assert main(["check", str(suite)]) == 0
+
+    suite.write_text(suite.read_text().replace("hold = 900", "hold = 1500"))
+    assert main(["check", str(suite)]) == 1
+    assert "expected no violation found, found violated" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("name", ["drift", "delays", "wrong_suspicions"])
+def test_other_faults_are_refused(name):
+    with pytest.raises(UsageError, match=f"{name}= does not work with executable nodes"):
+        simulated(Voter, **{name: 1})
+
+
+def test_python_code_that_would_not_run_is_refused():
+    class Handler(Executable):
+        command = "true"
+
+        def on_message(self, sender, message):
+            pass
+
+    class Client(Executable):
+        command = "true"
+        store = Party("redis", actor=RedisServer)
+
+    class Caller(Actor):
+        helper = Party("helper", actor=Handler)
+
+    for cls, text in (Handler, "is never called"), (Client, "no plain actor"), (Caller, "can only be a node"):
+        with pytest.raises(ModelMistake, match=text):
+            check(cls)
