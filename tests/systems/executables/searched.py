@@ -109,3 +109,10 @@ class Tenant(Executable):
     @reachable
     def someone_leads(self):
         return self.leader == self.me
+
+
+class Starter(Executable):
+    command = (sys.executable, "-S", "nodes/starter.py")
+    claims = ("uniqueness",)
+
+    quirk = Param(0, "see the node")

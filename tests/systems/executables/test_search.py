@@ -123,6 +123,24 @@ def test_a_node_that_depends_on_the_time_of_its_restart_gets_no_proof():
     assert 'depends on "now"' in verdict.reason
 
 
+@pytest.mark.soundness
+@pytest.mark.parametrize(("quirk", "sign"), [(0, "✓"), (1, "◐")])
+def test_other_seeds_are_tried_on_a_node_that_gets_no_event_after_its_start(quirk, sign):
+    assert search("Starter", n=2, quirk=quirk).verdict("uniqueness").sign == sign
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize(
+    "parameters",
+    [{"quirk": 2, "crashes": 1, "restarts": 1}, {"quirk": 2, "pauses": 1}, {"quirk": 3, "crashes": 1, "restarts": 1}],
+)
+def test_a_start_that_may_be_late_must_not_depend_on_its_time(parameters):
+    """Two nodes can lead with the second quirk, but not with the third: its restart comes after 10 ms or more."""
+    verdict = search("Starter", n=2, **parameters).verdict("uniqueness")
+    assert verdict.outcome is Outcome.UNKNOWN
+    assert 'depends on "now"' in verdict.reason
+
+
 def test_a_counterexample_is_replayed_on_new_processes():
     with pytest.raises(ModelMistake, match="two different replies|two histories"):
         search("Tenant", n=2, quirk=5)

@@ -65,7 +65,7 @@ class NodeAudit(HiddenStateAudit):
         with ROW_LOCK:
             self._try_histories([pair for pair in histories if pair[0] is not pair[1]], searched // 2)
             self._try_seeds(firsts, searched // 16)
-            if behavior.config.values["restarts"]:
+            if behavior.config.values["restarts"] or behavior.config.values["pauses"]:
                 self._try_times(firsts, searched // 32)
 
     def follow(self, moves: Sequence[tuple[LocalState, MoveOutcome]]) -> None:
@@ -74,8 +74,9 @@ class NodeAudit(HiddenStateAudit):
             for me, steps, is_restart in self._lives(moves):
                 if difference := self._difference(me, steps, is_fresh=True):
                     raise self._state_error(me, difference)
-                if is_restart:
+                if is_restart or self._behavior.config.values["pauses"]:
                     self._require_timeless(me, steps)
+                    self._require_timeless_lengths(me, steps)
             self._behavior.histories.close()
 
     def _lives(self, moves: Sequence[tuple[LocalState, MoveOutcome]]) -> list[tuple[int, list[_Step], bool]]:
@@ -112,14 +113,24 @@ class NodeAudit(HiddenStateAudit):
             self._require_timeless(me, steps)
 
     def _require_timeless(self, me: int, steps: Sequence[_Step]) -> None:
-        """The search restarts each node with ``now`` 0."""
+        """The search starts each node with ``now`` 0, also after a crash or a pause."""
         if self._depends_on_start(me, steps, SEED + me, now=self._random.randrange(1, _HOUR)):
-            remedy = "for a search with restarts=, keep it out of the replies"
-            raise HiddenState('the node depends on "now"', remedy, class_position(self._behavior.config.classes[me]))
+            raise self._now_error(me)
+
+    def _require_timeless_lengths(self, me: int, steps: Sequence[_Step]) -> None:
+        """A search without time ignores the lengths of timers, but its counterexample has to fit them."""
+        start, *others = (step.event for step in steps)
+        late = self._other_start(me, start, SEED + me, now=self._random.randrange(1, _HOUR))
+        lives = (self._behavior.histories.replay(me, [first, *others]) for first in (start, late))
+        one, other = ([found.timers for found in life if isinstance(found, History)] for life in lives)
+        if one != other:
+            raise self._now_error(me)
+
+    def _other_start(self, me: int, start: Event, seed: int, now: int) -> Event:
+        return start._replace(line=self._behavior.histories.nodes.start_event(me, start.disk, seed, now))
 
     def _depends_on_start(self, me: int, steps: Sequence[_Step], seed: int, now: int) -> bool:
-        start = steps[0].event
-        other = start._replace(line=self._behavior.histories.nodes.start_event(me, start.disk, seed, now))
+        other = self._other_start(me, steps[0].event, seed, now)
         if not self._difference(me, [steps[0]._replace(event=other), *steps[1:]]):
             return False
         if difference := self._difference(me, steps):
@@ -127,10 +138,15 @@ class NodeAudit(HiddenStateAudit):
         return True
 
     def _trials(self, pairs: Sequence[tuple[History, History]], work: int) -> Iterator[tuple[int, list[_Step]]]:
-        """Yield each history followed by each known event of its state, in random order, as long as the work lasts."""
+        """Yield each history followed by each known event of its state, in random order, as long as the work lasts.
+
+        A history whose state has no such event is a trial by itself.
+        """
         histories = self._behavior.histories
         end = histories.work + _BASE_WORK + work
-        trials = [(history, step) for history, first in pairs for step in _steps_from(first)]
+        trials: list[tuple[History, _Step | None]] = []
+        for history, first in pairs:
+            trials += [(history, step) for step in _steps_from(first)] or [(history, None)]
         self._random.shuffle(trials)
 
         for number in count():
@@ -138,7 +154,7 @@ class NodeAudit(HiddenStateAudit):
             if not trials or histories.work > end or number >= max(len(trials), _MIN_TRIALS):
                 return
             history, step = trials[number % len(trials)]
-            yield history.me, [*_steps_of(history), *self._walk(step)]
+            yield history.me, [*_steps_of(history), *(() if step is None else self._walk(step))]
 
     def _walk(self, step: _Step) -> Iterator[_Step]:
         yield step
@@ -173,6 +189,10 @@ class NodeAudit(HiddenStateAudit):
         return self._behavior.node_states.key(history), tuple(sent), lengths
 
     # Errors
+
+    def _now_error(self, me: int) -> HiddenState:
+        remedy = "for a search with restarts= or pauses=, keep it out of the replies"
+        return HiddenState('the node depends on "now"', remedy, class_position(self._behavior.config.classes[me]))
 
     def _shortened(self, me: int, difference: _Difference) -> _Difference:
         """Cut out each loop from a state back to it without which the node still differs."""
