@@ -5,6 +5,7 @@ from types import MappingProxyType
 from typing import Any, ClassVar
 
 from conclave.systems.actors.actor import Actor
+from conclave.systems.actors.subject import SubjectKind
 
 
 class Executable(Actor):
@@ -42,6 +43,12 @@ class Executable(Actor):
     """The ``values`` of the node's last reply."""
 
     __is_virtual__ = True
+
+    @staticmethod
+    def __subject_kind__() -> SubjectKind:
+        from conclave.systems.executables.subject import EXECUTABLES  # it takes long, and only a check needs it
+
+        return EXECUTABLES
 
     @property
     def disk(self) -> Any:

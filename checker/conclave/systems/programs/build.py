@@ -1,4 +1,7 @@
-"""Builds the model class of any actor class: of an ``Executable``, of one with a ``Program``, or of plain actors."""
+"""Builds the model class of any actor class: on the virtual machine if it, or one of its parties, is a ``Program``.
+
+A base class of a further kind, such as ``Executable``, returns that kind from its method ``__subject_kind__``.
+"""
 
 from functools import lru_cache
 
@@ -8,8 +11,9 @@ from conclave.language.model import Model
 from conclave.systems.actors.actor import Actor
 from conclave.systems.actors.build import build_model_class, party_classes
 from conclave.systems.actors.subject import ACTORS
-from conclave.systems.executables.executable import Executable
 from conclave.systems.programs.program import Program
+
+_SUBJECT_KIND = "__subject_kind__"
 
 
 @lru_cache(maxsize=16)
@@ -20,14 +24,12 @@ def models_of(classes: tuple[type[Actor], ...]) -> list[type[Model]]:
 
 
 def model_class(cls: type[Actor]) -> type[Model]:
-    if issubclass(cls, Executable):
-        from conclave.systems.executables.subject import EXECUTABLES
-
-        return build_model_class(cls, EXECUTABLES)
     for party in party_classes(cls):
-        if issubclass(party, Executable):
-            problem = f"{party.__name__} is an Executable, which can only be a node"
+        if hasattr(party, _SUBJECT_KIND):
+            problem = f"{party.__name__} can only be a node, and not a party"
             raise ModelMistake(problem, "write the party as a subclass of Actor", class_position(cls))
+    if hasattr(cls, _SUBJECT_KIND):
+        return build_model_class(cls, getattr(cls, _SUBJECT_KIND)())
     if not any(issubclass(member, Program) for member in (cls, *party_classes(cls))):
         return build_model_class(cls, ACTORS)
 

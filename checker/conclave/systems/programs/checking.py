@@ -10,6 +10,7 @@ Only the search can say "holds". A live run decides a property only after it has
 
 from __future__ import annotations
 
+import math
 import threading
 import time
 from collections.abc import Callable, Container, Iterable
@@ -96,6 +97,7 @@ def simulate(request: Request, model: LiveSystem) -> Run:
     has_limit = runs is not None or request.deadline.seconds is not None
     driving = Driving.of(model)
     end = driving.seconds() + RUN_SECONDS
+    early_end = math.inf
     deadline = request.deadline if has_limit else Deadline(is_needless=lambda: driving.seconds() > end)
 
     verdicts = _Verdicts(request, model, seed)
@@ -112,8 +114,10 @@ def simulate(request: Request, model: LiveSystem) -> Run:
                     found.append(finding)
                     verdicts.confirm(finding)
                 _report_progress(request, simulation.tally, verdicts.found, simulation.leaderless)
-                if verdicts.is_refuted:
-                    end = min(end, driving.seconds() + driving.seconds_after_violation)
+                if verdicts.is_refuted and runs is None:
+                    early_end = min(early_end, driving.seconds() + driving.seconds_after_violation)
+                    if driving.seconds() > early_end:
+                        break
     except (GaveUp, KeyboardInterrupt):
         interrupted = deadline.is_ctrl_c()
 

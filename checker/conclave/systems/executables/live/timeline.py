@@ -1,4 +1,8 @@
-"""Tells a live run of executable nodes in seconds, with the labels of its messages."""
+"""Tells a live run of executable nodes in seconds, with the labels of its messages.
+
+``Story`` makes one entry of each step: the event, what the process sends in reply, and what changes in the election.
+A counterexample leaves out the ticks, and folds routine entries as the timeline of a program does.
+"""
 
 from __future__ import annotations
 

@@ -15,7 +15,7 @@ class Driving(Facet):
     brief_class: ClassVar[type[Swarm] | None] = None
     """Steers brief runs, which then get as many steps as all others. They pay if a new run costs little."""
     seconds_after_violation: ClassVar[float] = math.inf
-    """How long runs without a limit go on for the other properties."""
+    """How long the runs go on for the other properties, unless the user gives their number."""
 
     def shrinking_steps(self, length: int) -> int:
         """Return the steps for shorter runs that violate the same property; and as many again for leaving steps out."""
