@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-from conclave import Actor, Executable, Party, RedisServer, check
+from conclave import Actor, Executable, Param, Party, RedisServer, check
 from conclave.command.main import main
 from conclave.errors import ModelMistake, UsageError
 from conclave.semantics.traces.narrator import Narrator
@@ -187,3 +187,35 @@ def test_python_code_that_would_not_run_is_refused():
     for cls, text in (Handler, "is never called"), (Client, "no plain actor"), (Caller, "can only be a node"):
         with pytest.raises(ModelMistake, match=text):
             check(cls)
+
+
+class Leaderless(Executable):
+    command = running.scripted("lives")
+
+
+class LimitedLeaderless(Leaderless):
+    leader_within = 1
+
+
+class Unlimited(Executable):
+    command = running.scripted("sleeper")
+    wakes = Param(0, "when it begins to lead")
+
+
+@pytest.mark.parametrize(("cls", "is_advised"), [("Leaderless", True), ("LimitedLeaderless", False)])
+def test_only_a_class_without_leader_within_is_told_to_give_it(cls, is_advised, capsys):
+    main(["run", f"{__file__}:{cls}", "--engine", "simulate", "--runs", "3"])
+    output = " ".join(capsys.readouterr().out.split())
+
+    assert "? termination" in output
+    assert ("leader_within in the class" in output) == is_advised
+
+
+def test_runs_claim_to_check_leader_within_only_if_the_class_has_it():
+    assert simulated(Voter, runs=1).left_out["recovery"] == "random runs check leader_within instead"
+    assert simulated(Unlimited, runs=1, n=1).left_out["recovery"] == "random runs need leader_within in the class"
+
+
+def test_a_node_without_state_has_no_temporal_verdict_from_a_search():
+    """The table of faults would list such a verdict as checked."""
+    assert 'needs "state"' in check(Voter, engine="explorer").left_out["recovery"]

@@ -87,17 +87,29 @@ class LiveChecker(ActorChecker):
             reply = self.first_reply()
             obstacle = "" if reply is None else obstacle_in(reply)
             if obstacle and engine not in (AUTO, SIMULATE):
-                return all_unknown(request, engine, Stop(Cause.UNSUPPORTED, obstacle))
+                stop = Stop(Cause.UNSUPPORTED, obstacle)
+                return _without_temporal(request, all_unknown(request, engine, stop), stop, obstacle)
             if engine == SIMULATE or (engine == AUTO and (reply is None or obstacle)):
                 result = simulate(request, as_live_system(self.model))
                 if obstacle and engine == AUTO and reply is not None and reply.state is not None:
                     result = replace(result, notes=(*result.notes, f"not searched: {obstacle}"))
-                return _without_temporal(request, result, obstacle)
+                return _without_temporal(request, result, *self._why_no_temporal(obstacle))
 
             searching = partial(search, engine=engine, call=call)
             if engine != AUTO or self.model._tables.behavior.config.is_widened:  # the first check has taken the runs
                 return search_alone(request, searching)
             return RunThenProve(request, as_live_system(self.model)).check(searching)
+
+    def _why_no_temporal(self, obstacle: str) -> tuple[Stop, str]:
+        """Return why random runs leave a temporal property unknown, and why they leave it out."""
+        reasons = ["random runs cannot check this property", obstacle]
+        if self.model._constants.leader_within is None:
+            reasons.append("leader_within in the class limits the time without a leader")
+            omission = "random runs need leader_within in the class"
+        else:
+            omission = "random runs check leader_within instead"
+            reasons.append(omission)
+        return Stop(Cause.UNSUPPORTED, "; ".join(filter(None, reasons))), omission
 
     def first_reply(self) -> Reply | None:
         """Return the reply of node 0 to ``start``; None if it fails, which a live run then shows."""
@@ -213,11 +225,9 @@ class LiveAdvisor(NodeAdvisor):
         return reasons
 
 
-def _without_temporal(request: Request, result: Run, obstacle: str) -> Run:
-    """Random runs decide no temporal property. Only one that is named, or for which a run is a hint, gets a verdict."""
+def _without_temporal(request: Request, result: Run, stop: Stop, omission: str) -> Run:
+    """Without a search, a temporal property gets a verdict only if it is named, or if a run is a hint for it."""
     names = request.selection.temporal_names
-    reason = "; ".join(filter(None, ("random runs cannot check this property", obstacle)))
-    stop = Stop(Cause.UNSUPPORTED, f"{reason}; leader_within in the class limits the time without a leader")
     left_out = dict(result.left_out)
     verdicts = []
     for verdict in result.verdicts:
@@ -226,7 +236,7 @@ def _without_temporal(request: Request, result: Run, obstacle: str) -> Run:
         elif request.properties:
             verdicts.append(verdict.as_unknown(stop))
         else:
-            left_out[verdict.property] = "random runs check leader_within instead"
+            left_out[verdict.property] = omission
     return replace(result, verdicts=tuple(verdicts), left_out=left_out)
 
 

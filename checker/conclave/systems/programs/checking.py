@@ -483,7 +483,9 @@ class _Verdicts:
         def shown(verdict: Verdict) -> Verdict:
             if not needs_hint or verdict.property not in undecided:
                 return verdict
-            verdict = with_preamble(verdict, f"{outage.symptom}; leader_within in the class makes that a violation")
+            has_limit = self._model._constants.leader_within is not None
+            remedy = "" if has_limit else "; leader_within in the class makes that a violation"
+            verdict = with_preamble(verdict, f"{outage.symptom}{remedy}")
             return verdict if hint is None else replace(verdict, trace=hint, is_shortest=False, is_hint=True)
 
         return replace(result, outage=replace(outage, replay=replay), verdicts=tuple(map(shown, result.verdicts)))

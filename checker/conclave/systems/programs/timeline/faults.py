@@ -93,7 +93,7 @@ def describe_fault(model: ProgramSystem, moment: Moment, moments: Sequence[Momen
         case "link_fails":
             return Clause(None, f"nothing gets from {names[given['i']]} to {other}")
         case "cut_link":
-            return Clause(None, f"nothing ever gets from {names[given['i']]} to {other} again")
+            return Clause(None, f"the link from {names[given['i']]} to {other} is cut permanently")
         case "heal":
             return Clause(None, "all links work again")
         case "connections_time_out":
