@@ -6,6 +6,7 @@ from typing import Any, ClassVar
 
 from conclave.systems.actors.actor import Actor
 from conclave.systems.actors.subject import SubjectKind
+from conclave.systems.executables.protocol import REPLY_SECONDS
 
 
 class Executable(Actor):
@@ -36,7 +37,7 @@ class Executable(Actor):
     environment: ClassVar[Mapping[str, str]] = MappingProxyType({})
     """Variables that are added to the environment of the node."""
 
-    reply_seconds: ClassVar[float | Any] = 5
+    reply_seconds: ClassVar[float | Any] = REPLY_SECONDS
     """The real time that the node has for each reply, including the first. After that, it counts as hung."""
 
     values: Mapping[str, Any] = MappingProxyType({})

@@ -19,10 +19,9 @@ from typing import NamedTuple
 
 from conclave.base.deadline import POLL_SECONDS, check_deadlines
 from conclave.base.errors import ModelFault, Position, UsageError
-from conclave.systems.executables.executable import Executable
 from conclave.systems.executables.log_tail import LogTail
 from conclave.systems.executables.process_group import ProcessGroup, ending
-from conclave.systems.executables.protocol import BadReply, Reply, is_start_event, parse_reply, quoted
+from conclave.systems.executables.protocol import REPLY_SECONDS, BadReply, Reply, is_start_event, parse_reply, quoted
 
 MAX_LINE_BYTES = 1 << 20
 
@@ -40,7 +39,7 @@ class Launch(NamedTuple):
     command: tuple[str, ...]
     directory: str
     environment: tuple[tuple[str, str], ...] = ()
-    reply_seconds: float = Executable.reply_seconds
+    reply_seconds: float = REPLY_SECONDS
 
 
 class NodeError(ModelFault):

@@ -16,6 +16,8 @@ from conclave.language.diagnostics.mistakes import did_you_mean
 from conclave.semantics.traces.trace_text import one_line
 
 VERSION = 1
+REPLY_SECONDS = 5
+"""The default of the real time that a node has for a reply."""
 
 MAX_NUMBER = 2**53
 """The largest term or time. Up to here, every language reads whole numbers exactly."""

@@ -21,7 +21,6 @@ from conclave.systems.actors.formatting import election_parts, format_value
 from conclave.systems.actors.local import Behavior, HiddenState, LocalState, MoveOutcome
 from conclave.systems.actors.process import ActorMove, CheckedProcess, EventKind, InternedMessage
 from conclave.systems.actors.sandbox import Retuned
-from conclave.systems.executables.executable import Executable
 from conclave.systems.executables.messages import describe
 from conclave.systems.executables.pipe import NodeError
 from conclave.systems.executables.protocol import Json, Reply, Timer
@@ -171,7 +170,7 @@ class SearchBehavior(Behavior):
         return super()._intern_message(value, sender)
 
     def has_handlers(self, cls: type[Actor]) -> bool:
-        return not issubclass(cls, Executable)
+        return cls is not self.config.classes[0]
 
     def _is_sandboxed(self, cls: type[Actor]) -> bool:
         return self.has_handlers(cls)
