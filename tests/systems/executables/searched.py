@@ -116,3 +116,12 @@ class Starter(Executable):
     claims = ("uniqueness",)
 
     quirk = Param(0, "see the node")
+
+
+class Waiter(Executable):
+    command = (sys.executable, "-S", "nodes/waiter.py")
+    claims = ("uniqueness", "termination")
+
+    is_timed = Param(False, "see the node")
+    restarts_timer = Param(False, "see the node")
+    slack = Param(0, "see the node")

@@ -68,6 +68,23 @@ def test_a_lease_is_safe_exactly_if_its_holder_gives_it_up_in_time(faults, delay
     assert search("Tenant", n=2, hold=60 - delay, **faults).verdict("uniqueness").outcome is Outcome.VIOLATED
 
 
+@pytest.mark.parametrize("is_timed", [False, True])
+@pytest.mark.parametrize("restarts_timer", [False, True])
+def test_termination_says_if_it_needs_a_restarted_timer_to_expire(is_timed, restarts_timer):
+    """If each poll restarts the timer, it need never expire."""
+    run = search("Waiter", ("uniqueness", "termination"), n=1, is_timed=is_timed, restarts_timer=restarts_timer)
+    assert run.holds
+    for name, is_expected in ("termination", restarts_timer), ("uniqueness", False):
+        assert any("restarts it" in one.text for one in run.verdict(name).assumptions) == is_expected
+
+
+@pytest.mark.parametrize("slack", [0, 10])
+def test_only_a_node_with_a_range_has_a_rule_for_ranges(slack):
+    """A suite would report the rule as never enabled."""
+    run = search("Waiter", "termination", n=1, is_timed=True, slack=slack, slow_links=0)
+    assert [rule.enabled > 0 for rule in run.rules if rule.name == "on_timeout_in_range"] == [True] * bool(slack)
+
+
 def test_a_stall_of_any_length_breaks_a_lease():
     assert "slow_link" in str(search("Tenant", n=2, hold=10).verdict("uniqueness").trace.names)
 
@@ -102,7 +119,7 @@ def test_heartbeats_need_a_bound_on_the_links_or_on_the_delays():
 
 
 def test_an_incomplete_state_is_an_error_that_shows_both_histories():
-    with pytest.raises(ModelMistake, match='two histories of node . end in the same "state"') as error:
+    with pytest.raises(ModelMistake, match=r'two histories of node . end in the same "state"') as error:
         search("Tenant", n=2, quirk=3, slow_links=0)
     head, _, histories = str(error.value).partition("one history:")
     one, _, other = histories.partition("the other history:")
@@ -142,7 +159,7 @@ def test_a_start_that_may_be_late_must_not_depend_on_its_time(parameters):
 
 
 def test_a_counterexample_is_replayed_on_new_processes():
-    with pytest.raises(ModelMistake, match="two different replies|two histories"):
+    with pytest.raises(ModelMistake, match=r"two different replies|two histories"):
         search("Tenant", n=2, quirk=5)
 
 

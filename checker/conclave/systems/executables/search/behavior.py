@@ -1,8 +1,8 @@
 """The local transition systems of executable nodes and their parties, for one assumption about time.
 
 A node's state is restored from its first history without any exchange, and only a new event reaches the real node. Each
-step also shows the lengths of timers. If one needs a finer tick, the step raises ``Retuned``, and the search begins
-again with the replies that are known.
+step also shows the lengths of timers. If one needs a finer tick, or is the first range, the step raises ``Retuned``,
+and the search begins again with the replies that are known.
 """
 
 from __future__ import annotations
@@ -55,6 +55,7 @@ class SearchBehavior(Behavior):
         self, config: ActorConfig, may_crash: Sequence[bool], tick: int | None, histories: Histories, lessons: Lessons
     ) -> None:
         self.tick = tick
+        self.has_ranges = lessons.has_ranges
         self.histories = histories
         self.lessons = lessons
         self.node_states = States(tick)
@@ -81,7 +82,10 @@ class SearchBehavior(Behavior):
         return self.with_tick(self.tick)
 
     def renewed(self) -> SearchBehavior:
-        return self if self.tick in (None, self.lessons.tick) else self.with_tick(self.lessons.tick)
+        return self.with_tick(self.lessons.tick) if self._is_outdated() else self
+
+    def _is_outdated(self) -> bool:
+        return self.tick is not None and (self.tick, self.has_ranges) != (self.lessons.tick, self.lessons.has_ranges)
 
     def new_process(self, me: int) -> TimedProcess:
         if me < self.config.n:
@@ -108,12 +112,14 @@ class SearchBehavior(Behavior):
             if isinstance(history, History) and (obstacle := obstacle_in(history.reply)):
                 raise HiddenState("the node cannot be searched", obstacle, class_position(self.config.classes[0]))
 
+        running = process.timers.keys() - ({move.event.payload} if move.event.kind is EventKind.TIMEOUT else set())
         outcome = super().take(local, process, move, output)
         self.monitor.sees_calls = True
         if process.reads_clock:
             problem = f"{self.config.names[local.me]} calls now()"
             raise HiddenState(problem, "for a search, let it set timers instead", self._position("now", local.me))
         for name, length in process.started.items():
+            self.lessons.restarts_open_timer |= length.most is None and name in running
             self._note_length(name, length, local.me)
         if move.event.kind is EventKind.TIMEOUT and outcome.after is local and outcome.sent:
             self._require_room(move.event.payload)
@@ -123,6 +129,7 @@ class SearchBehavior(Behavior):
         lessons = self.lessons
         lessons.durations.update((length.least, length.most or 0))
         lessons.has_lengths |= length != ANY_TIME
+        lessons.has_ranges |= length.most not in (None, length.least)
         if self.tick is None:
             return
 
@@ -133,7 +140,7 @@ class SearchBehavior(Behavior):
         if longest > MAX_TICKS * lessons.tick:
             problem = f"{format_count(longest)} ms are too many ticks of {lessons.tick} ms for a search"
             raise TimingUnfit(problem, f"make latency= and all timers multiples of one {MAX_TICKS}th of that, or more")
-        if lessons.tick != self.tick:
+        if self._is_outdated():
             raise Retuned
 
     def _require_room(self, timer: Hashable) -> None:

@@ -18,6 +18,7 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.checker import EngineCall
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.engine_names import EXPLORER, POR
 from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.verdict import STOPPED_AT_ERROR, Outcome, Run, Stop, Verdict, with_preamble
@@ -32,6 +33,12 @@ from conclave.systems.programs.leaderless import LEADER_WITHIN
 _ONLY_RUNS = Stop(Cause.UNSUPPORTED, "only random runs check this property")
 _ANY_TIMES = Summarized(
     "nothing about timing: timers may have any length, and messages any delay", "nothing about timing"
+)
+_FAIR_TIMERS = Assumption(
+    AssumptionKind.ENVIRONMENT,
+    "fair timers",
+    text="for liveness, a running timer without a greatest length expires, however often its node restarts it",
+    brief="a [0, null] timer expires although it is restarted",
 )
 
 
@@ -176,7 +183,14 @@ class _NodeSearch:
         verdicts = [found.get(verdict.property, verdict) for verdict in everything.verdicts]
         verdicts = [v.as_unknown(_ONLY_RUNS) if v.property == LEADER_WITHIN else v for v in verdicts]
         kept = tuple(verdict for verdict in verdicts if verdict.property in found or verdict.property not in left_out)
-        return replace(result, verdicts=kept, left_out=left_out)
+        return self._with_fairness(replace(result, verdicts=kept, left_out=left_out))
+
+    def _with_fairness(self, result: Run) -> Run:
+        """Fairness lets such a timer expire, while a real one of any length might always be restarted in time."""
+        if not self._lessons.restarts_open_timer:
+            return result
+        temporal = self._request.selection.temporal_names
+        return result.with_assumptions(lambda proof: [_FAIR_TIMERS] if proof.property in temporal else [])
 
 
 def _assuming(result: Run, line: str, subject: str) -> Run:

@@ -164,6 +164,8 @@ class _TickBinder(Binder):
         special = super().specialize(rule, model)
         if special is None or (special.name.startswith("slow_link") and not model.slow_links):
             return None
+        if special.name == "on_timeout_in_range" and not search_behavior(model).has_ranges:
+            return None
         if special.function is timers.tick:
             return replace(special, function=tick)
         is_late = special.kind is RuleKind.RECEIVE and model._constants.stamps > 1

@@ -75,6 +75,7 @@ class SearchReplayer(ActorReplayer):
         model = self._with_limits_of(setup)
         untimed = SearchBehavior.untimed(model._tables.behavior)
         untimed.lessons.durations.add(tick)
+        untimed.lessons.has_ranges = True  # the run may name their rule
         while True:
             with suppress(Retuned):  # a changed node may need a finer tick
                 bound = bound_for_search(model, untimed.with_tick(untimed.lessons.tick) if tick else untimed)

@@ -25,12 +25,16 @@ class Lessons:
 
     durations: in milliseconds, ``latency``, ``longest_stall`` and all bounds of timers.
     has_lengths: whether some timer is other than ``[0, null]``.
+    has_ranges: whether some timer has a greatest length, and may expire before that.
+    restarts_open_timer: whether a step restarts a running timer that has no greatest length.
     uses_seed: whether another seed has led to another reply.
     beyond_bound: the classes whose ``is_within`` has cut off a step.
     """
 
     durations: set[int]
     has_lengths: bool = False
+    has_ranges: bool = False
+    restarts_open_timer: bool = False
     uses_seed: bool = False
     beyond_bound: set[type[Actor]] = field(default_factory=set)
 
