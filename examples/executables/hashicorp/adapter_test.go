@@ -14,6 +14,7 @@ import (
 	"math/rand"
 	"os"
 	"reflect"
+	"runtime"
 	"strconv"
 	"testing"
 	"testing/synctest"
@@ -93,6 +94,7 @@ func read() (event Event) {
 		os.Exit(0) // If the test ended, it would print PASS, which is no reply.
 	}
 	must(events.Decode(&event))
+	runtime.Gosched() // A new time slice makes it unlikely that Go preempts a goroutine, which would change their order.
 	return event
 }
 

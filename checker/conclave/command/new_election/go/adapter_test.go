@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"math/rand"
 	"os"
+	"runtime"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -89,6 +90,7 @@ func read() (e event) {
 		os.Exit(0) // If the test ended, it would print PASS, which is no reply.
 	}
 	must(events.Decode(&e))
+	runtime.Gosched() // A new time slice makes it unlikely that Go preempts a goroutine, which would change their order.
 	return e
 }
 
