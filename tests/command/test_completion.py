@@ -37,7 +37,7 @@ def test_the_tab_key_knows_commands_models_and_parameters(tmp_path: Path) -> Non
     found = [line.strip() for line in done.stdout.splitlines()]
     assert found == [
         "check",
-        "chang-roberts chang-roberts-tolerant",
+        "chang-roberts chang-roberts-timed chang-roberts-tolerant chang-roberts-timed-endless-candidate",
         "my_ring.py",
         "crashes=",
         "bully-messages bully-timed",

@@ -7,8 +7,6 @@ Three packages make a model of real code, which the engines then check like any 
   Redis. A program is an actor to everything else.
 * ``executables/``: nodes in any language, as processes that answer events in JSON. They use the live runs of programs.
 
-``executables/`` does the same for a node in any language, which answers lines of JSON in a process of its own.
-
 Two packages compare a system with a model that exists already.
 
 * ``logs/``: trace validation. It checks that logs are a run of the model, and explains their elections.
