@@ -60,7 +60,7 @@ def find_example(model: Model, result: Run | None = None, deadline: Deadline | N
     deadline = deadline or Deadline()
     with suppress(GaveUp), time_limit(deadline), deadline_scope(deadline):
         found = None if result is None else _worst_failover(result) or _worst_live_run(result)
-        if found is None:
+        if found is None and Rebinder.of(model).has_single_runs:
             model = Rebinder.of(model).for_single_runs(fit_sizes)
             with Replayer.of(model).speculation():
                 # The quick run remains if the time ends during the search for a shortest one.

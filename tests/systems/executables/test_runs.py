@@ -170,6 +170,21 @@ def test_other_faults_are_refused(name):
         simulated(Voter, **{name: 1})
 
 
+def test_what_needs_all_states_is_refused(tmp_path, capsys):
+    assert main(["run", f"{FILE}:Voter", "links=any"]) == 2
+    assert "links=any does not work" in capsys.readouterr().err
+    assert main(["graph", f"{FILE}:Voter", "--output", str(tmp_path / "graph.svg")]) == 2
+    assert "cannot be explored step by step" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("name", ["Voter", "Stream"])
+def test_a_report_needs_no_violation(name, tmp_path):
+    page = tmp_path / "report.html"
+    question = [f"{FILE}:{name}", "slow_links=0", "--engine", "simulate", "--runs", "3"]
+    main(["run", *question, "--report", str(page)])
+    assert "no violation in 3 runs" in page.read_text()
+
+
 def test_python_code_that_would_not_run_is_refused():
     class Handler(Executable):
         command = "true"

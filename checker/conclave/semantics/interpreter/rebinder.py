@@ -14,6 +14,8 @@ class Rebinder(Facet):
     """The threads of a search for sizes; None for all cores."""
     sizing_states: ClassVar[int | None] = None
     """The number of states after which that search stops; None for the default."""
+    has_single_runs: ClassVar[bool] = True
+    """If not, ``for_single_runs`` raises ``UsageError``."""
 
     def for_search(self) -> Model:
         """Return the model in a form whose states can be compared, and so searched."""

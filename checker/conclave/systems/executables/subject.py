@@ -39,7 +39,7 @@ from conclave.systems.actors.subject import (
 from conclave.systems.executables.live.binding import REFUSED_FAULTS, NodeBinder
 from conclave.systems.executables.live.driving import NodeDriving, NodeQueues
 from conclave.systems.executables.live.model import LiveNodes, as_live_system
-from conclave.systems.executables.live.timeline import Story, describe_step
+from conclave.systems.executables.live.timeline import Story
 from conclave.systems.executables.model import WITH_PROPERTY, NodeSystem
 from conclave.systems.executables.protocol import Reply
 from conclave.systems.executables.search.behavior import SearchBehavior, obstacle_in
@@ -52,9 +52,7 @@ from conclave.systems.programs.leaderless import LEADER_WITHIN
 from conclave.systems.programs.timeline.why import TimeWording
 
 if TYPE_CHECKING:
-    from conclave.language.model import Rule
     from conclave.language.properties import Property
-    from conclave.language.steps import Step
     from conclave.semantics.requests.request import Request
     from conclave.semantics.results.statements import Statement
     from conclave.semantics.traces.timeline import Timeline
@@ -127,6 +125,7 @@ class LiveChecker(ActorChecker):
 
 class LiveRebinder(ActorRebinder):
     fits = LiveNodes
+    has_single_runs = False  # in each state, time can pass by any number of milliseconds
 
     model: LiveNodes
 
@@ -139,7 +138,7 @@ class LiveRebinder(ActorRebinder):
         return model
 
     def for_single_runs(self, fit_sizes: Callable[[Model], Model]) -> Model:
-        return self.model
+        raise UsageError("executable nodes cannot be explored step by step; conclave run --report shows their runs")
 
 
 class LiveReplayer(ActorReplayer):
@@ -182,13 +181,6 @@ class LiveNarrator(Narrator):
 
     def timeline(self, trace: Trace, everything: bool = False) -> Timeline:
         return Story(trace, everything).timeline()
-
-    def stepwise_timeline(self, trace: Trace, first: int = 1) -> Timeline:
-        return Story(trace, everything=True).stepwise_timeline(first)
-
-    def describe_step(self, rule: Rule, step: Step) -> tuple[str, str]:
-        assert isinstance(self.model, LiveNodes)
-        return describe_step(self.model, rule, step)
 
     def step_wording(self, trace: Trace) -> TimeWording:
         return TimeWording(trace)

@@ -10,6 +10,7 @@ from conclave.language.classes.bound_rules import Rule
 from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.network import ANY
 from conclave.language.params import UNLIMITED
+from conclave.language.partitions import Topology
 from conclave.systems.actors.actor import HANDLERS, overrides
 from conclave.systems.actors.binder import Binder
 from conclave.systems.actors.config import ActorConfig
@@ -62,6 +63,8 @@ class NodeBinder(Binder):
         for name, reason in REFUSED_FAULTS.items():
             if values[name]:
                 raise UsageError(f"{name}= does not work with executable nodes: {reason}")
+        if values["links"] is Topology.ANY:
+            raise UsageError("links=any does not work with executable nodes; use cut_links= to cut links permanently")
         if values["losses"] == values["duplicates"] == UNLIMITED and values["order"] is ANY:
             raise UsageError("with order=any, executable nodes need a number for losses= or duplicates=")
 

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
 
-from conclave.language.model import Rule, RuleAction
+from conclave.language.model import RuleAction
 from conclave.language.partitions import side_of
 from conclave.language.properties import Property
-from conclave.language.steps import Message, Step
+from conclave.language.steps import Message
 from conclave.semantics.results.statements import Fact, FactForm, Statement
 from conclave.semantics.traces.timeline import Direction, Entry, Standing, Timeline, format_seconds
 from conclave.semantics.traces.trace import Trace, TraceStep
@@ -25,7 +25,6 @@ from conclave.systems.programs.timeline.folding import fold
 from conclave.systems.programs.timeline.moments import Moment, process_of, times_of
 
 _MAX_FAULTS = 4
-_ROUTINE = {"on_start": "starts", "on_message": "gets", "on_timed": "wakes up", "pause": "is paused"}
 
 
 class Story:
@@ -48,9 +47,6 @@ class Story:
         if not self._everything:
             fold(entries, self._model.n, [entry for entry in entries if entry.takes_lead])
         return Timeline([*map(printable, self._names)], entries)
-
-    def stepwise_timeline(self, first: int) -> Timeline:
-        return Timeline([*map(printable, self._names)], self._entries()[first - 1 :])
 
     def explain(self, prop: Property) -> list[Statement]:
         """Return who leads since when, and the last faults."""
@@ -191,20 +187,6 @@ class Story:
         return [
             f"{name} = {new[name]}" for name in new if new[name] != old.get(name) and name not in ("leader", "term")
         ]
-
-
-def describe_step(model: LiveNodes, rule: Rule, step: Step) -> tuple[str, str]:
-    """See ``Narrator.describe_step``."""
-    if rule.action is not RuleAction.METHOD:
-        return "network", "loses" if rule.action is RuleAction.LOSE else "duplicates"
-    moment = Moment(TraceStep(0, step, rule, (), None, None, (), (), None), 0)
-    moment.process = process_of(moment.step)
-    if moment.rule == "tick":
-        return "clock", f"{format_seconds(step.arguments[0].value)} passes"
-
-    is_routine = moment.rule in _ROUTINE
-    clause = Clause(moment.process, _ROUTINE[moment.rule]) if is_routine else _describe_fault(model, moment, ())
-    return "network" if clause.process is None else model._tables.behavior.config.names[clause.process], clause.text
 
 
 def _describe_fault(model: LiveNodes, moment: Moment, moments: Sequence[Moment]) -> Clause:
