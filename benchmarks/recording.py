@@ -21,7 +21,7 @@ from conclave.base.channel import Channel
 from conclave.base.deadline import Deadline, GaveUp
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.worker import Worker, wait_for_message
-from conclave.checking.adapters.auto.worker import Answer, start_engine
+from conclave.checking.adapters.auto.worker import SerializedVerdict, start_engine
 from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import engines
 from conclave.checking.loading.find_model import find_model
@@ -85,9 +85,9 @@ def _explore(request: Request, channel: Channel) -> None:
     channel.send({*result.left_out, *(verdict.property for verdict in result.verdicts if verdict.is_final)})
 
 
-def _note(engine: str, recording: Recording, message: Answer | Progress | set[str]) -> None:
+def _note(engine: str, recording: Recording, message: SerializedVerdict | Progress | set[str]) -> None:
     names = message if isinstance(message, set) else set()
-    if isinstance(message, Answer):
+    if isinstance(message, SerializedVerdict):
         names = {message.property}
     elif isinstance(message, Progress) and engine != EXPLORER:
         names = {*message.left_out}

@@ -22,25 +22,27 @@ from conclave.command.manual.gallery_relatives import (
     short_form_of,
     source_of,
 )
-from conclave.command.manual.gallery_suites import Question, configurations_of, first_question_of, parameters_of
+from conclave.command.manual.gallery_suites import RunArguments, configurations_of, first_question_of, parameters_of
 from conclave.command.manual.gallery_verdicts import cell
 from conclave.semantics.results.verdict import BOUNDED_SIGN
 from website.gallery_exhibits import Exhibit, exhibits_of
 
-Exhibits = Mapping[Question, Exhibit]
+Exhibits = Mapping[RunArguments, Exhibit]
 
 
 class Challenge(NamedTuple):
-    question: Question
+    question: RunArguments
     task: str
 
 
 CHALLENGES = (
-    Challenge(Question("bully", ("n=3", "crashes=1", "restarts=1")), "make two nodes lead in four steps"),
-    Challenge(Question("chang-roberts", ("n=3", "crashes=1")), "prevent the election with one crash"),
-    Challenge(Question("randomized", ("n=2",)), "make both nodes choose the same number forever"),
-    Challenge(Question("lease", ("n=2", "fencing=false", "pauses=1")), "pause the leader, and let it write too late"),
-    Challenge(Question("raft", ("n=3", "crashes=1")), "elect two leaders in one term; you will fail"),
+    Challenge(RunArguments("bully", ("n=3", "crashes=1", "restarts=1")), "make two nodes lead in four steps"),
+    Challenge(RunArguments("chang-roberts", ("n=3", "crashes=1")), "prevent the election with one crash"),
+    Challenge(RunArguments("randomized", ("n=2",)), "make both nodes choose the same number forever"),
+    Challenge(
+        RunArguments("lease", ("n=2", "fencing=false", "pauses=1")), "pause the leader, and let it write too late"
+    ),
+    Challenge(RunArguments("raft", ("n=3", "crashes=1")), "elect two leaders in one term; you will fail"),
 )
 
 _GROUPS = {
@@ -107,11 +109,11 @@ def page_of_source(path: str | Path) -> str | None:
     return None if name is None else f"gallery/{name}.md"
 
 
-def play_file(question: Question) -> str:
+def play_file(question: RunArguments) -> str:
     return f"{_stem(question)}.html"
 
 
-def _stem(question: Question) -> str:
+def _stem(question: RunArguments) -> str:
     words = [question.name, *question.parameters, *question.properties]
     return "runs/" + "".join(char if char.isalnum() else "-" for char in "-".join(words))
 
@@ -120,17 +122,17 @@ def _classics() -> list[str]:
     return [name for name in models() if short_form_of(name)]
 
 
-def _election(name: str) -> Question:
+def _election(name: str) -> RunArguments:
     """Return the check whose picture shows one of the five algorithms electing a leader."""
-    return Question(name, ("n=3",), ("uniqueness",))
+    return RunArguments(name, ("n=3",), ("uniqueness",))
 
 
-def _questions() -> Iterator[Question]:
+def _questions() -> Iterator[RunArguments]:
     yield from map(first_question_of, shipped())
     yield from (challenge.question for challenge in CHALLENGES)
     for name in _classics():
         yield _election(name)
-        yield from (Question(name, parameters) for parameters in _COMPARED.values())
+        yield from (RunArguments(name, parameters) for parameters in _COMPARED.values())
 
 
 # The page of a model.
@@ -151,7 +153,7 @@ def model_page(name: str, exhibits: Exhibits) -> str:
     return f"{join_sections(sections)}\n\n{_STYLE}\n"
 
 
-def _run(question: Question, exhibit: Exhibit) -> Iterator[str]:
+def _run(question: RunArguments, exhibit: Exhibit) -> Iterator[str]:
     is_bounded = any(marked.startswith(BOUNDED_SIGN) for marked in exhibit.verdicts)
     yield f"`{question.command}` has these verdicts" + (
         f", and may widen the limits of a {BOUNDED_SIGN}:" if is_bounded else ":"
@@ -162,7 +164,7 @@ def _run(question: Question, exhibit: Exhibit) -> Iterator[str]:
     yield _figure(question, is_narrow=False)
 
 
-def _figure(question: Question, is_narrow: bool) -> str:
+def _figure(question: RunArguments, is_narrow: bool) -> str:
     stem = _stem(question)
     narrow = f"{stem}.narrow.svg"
     shown = narrow if is_narrow else f"{stem}.svg"
@@ -173,7 +175,7 @@ def _figure(question: Question, is_narrow: bool) -> str:
     )
 
 
-def _play(question: Question, exhibits: Exhibits) -> Iterator[str]:
+def _play(question: RunArguments, exhibits: Exhibits) -> Iterator[str]:
     command = f"`conclave explore {question.configuration}`"
     if exhibits[question].page:
         yield f"[Choose each step in your browser]({play_file(question)}), as {command} lets you."
@@ -241,7 +243,7 @@ def _five_algorithms(exhibits: Exhibits) -> Iterator[str]:
 
 def _comparison(name: str, exhibits: Exhibits) -> str:
     """Return the table of an algorithm's verdicts."""
-    columns = [exhibits[Question(name, parameters)] for parameters in _COMPARED.values()]
+    columns = [exhibits[RunArguments(name, parameters)] for parameters in _COMPARED.values()]
     rows = [["", *_COMPARED], ["---"] * (1 + len(_COMPARED))]
     rows += ([prop, *(_mark(prop, exhibit) for exhibit in columns)] for prop in _HEADLINES)
     return "\n".join(f"| {' | '.join(row)} |" for row in rows)
@@ -249,7 +251,7 @@ def _comparison(name: str, exhibits: Exhibits) -> str:
 
 def _remarks(name: str, exhibits: Exhibits) -> Iterator[str]:
     """Yield what the proofs of an algorithm assume, and the reasons that its suite gives for not terminating."""
-    assumed = (one for parameters in _COMPARED.values() for one in exhibits[Question(name, parameters)].assumptions)
+    assumed = (one for parameters in _COMPARED.values() for one in exhibits[RunArguments(name, parameters)].assumptions)
     if text := "; ".join(dict.fromkeys(assumed)):
         yield f"Assumed: {cell(text)}."
     for column, parameters in _COMPARED.items():

@@ -24,7 +24,7 @@ from conclave.checking.loading.find_model import find_model, violated_by_mistake
 from conclave.checking.questions import first_question
 from conclave.checking.run_engine import run_engine
 from conclave.checking.shrinking.simplification import simplify_traces
-from conclave.command.manual.gallery_suites import Question
+from conclave.command.manual.gallery_suites import RunArguments
 from conclave.command.reports.run_picture import result_picture
 from conclave.command.reports.sequence.layout import PHONE_WIDTH
 from conclave.command.reports.standalone.standalone_page import standalone_page
@@ -66,7 +66,7 @@ class Exhibit:
     why_no_page: str = ""
 
 
-def exhibits_of(questions: Iterable[Question]) -> dict[Question, Exhibit]:
+def exhibits_of(questions: Iterable[RunArguments]) -> dict[RunArguments, Exhibit]:
     """Return the exhibits from the cache, and make the others on all cores. Raise ``GalleryError`` if one fails."""
     stored = {question: read_cached(_cache_file(question)) for question in questions}
     exhibits = {question: Exhibit(**json.loads(text)) for question, text in stored.items() if text is not None}
@@ -88,7 +88,7 @@ def exhibits_of(questions: Iterable[Question]) -> dict[Question, Exhibit]:
     return exhibits
 
 
-def _cache_file(question: Question) -> Path:
+def _cache_file(question: RunArguments) -> Path:
     key = f"{sys.version} {_digest_of_sources()} {question.command}"
     return cache_directory() / "gallery" / hashlib.sha256(key.encode()).hexdigest()
 
@@ -105,7 +105,7 @@ def _digest_of_sources() -> str:
     return digest.hexdigest()
 
 
-def _exhibit(question: Question, memory: int) -> Exhibit:
+def _exhibit(question: RunArguments, memory: int) -> Exhibit:
     with reusing_systems():
         result = _check(question, memory)
         page, why_no_page = _page(result)
@@ -128,7 +128,7 @@ def _exhibit(question: Question, memory: int) -> Exhibit:
     )
 
 
-def _check(question: Question, memory: int) -> Run:
+def _check(question: RunArguments, memory: int) -> Run:
     model = find_model(question.name)
     bound = instantiate(model, parse_parameters(model, question.parameters))
     if shows := violated_by_mistake(model):

@@ -37,7 +37,7 @@ from conclave.semantics.requests.request import Request
 
 pytestmark = pytest.mark.soundness
 
-MORE, FEWER, SAME = Relation.MORE_RUNS, Relation.FEWER_RUNS, Relation.SAME_RUNS
+MORE, FEWER, SAME = Relation.OVER_APPROXIMATION, Relation.UNDER_APPROXIMATION, Relation.EQUIVALENT
 
 
 class Doors(Election):

@@ -9,7 +9,7 @@ from conclave.checking.loading.find_model import find_model
 from conclave.regression.comparing.by_rules import control_differences
 from conclave.regression.comparing.mutants import mutants_of
 from conclave.regression.comparing.mutation_testing import MutantStatus, baseline_from_original, run_mutant
-from conclave.regression.faults.job import Question
+from conclave.regression.faults.job import FaultTableQuestion
 from conclave.regression.faults.plan import FaultPlan
 from conclave.semantics.requests.request import Request
 from tests.command.features.commands import command
@@ -108,7 +108,7 @@ def test_a_mutant_is_equivalent_only_by_proof(tmp_path: Path) -> None:
 
 def test_rows_with_ticks_come_last(tmp_path: Path) -> None:
     file = write(tmp_path / "old.py", MODEL)
-    plan = FaultPlan(Question(find_model(file), file, {}, frozenset()), pairs=False)
+    plan = FaultPlan(FaultTableQuestion(find_model(file), file, {}, frozenset()), pairs=False)
     ranks = {trial.fault.name: trial.search.rank for trial in plan.trials}
     assert ranks["clock drift"] > ranks["slow link"] == ranks["reordering"]
 

@@ -16,7 +16,7 @@ pytestmark = pytest.mark.soundness
 PACKAGE = Path(conclave.__file__).parent
 TESTS = Path(__file__).parents[1]
 
-MORE, FEWER, SAME = Relation.MORE_RUNS, Relation.FEWER_RUNS, Relation.SAME_RUNS
+MORE, FEWER, SAME = Relation.OVER_APPROXIMATION, Relation.UNDER_APPROXIMATION, Relation.EQUIVALENT
 OF_ALL_RUNS = "PROOFS UPPER_BOUNDS"
 OF_SOME_RUN = "RUNS NON_VACUITY LOWER_BOUNDS"
 REPLAYED = "RUNS DOUBTS LOWER_BOUNDS"
@@ -41,7 +41,7 @@ MAY_BE_EXACT = {"FEW_RACES", "SATURATED_GAPS"}
 
 COPIES = {
     "checking.decision": ["names_limit=False"],
-    "checking.evidence": ["relation=Relation.SAME_RUNS"],
+    "checking.evidence": ["relation=Relation.EQUIVALENT"],
     "checking.sizes.saturation": ["confirms=REPLAYED | Carries.NON_VACUITY"],
 }
 """Where a copy of a declaration carries something else."""

@@ -15,7 +15,7 @@ from conclave import explore
 from conclave.checking.loading.find_model import find_model, shipped_mistakes, shipped_models
 from conclave.command.main import main
 from conclave.command.manual.gallery import model_sections
-from conclave.command.manual.gallery_suites import Question, first_question_of
+from conclave.command.manual.gallery_suites import RunArguments, first_question_of
 from conclave.language.parameter_text import parse_parameters
 from tests.random_cases import some
 from website import gallery, gallery_exhibits
@@ -27,7 +27,7 @@ FIVE = ["bully", "chang-roberts", "lamport", "randomized", "ring"]
 PLAYED = {challenge.question.name: challenge.question for challenge in CHALLENGES}
 
 
-def exhibit_of(question: Question) -> Exhibit:
+def exhibit_of(question: RunArguments) -> Exhibit:
     return exhibits_of([question])[question]
 
 
@@ -57,20 +57,20 @@ def test_browsers_run_the_scripts_of_the_written_page(name: str, tmp_path: Path)
 
 
 @pytest.fixture(scope="module")
-def stand_ins() -> dict[Question, Exhibit]:
+def stand_ins() -> dict[RunArguments, Exhibit]:
     """An exhibit for each question, without any check. Each property has its own mark."""
     verdicts = {"◐ uniqueness": "holds up to term 3", "✗ termination": "violated", "○ recovery": "holds, but vacuously"}
     return dict.fromkeys(gallery._questions(), Exhibit(verdicts, ["synchrony"], picture="<svg/>", page="<p>"))
 
 
-def test_the_gallery_lists_every_challenge_with_its_command(stand_ins: dict[Question, Exhibit]) -> None:
+def test_the_gallery_lists_every_challenge_with_its_command(stand_ins: dict[RunArguments, Exhibit]) -> None:
     assert len(CHALLENGES) == 5
     for question, task in CHALLENGES:
         line = f"`{question.name} {' '.join(question.parameters)}`]({play_file(question)}), and try to {task}."
         assert line in model_page(question.name, stand_ins) and line in index_page(stand_ins)
 
 
-def test_the_index_keeps_the_marks_and_limits_of_the_five_algorithms(stand_ins: dict[Question, Exhibit]) -> None:
+def test_the_index_keeps_the_marks_and_limits_of_the_five_algorithms(stand_ins: dict[RunArguments, Exhibit]) -> None:
     first = index_page(stand_ins).split("\n## ")[1]
     assert re.findall(r"\*\*\[`(.*?)`", first) == FIVE and first.count("<img") == 5
     assert first.count("| uniqueness | ◐ up to term 3 | ◐ up to term 3 |") == first.count("| termination | ✗ |") == 5
@@ -85,7 +85,7 @@ def test_the_front_page_has_a_result_and_a_playable_run_before_the_set_up() -> N
     assert "/runs/" not in gallery.with_invitation(readme, pictures=False)
 
 
-def test_no_two_checks_share_a_file(stand_ins: dict[Question, Exhibit]) -> None:
+def test_no_two_checks_share_a_file(stand_ins: dict[RunArguments, Exhibit]) -> None:
     assert len({*map(play_file, stand_ins)}) == len(stand_ins)
 
 
@@ -130,7 +130,7 @@ def test_a_model_without_a_page_to_play_with_says_why() -> None:
 def test_a_check_is_repeated_only_if_a_source_has_changed(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    question = Question("plain-ring", ("n=2",))
+    question = RunArguments("plain-ring", ("n=2",))
     for digest in (uuid4(), uuid4()):
         monkeypatch.setattr(gallery_exhibits, "_digest_of_sources", lambda digest=digest: digest)
         assert exhibit_of(question) == exhibit_of(question)
@@ -139,4 +139,4 @@ def test_a_check_is_repeated_only_if_a_source_has_changed(
 
 def test_a_picture_that_cannot_be_made_fails_with_the_name_of_its_model() -> None:
     with pytest.raises(GalleryError, match="no picture of lock-not-compared n=1: no run violates uniqueness"):
-        exhibit_of(Question("lock-not-compared", ("n=1",)))
+        exhibit_of(RunArguments("lock-not-compared", ("n=1",)))

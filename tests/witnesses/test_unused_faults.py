@@ -24,7 +24,7 @@ from conclave import (
 )
 from conclave.checking.cutoffs import with_cutoffs
 from conclave.checking.decision import decide
-from conclave.checking.evidence import Answer, Carries, LookedBeyond, OfStandIn, Relation, StandIn
+from conclave.checking.evidence import Carries, LookedBeyond, OfStandIn, RelatedAnswer, Relation, StandIn
 from conclave.checking.settings import scope
 from conclave.semantics.results.cutoffs import CutoffKind
 from tests.witnesses.marks import marks
@@ -112,8 +112,8 @@ def test_a_message_waits_only_beyond_the_horizon():
     "evidence",
     [
         lambda proof: LookedBeyond([SAFE], {SAFE: proof}, [SAFE]),
-        lambda proof: Answer(proof, Carries.RUNS),
-        lambda proof: OfStandIn(StandIn(Relation.SAME_RUNS), proof, Carries.PROOFS),
+        lambda proof: RelatedAnswer(proof, Carries.RUNS),
+        lambda proof: OfStandIn(StandIn(Relation.EQUIVALENT), proof, Carries.PROOFS),
     ],
     ids=["beyond the horizon", "a finer tick", "a stand-in"],
 )

@@ -22,7 +22,6 @@ from functools import reduce
 from typing import TYPE_CHECKING
 
 from conclave.checking.evidence import (
-    Answer,
     Assumed,
     BoundedBy,
     Carries,
@@ -36,6 +35,7 @@ from conclave.checking.evidence import (
     LookedBeyond,
     OfStandIn,
     Ran,
+    RelatedAnswer,
     Relation,
     SimplerRun,
     SkippedNearTies,
@@ -70,7 +70,7 @@ def decide(result: Run, evidence: Iterable[Evidence]) -> Run:
     return reduce(_with_evidence, evidence, result)
 
 
-def carries_over(answer: Answer) -> bool:
+def carries_over(answer: RelatedAnswer) -> bool:
     verdict, carries = answer
     if verdict.overflow is not None:  # the sizes were chosen for the model, and not for the variant
         return False
@@ -88,7 +88,7 @@ def has_run(verdict: Verdict) -> bool:
 def _with_evidence(result: Run, evidence: Evidence) -> Run:
     result = replace(result, verdicts=tuple(_revised(verdict, evidence) for verdict in result.verdicts))
     match evidence:
-        case Answer(found) if found.outcome is Outcome.MODEL_ERROR and carries_over(evidence):
+        case RelatedAnswer(found) if found.outcome is Outcome.MODEL_ERROR and carries_over(evidence):
             # A model error is reported even if nobody has asked for it.
             is_listed = any(verdict.property == found.property for verdict in result.verdicts)
             return result if is_listed else replace(result, verdicts=(found, *result.verdicts))
@@ -131,9 +131,11 @@ def _with_evidence(result: Run, evidence: Evidence) -> Run:
 
 def _revised(verdict: Verdict, evidence: Evidence) -> Verdict:
     match evidence:
-        case Answer(found) if found.property == verdict.property and carries_over(evidence) and not has_run(verdict):
+        case RelatedAnswer(found) if (
+            found.property == verdict.property and carries_over(evidence) and not has_run(verdict)
+        ):
             return found
-        case Answer(found) if found.property == verdict.property:
+        case RelatedAnswer(found) if found.property == verdict.property:
             return _resting_on(verdict, found)
         case SimplerRun(found) if found.property == verdict.property and found.outcome is verdict.outcome:
             return found
@@ -183,11 +185,11 @@ def carries_of(stand_in: StandIn) -> Carries:
     if stand_in.names_limit:
         return ~Carries.NOTHING
     match stand_in.relation:
-        case Relation.MORE_RUNS:  # what all runs do
+        case Relation.OVER_APPROXIMATION:  # what all runs do
             return Carries.PROOFS | Carries.UPPER_BOUNDS | stand_in.confirms
-        case Relation.FEWER_RUNS:  # what some run does
+        case Relation.UNDER_APPROXIMATION:  # what some run does
             return Carries.RUNS | Carries.NON_VACUITY | Carries.LOWER_BOUNDS | stand_in.confirms
-        case Relation.SAME_RUNS:
+        case Relation.EQUIVALENT:
             return ~Carries.NOTHING
 
 
@@ -250,7 +252,7 @@ def _with_real_runs(proof: Verdict, real: Verdict, stand_in: StandIn) -> Verdict
         proof = replace(proof, failover=_carried_time(real.failover, carries))
     if not proof.may_be_vacuous or real.may_be_vacuous:
         return proof
-    if not real.vacuous or stand_in.relation is Relation.SAME_RUNS:
+    if not real.vacuous or stand_in.relation is Relation.EQUIVALENT:
         return replace(proof, vacuous=real.vacuous, is_leaderless=real.is_leaderless, may_be_vacuous=bool(real.vacuous))
     if stand_in.scope:
         reason = f"{real.vacuous}, {stand_in.scope}"

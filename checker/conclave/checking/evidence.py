@@ -54,9 +54,11 @@ REPLAYED = Carries.RUNS | Carries.DOUBTS | Carries.LOWER_BOUNDS
 class Relation(Enum):
     """The runs of a stand-in, compared with those of the model."""
 
-    MORE_RUNS = auto()
-    FEWER_RUNS = auto()
-    SAME_RUNS = auto()
+    OVER_APPROXIMATION = auto()
+    """It has every run of the model, and perhaps more."""
+    UNDER_APPROXIMATION = auto()
+    """It has only runs of the model, but perhaps not all."""
+    EQUIVALENT = auto()
 
 
 def _inconclusive(verdict: Verdict, missing: Carries) -> Stop:
@@ -80,7 +82,7 @@ class StandIn:
     """Tells whether a search has neither added nor left out any run after all."""
 
     def as_searched(self, found: Run) -> "StandIn":
-        return replace(self, relation=Relation.SAME_RUNS) if self.is_exact(found) else self
+        return replace(self, relation=Relation.EQUIVALENT) if self.is_exact(found) else self
 
 
 class OfStandIn(NamedTuple):
@@ -95,7 +97,7 @@ class OfStandIn(NamedTuple):
     has_last_word: bool = False
 
 
-class Answer(NamedTuple):
+class RelatedAnswer(NamedTuple):
     verdict: Verdict
     carries: Carries
 
@@ -106,8 +108,8 @@ class RelatedModel(NamedTuple):
     model: Model
     carries: Carries
 
-    def answers(self, found: Run) -> Iterator[Answer]:
-        return (Answer(verdict, self.carries) for verdict in found.verdicts)
+    def answers(self, found: Run) -> Iterator[RelatedAnswer]:
+        return (RelatedAnswer(verdict, self.carries) for verdict in found.verdicts)
 
 
 class SimplerRun(NamedTuple):
@@ -232,7 +234,7 @@ class CutShort(NamedTuple):
 
 
 Evidence = (
-    Answer
+    RelatedAnswer
     | BoundedBy
     | Widened
     | SimplerRun

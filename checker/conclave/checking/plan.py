@@ -25,7 +25,7 @@ from conclave.checking.asking.unknown import with_skipped_properties
 from conclave.checking.beyond.revision import beyond_horizon, start_first_walks
 from conclave.checking.cutoffs import with_cutoffs
 from conclave.checking.decision import covered, decide
-from conclave.checking.evidence import Answer, Evidence
+from conclave.checking.evidence import Evidence, RelatedAnswer
 from conclave.checking.further.remarks import remarks
 from conclave.checking.further.shared_counterexamples import shared_counterexamples
 from conclave.checking.knowledge.assumptions import watching_compiler
@@ -41,7 +41,7 @@ from conclave.semantics.results.missing_run import may_lack_run
 from conclave.semantics.results.verdict import Run
 
 
-class Question(NamedTuple):
+class PlannedQuestion(NamedTuple):
     """An item of the plan.
 
     start_at_once: starts work in the background, beside the user's question.
@@ -54,23 +54,23 @@ class Question(NamedTuple):
     start_ahead: Callable[[Check, Run], None] | None = None
 
 
-def plan_of(check: Check) -> Iterator[Question]:
+def plan_of(check: Check) -> Iterator[PlannedQuestion]:
     """Yield the further questions. Imports are most of the time of a small check, which needs few of them."""
     request = check.request
     if check.engine != EXPLORER and request.selection.temporal:
         from conclave.checking.further.second_opinion import second_opinion
 
         # Is a temporal proof of another engine vacuous, or due to the horizon? Only the state graph shows that.
-        yield Question("second opinion", second_opinion)
+        yield PlannedQuestion("second opinion", second_opinion)
 
     # Does a property that holds up to the horizon fail behind it?
-    yield Question("beyond the horizon", beyond_horizon, start_first_walks)
+    yield PlannedQuestion("beyond the horizon", beyond_horizon, start_first_walks)
 
     if has_clock(request.model):
         from conclave.checking.further.tied_outages import tied_outages
 
         # Does the limit on the time without a leader hold in the outages with a tie, too?
-        yield Question("failovers with ties", tied_outages)
+        yield PlannedQuestion("failovers with ties", tied_outages)
 
     if timing_of(request.model).has_timeouts:
         from conclave.checking.further.more_early_timeouts import more_early_timeouts, start_any_timing
@@ -78,21 +78,21 @@ def plan_of(check: Check) -> Iterator[Question]:
         from conclave.checking.timing.assumptions import assumed_timing
 
         # If their number is left open, does a property hold with any number of them, or else with three or two?
-        yield Question("more early timeouts", more_early_timeouts, start_ahead=start_any_timing)
+        yield PlannedQuestion("more early timeouts", more_early_timeouts, start_ahead=start_any_timing)
         # Can a loop keep a timeout from expiring, so that the model lacks what would follow?
-        yield Question("starved timeouts", starved_timeouts)
+        yield PlannedQuestion("starved timeouts", starved_timeouts)
         # Does a CTL formula fail only because a default limit leaves out a run?
-        yield Question("missing runs", _missing_runs)
+        yield PlannedQuestion("missing runs", _missing_runs)
         # On which timing do the remaining proofs rest?
-        yield Question("timing", assumed_timing)
+        yield PlannedQuestion("timing", assumed_timing)
         # Does what holds without ties also hold if timers miss a tie by less than a tick?
-        yield Question("near ties", _near_ties)
+        yield PlannedQuestion("near ties", _near_ties)
 
     if asks_about_rivals(request):
         from conclave.checking.further.rivals import competing_candidates, start_rivals
 
         # Do the invariants of a synchronous model hold if several nodes become candidates at once?
-        yield Question("competing candidates", competing_candidates, start_rivals)
+        yield PlannedQuestion("competing candidates", competing_candidates, start_rivals)
 
 
 def _missing_runs(check: Check) -> Iterator[Evidence]:
@@ -165,7 +165,7 @@ def _decided(check: Check, evidence: Iterable[Evidence]) -> Run:
     result = check.result
     for piece in evidence:
         result = decide(result, [piece])
-        if isinstance(piece, Answer) and any(verdict is piece.verdict for verdict in result.verdicts):
+        if isinstance(piece, RelatedAnswer) and any(verdict is piece.verdict for verdict in result.verdicts):
             report_finding(check.request, piece.verdict)
     return result
 

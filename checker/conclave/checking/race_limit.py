@@ -19,7 +19,7 @@ def _omits_no_race(found: Run) -> bool:
 
 
 FEW_RACES = StandIn(
-    Relation.FEWER_RUNS, confirms=Carries.CTL | Carries.PROBABILITY | Carries.TIES, is_exact=_omits_no_race
+    Relation.UNDER_APPROXIMATION, confirms=Carries.CTL | Carries.PROBABILITY | Carries.TIES, is_exact=_omits_no_race
 )
 """Zones report a dead end or a trap only if no path leads from it to a race that they leave out."""
 

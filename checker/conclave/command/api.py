@@ -192,7 +192,7 @@ def check_faults(
     from conclave.language.diagnostics.warnings import emit_warnings
     from conclave.language.model import Model
     from conclave.language.parameter_text import parameters_from_keywords, parse_parameters
-    from conclave.regression.faults.job import Question
+    from conclave.regression.faults.job import FaultTableQuestion
     from conclave.regression.faults.rows import FaultRow, FaultTable, Violation
     from conclave.regression.faults.schedule import FaultSchedule, default_seconds
     from conclave.semantics.native.kernels.load_kernels import load_kernels
@@ -211,7 +211,7 @@ def check_faults(
         values = parse_parameters(cls, ()) | parameters_from_keywords(cls, parameters)
         names = (properties,) if isinstance(properties, str) else tuple(properties)
         max_bytes = default_memory() if memory is None else parse_memory(memory)
-        question = Question(cls, name, values, frozenset(parameters), names, wider=wider)
+        question = FaultTableQuestion(cls, name, values, frozenset(parameters), names, wider=wider)
         schedule = FaultSchedule(question, pairs, max_bytes, threads)
         load_kernels()
 

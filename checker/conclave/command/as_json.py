@@ -25,7 +25,7 @@ from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.trace import Trace
 
 if TYPE_CHECKING:
-    from conclave.semantics.results.answers import Answer
+    from conclave.semantics.results.answers import WhyAnswer
     from conclave.semantics.results.condition import Condition
     from conclave.semantics.results.deciding_lines import DecidingLine, Finding, Reading
     from conclave.semantics.results.failed_proof import FailedProof
@@ -239,7 +239,7 @@ def _condition_as_dict(condition: Condition) -> dict[str, Any]:
     }
 
 
-def answer_as_dict(answer: Answer, property_name: str | None) -> dict[str, Any]:
+def answer_as_dict(answer: WhyAnswer, property_name: str | None) -> dict[str, Any]:
     sections = [{"title": one.title, "facts": list(map(_finding_as_dict, one.facts))} for one in answer.sections]
     return {
         "question": answer.question,

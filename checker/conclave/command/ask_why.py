@@ -13,9 +13,9 @@ from conclave.base.errors import UsageError
 
 if TYPE_CHECKING:
     from conclave.engines.counterexamples.questions.answering import Answers
-    from conclave.engines.counterexamples.questions.question import Question
+    from conclave.engines.counterexamples.questions.question import WhyQuestion
     from conclave.language.model import Model
-    from conclave.semantics.results.answers import Answer
+    from conclave.semantics.results.answers import WhyAnswer
     from conclave.semantics.results.verdict import Verdict
 
 _FACT_INDENT = "    "
@@ -25,7 +25,7 @@ _FACT_INDENT = "    "
 class Reply:
     """An answer about the run of the verdict on ``property``, which is None if there is no run."""
 
-    answer: Answer
+    answer: WhyAnswer
     property: str | None = None
     is_about_property: bool = False
 
@@ -35,7 +35,7 @@ class Replies:
     replies: tuple[Reply, ...] = ()
 
 
-def parse_questions(texts: Sequence[str], model: Model) -> list[Question]:
+def parse_questions(texts: Sequence[str], model: Model) -> list[WhyQuestion]:
     """Raise ``UsageError`` for a question that is wrong whatever the search finds."""
     if not texts:
         return []
@@ -54,15 +54,17 @@ def parse_questions(texts: Sequence[str], model: Model) -> list[Question]:
     return questions
 
 
-def answer_questions(questions: Sequence[Question], verdict: Verdict | None, others: Sequence[Verdict] = ()) -> Replies:
+def answer_questions(
+    questions: Sequence[WhyQuestion], verdict: Verdict | None, others: Sequence[Verdict] = ()
+) -> Replies:
     """Ask the run of ``verdict``. The name of another property asks its own run, if that is among ``others``."""
     if not questions:
         return Replies()
     from conclave.engines.counterexamples.questions.question import PropertyName
-    from conclave.semantics.results.answers import Answer
+    from conclave.semantics.results.answers import WhyAnswer
 
     if verdict is None or verdict.trace is None:
-        return Replies(tuple(Reply(Answer(one.text, "there is no counterexample to ask")) for one in questions))
+        return Replies(tuple(Reply(WhyAnswer(one.text, "there is no counterexample to ask")) for one in questions))
     run = _run_of(verdict)
     replies = []
     for question in questions:
@@ -83,25 +85,25 @@ def _run_of(verdict: Verdict) -> Answers:
     return Answers(verdict.trace, target_of(verdict.trace.model, verdict.property) if is_violated else None)
 
 
-def _about_property(question: Question, name: str, shown: Verdict, others: Sequence[Verdict]) -> Reply:
-    from conclave.semantics.results.answers import Answer
+def _about_property(question: WhyQuestion, name: str, shown: Verdict, others: Sequence[Verdict]) -> Reply:
+    from conclave.semantics.results.answers import WhyAnswer
     from conclave.semantics.results.verdict import Outcome
 
     failed = (one for one in (shown, *others) if one.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR))
     verdict = next((one for one in failed if one.property == name and one.trace is not None), None)
     if verdict is None:
         remedy = f"conclave run with --property {shlex.quote(name)} looks for one"
-        return Reply(Answer(question.text, f"there is no counterexample to {name} to ask; {remedy}"))
+        return Reply(WhyAnswer(question.text, f"there is no counterexample to {name} to ask; {remedy}"))
     answer = _limited_answer(_run_of(verdict), question, name)
     if verdict is not shown:  # Further questions would go to the run that is shown.
         answer = replace(answer, further=())
     return Reply(answer, name, is_about_property=True)
 
 
-def _limited_answer(run: Answers, question: Question, name: str) -> Answer:
+def _limited_answer(run: Answers, question: WhyQuestion, name: str) -> WhyAnswer:
     """Return as much of the answer as the limits allow."""
     from conclave.semantics.interpreter.expression_limits import OUT_OF_TIME, evaluate_limited
-    from conclave.semantics.results.answers import Answer
+    from conclave.semantics.results.answers import WhyAnswer
 
     answers, ending = evaluate_limited(partial(_growing_answers, run, question, name))
     if not ending:
@@ -109,13 +111,13 @@ def _limited_answer(run: Answers, question: Question, name: str) -> Answer:
     if ending == OUT_OF_TIME:
         ending += "; give more with --seconds"
     if not answers:
-        return Answer(question.text, f"no answer: {ending}")
+        return WhyAnswer(question.text, f"no answer: {ending}")
     return replace(answers[-1], text=f"{answers[-1].text} (without the lines behind it: {ending})")
 
 
-def _growing_answers(run: Answers, question: Question, name: str) -> Iterator[Answer]:
+def _growing_answers(run: Answers, question: WhyQuestion, name: str) -> Iterator[WhyAnswer]:
     from conclave.checking.shrinking import effort
-    from conclave.semantics.results.answers import Answer
+    from conclave.semantics.results.answers import WhyAnswer
 
     try:
         if value := run.bare_value(question):
@@ -124,7 +126,7 @@ def _growing_answers(run: Answers, question: Question, name: str) -> Iterator[An
     except (GaveUp, MemoryError):
         raise
     except Exception as error:  # No failure may cost the verdict.
-        yield Answer(question.text, effort.failure_note("this answer", name, error))
+        yield WhyAnswer(question.text, effort.failure_note("this answer", name, error))
 
 
 def print_replies(replies: Replies, verbose: bool, replay_arguments: Sequence[str] = ()) -> None:

@@ -29,7 +29,7 @@ from conclave.command.write_reports import announce_report, check_targets, is_wr
 from conclave.semantics.results.verdict import Outcome
 
 if TYPE_CHECKING:
-    from conclave.regression.faults.job import Question, Renderer
+    from conclave.regression.faults.job import FaultTableQuestion, Renderer
     from conclave.regression.faults.rows import FaultRow, FaultTable
 
 NAME = "faults"
@@ -72,7 +72,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.progress import load_kernels
     from conclave.command.show_faults import FaultDisplay
     from conclave.language.parameter_text import parse_parameters
-    from conclave.regression.faults.job import Question
+    from conclave.regression.faults.job import FaultTableQuestion
     from conclave.regression.faults.schedule import FaultSchedule, default_seconds
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
 
@@ -85,7 +85,7 @@ def run(args: argparse.Namespace) -> int:
     with deadline.paused():
         cls = find_model(args.model)
         written = (assignment.partition("=")[0].strip() for assignment in args.parameters)
-        question = Question(
+        question = FaultTableQuestion(
             cls,
             args.model,
             parse_parameters(cls, args.parameters),
@@ -150,7 +150,7 @@ def _check_suite_target(args: argparse.Namespace) -> None:
         raise UsageError(f"--suite {args.suite} cannot be written: {remedy}")
 
 
-def _write_suite(name: str, table: FaultTable, question: Question) -> None:
+def _write_suite(name: str, table: FaultTable, question: FaultTableQuestion) -> None:
     from conclave.regression.faults.suite_text import suite_text, unrecorded
 
     missing = unrecorded(table)

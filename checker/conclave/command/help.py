@@ -12,7 +12,7 @@ from conclave.command.manual.definitions import Definition
 from conclave.command.manual.json_keys import key_text, keys_text, schema_text
 from conclave.command.manual.names import example_model_text, name_text
 from conclave.command.manual.pages import GROUPS, Section, pages
-from conclave.command.manual.topics import Answer, exact_answer, find_topic, other_meanings
+from conclave.command.manual.topics import HelpMatch, exact_answer, find_topic, other_meanings
 
 _FORMS = """\
 conclave help PAGE       shows a page; if you are new here, take one under Start
@@ -113,7 +113,7 @@ def _about_word(topic: str) -> list[str]:
     return [key] if answer.is_mention else [*_markdown(answer), key]
 
 
-def _markdown(answer: Answer) -> list[str]:
+def _markdown(answer: HelpMatch) -> list[str]:
     """Return the paragraphs of an answer: the definitions, and the first section. Other sections are only named."""
     shown = answer.sections[:1]
     paragraphs = []

@@ -143,7 +143,7 @@ def test_options_select_the_explorer_alone(monkeypatch: pytest.MonkeyPatch) -> N
 def bmc_says(monkeypatch: pytest.MonkeyPatch, outcome: Outcome) -> None:
     """Let a stand-in for bounded search say this of uniqueness before the explorer begins."""
     only(monkeypatch, "bmc")
-    answer = worker.Answer("uniqueness", outcome, to_bytes(Verdict("uniqueness", outcome, "", "bmc")))
+    answer = worker.SerializedVerdict("uniqueness", outcome, to_bytes(Verdict("uniqueness", outcome, "", "bmc")))
     monkeypatch.setattr(worker, "_answer", lambda request, engine, channel: channel.send(answer))
 
 

@@ -79,7 +79,7 @@ class Stairs(Model):
     def low(self):
         return self.x < 5 and not self.alarm
 """
-SAME_RUNS = {
+EQUIVALENT = {
     "as it is": STAIRS,
     "another form": STAIRS.replace("when(self.x < 2)", "when(self.x == 0 or self.x == 1)"),
     "otherwise where no run leads": STAIRS.replace("when(self.x < 2)", "when(self.x < 2 or self.x == 5)"),
@@ -95,12 +95,12 @@ SAME_RUNS = {
 """What other compilers may make of a model, written as models."""
 
 
-@pytest.mark.parametrize("written", some([*SAME_RUNS], 3))
+@pytest.mark.parametrize("written", some([*EQUIVALENT], 3))
 def test_how_a_step_is_compiled_makes_no_difference(
     written: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("conclave.engines.smt.script.find_spec", lambda _: None)
-    others = {**SAME_RUNS, "other runs": STAIRS.replace("self.x += 2", "self.x += 1")}
+    others = {**EQUIVALENT, "other runs": STAIRS.replace("self.x += 2", "self.x += 1")}
     models = {name: tmp_path / f"stairs_{k}.py" for k, name in enumerate(others)}
     for name, text in others.items():
         models[name].write_text(text)

@@ -70,7 +70,7 @@ def test_the_search_ends_when_bdds_have_decided_all(monkeypatch) -> None:
 
 
 def test_a_verdict_that_is_withdrawn_earns_no_credit(monkeypatch) -> None:
-    doubt = plan.Question("doubt", lambda _: [Doubt(["ends"], Stop(Cause.HORIZON, "doubtful"))])
+    doubt = plan.PlannedQuestion("doubt", lambda _: [Doubt(["ends"], Stop(Cause.HORIZON, "doubtful"))])
     only(monkeypatch, "bdd")
     monkeypatch.setattr(plan, "plan_of", lambda _: [doubt])
     credits = [note for note in run_engine(request(["in range", "ends"]), "auto").notes if "decided by" in note]

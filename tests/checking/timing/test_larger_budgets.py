@@ -26,7 +26,7 @@ from conclave import (
 from conclave.base.deadline import Cause
 from conclave.checking import plan
 from conclave.checking.asking.serialization import from_bytes, to_bytes
-from conclave.checking.evidence import Answer, Carries, Doubt
+from conclave.checking.evidence import Carries, Doubt, RelatedAnswer
 from conclave.checking.verify_certificate import check_certificate
 from conclave.command.main import main
 from conclave.language.timeouts.budget import shown_budget
@@ -148,15 +148,15 @@ class SecondTry(Election):
 
 
 EARLIER_REVISIONS = {
-    "kept": lambda proof: Answer(proof, Carries.PROOFS),
-    "proved again": lambda proof: Answer(replace(proof, certificate=None), Carries.PROOFS),
+    "kept": lambda proof: RelatedAnswer(proof, Carries.PROOFS),
+    "proved again": lambda proof: RelatedAnswer(replace(proof, certificate=None), Carries.PROOFS),
     "out of time": lambda proof: Doubt([proof.property], Stop(Cause.TIME, "out of time")),
 }
 
 
 @pytest.mark.parametrize("revision", EARLIER_REVISIONS)
 def test_no_certificate_outlasts_a_violation_with_more_early_timeouts(tmp_path, monkeypatch, revision):
-    earlier = plan.Question("earlier", lambda check: [*map(EARLIER_REVISIONS[revision], check.result.verdicts)])
+    earlier = plan.PlannedQuestion("earlier", lambda check: [*map(EARLIER_REVISIONS[revision], check.result.verdicts)])
     monkeypatch.setattr(plan, "plan_of", lambda check, usual=plan.plan_of: [earlier, *usual(check)])
     model, path = tmp_path / "second_try.py", tmp_path / "proof.smt2"
     model.write_text(SECOND_TRY)

@@ -11,7 +11,7 @@ import pytest
 from conclave.checking.engine import engines
 from conclave.checking.loading.find_model import find_model, unload_edited
 from conclave.command.main import main
-from conclave.regression.faults.job import Question
+from conclave.regression.faults.job import FaultTableQuestion
 from conclave.regression.faults.rows import FaultRow, FaultTable
 from conclave.regression.faults.suite_text import suite_text
 from conclave.regression.suites import deciding
@@ -229,7 +229,7 @@ def test_a_new_property_that_the_engine_skips_is_a_difference(check):
 def test_an_unfinished_row_of_faults_is_guarded(holding, engine, check):
     row = FaultRow("no faults", {}, {"n": "2"}, Outcome.UNKNOWN, "", holding=holding)
     table = FaultTable("first", (row,), {}, (), (), 0, False)
-    question = Question(find_model("first.py"), "first.py", {}, frozenset(), ["uniqueness"])
+    question = FaultTableQuestion(find_model("first.py"), "first.py", {}, frozenset(), ["uniqueness"])
     SUITE.write_text(suite_text(table, question, SUITE))
     assert recorded()["engine"] == engine
     check(0)

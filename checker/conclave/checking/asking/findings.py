@@ -11,7 +11,7 @@ from conclave.base.deadline import ENDINGS, Cause, GaveUp
 from conclave.checking.asking.simplest import supersedes
 from conclave.checking.asking.unknown import all_unknown, stop_for_ending
 from conclave.checking.decision import decide, has_run
-from conclave.checking.evidence import Answer, Carries, CutShort
+from conclave.checking.evidence import Carries, CutShort, RelatedAnswer
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.missing_run import may_need_run_with_faults
@@ -39,7 +39,7 @@ class Findings:
         """Return a result that has all findings, even if its work was cut short."""
         if not result.interrupted and not result.lacked_resources:
             return result
-        return decide(result, [Answer(verdict, Carries.RUNS) for verdict in self.verdicts.values()])
+        return decide(result, [RelatedAnswer(verdict, Carries.RUNS) for verdict in self.verdicts.values()])
 
     def after(self, ending: BaseException, engine: str) -> Run:
         """Return the result of work that has ended so. An ending before the deadline is raised if nothing is found."""

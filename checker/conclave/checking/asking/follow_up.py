@@ -9,7 +9,7 @@ from conclave.checking import budgets
 from conclave.language.data.sizes import size_overrides
 from conclave.language.data.variant import AS_WRITTEN, copy_model, variant_of
 from conclave.language.model import Model
-from conclave.semantics.requests.parts import Question, Tactics
+from conclave.semantics.requests.parts import CheckQuestion, Tactics
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import RUNS
 from conclave.semantics.results.verdict import Run
@@ -29,7 +29,7 @@ _SAMPLE_MEMORY = 16 << 20
 
 def follow_up(request: Request, model: Model, names: Iterable[str], max_states: int | None = None) -> Request:
     """Return a silent request that inherits the resources and the policy, and widens no limits."""
-    question = Question(model, request.name, tuple(names), is_follow_up=True)
+    question = CheckQuestion(model, request.name, tuple(names), is_follow_up=True)
     tactics = Tactics(max_states=max_states, widening_seconds=0)
     return request.with_parts(question=question, tactics=tactics).silent()
 

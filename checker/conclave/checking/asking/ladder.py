@@ -15,7 +15,7 @@ from conclave.checking.asking.follow_up import GRACE_SECONDS, with_grace
 from conclave.checking.asking.unknown import out_of_time, ran_out_of_memory, stop_for_ending, stop_with_remedy
 from conclave.checking.claims import evidence_of
 from conclave.checking.decision import carried, carried_result, carries_of, decide
-from conclave.checking.evidence import Answer, Carries, CutShort, Doubt, Relation, StandIn
+from conclave.checking.evidence import Carries, CutShort, Doubt, RelatedAnswer, Relation, StandIn
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
@@ -131,7 +131,7 @@ class Ladder:
 
     def _reporting_what_carries(self, rung: Rung) -> Request:
         request = self._request
-        if rung.stand_in.relation is Relation.SAME_RUNS:
+        if rung.stand_in.relation is Relation.EQUIVALENT:
             return request
 
         def report(verdict: Verdict) -> None:
@@ -150,7 +150,7 @@ class Ladder:
 
     def _is_heard(self, rung: Rung, verdict: Verdict) -> bool:
         """A stand-in is made for its questions, but the same runs may also show a model error on the way."""
-        is_error = verdict.outcome is Outcome.MODEL_ERROR and rung.stand_in.relation is Relation.SAME_RUNS
+        is_error = verdict.outcome is Outcome.MODEL_ERROR and rung.stand_in.relation is Relation.EQUIVALENT
         return self._known is None or is_error or verdict.property in self.wanted(rung.wants)
 
     def _for_model(self, rung: Rung, found: Run) -> Run:
@@ -173,7 +173,7 @@ class Ladder:
             with interruptible(self._after_ctrl_c if self.result.interrupted else with_grace(deadline)):
                 if (real := replay(verdict)) is not None:
                     real = replace(real, is_shortest=False)  # another stand-in may have a shorter run
-                    self._known = decide(self.result, [Answer(real, Carries.RUNS | Carries.DOUBTS)])
+                    self._known = decide(self.result, [RelatedAnswer(real, Carries.RUNS | Carries.DOUBTS)])
                     report_finding(self._request, real)
         except GaveUp as ending:
             self._known = cut_short(self._request, self.result, ending)

@@ -12,7 +12,7 @@ from conclave.language.data.sizes import size_overrides
 from conclave.language.data.variant import SIZES, VARIANT, variant_of
 from conclave.language.model import Model
 from conclave.semantics.requests.forecast import Budget
-from conclave.semantics.requests.parts import Question
+from conclave.semantics.requests.parts import CheckQuestion
 from conclave.semantics.requests.request import Request
 
 
@@ -37,7 +37,7 @@ class SentRequest:
         cls = find_model(self._source) if isinstance(self._source, str) else self._source
         members = {name: cls.declared_parameters[name].parse(text) for name, text in self._texts.items()}
         model = cls(**(self._arguments | members))
-        question = Question(model, **self._question)
+        question = CheckQuestion(model, **self._question)
         request = Request(model, memory=memory, deadline=Deadline(self._seconds))
         return request.with_parts(question=question, policy=self._policy, tactics=self._tactics)
 

@@ -30,9 +30,9 @@ from conclave.checking.beyond.unbounded_search import Unbounded
 from conclave.checking.beyond.wider_bounds import is_spurious
 from conclave.checking.decision import decide
 from conclave.checking.evidence import (
-    Answer,
     Carries,
     Evidence,
+    RelatedAnswer,
 )
 from conclave.checking.lifted.lifting import extensible_capacities, extensible_ranges, lift, passes_bound
 from conclave.checking.lifted.schedules import Scheduler
@@ -109,7 +109,7 @@ def look_beyond(result: Run, sample: Sample, unbounded: Unbounded, background: B
     for verdict in result.verdicts:
         # A run that may be spurious can explain an unknown, but takes no proof away.
         carries = Carries.RUNS | Carries.DOUBTS if verdict.outcome is Outcome.UNKNOWN else Carries.RUNS
-        yield Answer(search.revise(verdict), carries)
+        yield RelatedAnswer(search.revise(verdict), carries)
 
 
 def walk_beyond(result: Run, names: Collection[str]) -> Run:

@@ -27,7 +27,7 @@ from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.verdict import Run, Stop
 from conclave.semantics.traces.trace import Trace
 
-_TICKS = StandIn(Relation.SAME_RUNS)
+_TICKS = StandIn(Relation.EQUIVALENT)
 _HALVED = ClockSetting(replaces_drift=True, halves_drift=True)
 _EXACT = ClockSetting(rates=(), replaces_drift=True)
 _MAX_CANDIDATES = 8

@@ -32,15 +32,15 @@ from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.verdict import Run, Stop, Verdict
 from conclave.semantics.traces.trace_text import join_with_and
 
-WIDENED = StandIn(Relation.MORE_RUNS, confirms=Carries.PROBABILITY)
+WIDENED = StandIn(Relation.OVER_APPROXIMATION, confirms=Carries.PROBABILITY)
 """Only the scheduler gains choices, and a proof with probability 1 is about every scheduler."""
 FIXED_RATES = StandIn(
-    Relation.FEWER_RUNS,
+    Relation.UNDER_APPROXIMATION,
     confirms=Carries.CTL | Carries.PROBABILITY | Carries.TIES,
     scope="at the clock rates that were tried",
 )
 """Real clocks may keep their rates forever, so another rate is no way out of a dead end or a trap."""
-_WITHOUT_STALLS = StandIn(Relation.FEWER_RUNS)
+_WITHOUT_STALLS = StandIn(Relation.UNDER_APPROXIMATION)
 
 _NEEDS_A_RUN = Stop(
     Cause.UNSUPPORTED,

@@ -11,7 +11,7 @@ from conclave.base.work import unmetered
 from conclave.checking.asking.findings import is_finding, report_finding
 from conclave.checking.asking.log import asking, logged
 from conclave.checking.asking.simplest import is_much_shorter
-from conclave.checking.evidence import Answer, Carries, Evidence, SimplerRun
+from conclave.checking.evidence import Carries, Evidence, RelatedAnswer, SimplerRun
 from conclave.checking.time_method import Drift, method_of_timed_runs
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.lifted_bounds import is_lifted, is_widened
@@ -46,7 +46,7 @@ class FirstRuns:
         """A counterexample of the search stays, unless it is a far longer lasso."""
         known = {verdict.property: verdict for verdict in result.verdicts}
         for violation in self.violations:
-            yield Answer(violation, Carries.RUNS)
+            yield RelatedAnswer(violation, Carries.RUNS)
             if violation.property in known and is_much_shorter(violation, known[violation.property]):
                 yield SimplerRun(violation)
 

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from conclave.checking import budgets
 from conclave.checking.asking.search import Check
-from conclave.checking.evidence import Answer, Carries, CutShort, Evidence
+from conclave.checking.evidence import Carries, CutShort, Evidence, RelatedAnswer
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
@@ -46,7 +46,7 @@ def changing_leaders(check: Check) -> Iterator[Evidence]:
         loop = lasting.trace.steps[lasting.trace.loop_start :]
         names = sorted({step.rule.method for step in loop if step.rule.timing is not Pace.TICK})
         reason = f"the leader may change forever, by {join_with_and(names)}"
-        yield Answer(replace(proof, reason=reason, is_beside_explorer=False), Carries.PROOFS)
+        yield RelatedAnswer(replace(proof, reason=reason, is_beside_explorer=False), Carries.PROOFS)
         yield "to make endless changes of the leader a violation, and see the run, let takes_turns() return False"
     elif not lasting.is_proof:
         yield "whether one leader stays is unknown; to check that, let takes_turns() return False"

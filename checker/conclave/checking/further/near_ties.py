@@ -18,7 +18,7 @@ from conclave.checking import budgets
 from conclave.checking.asking.follow_up import follow_up
 from conclave.checking.asking.search import Check
 from conclave.checking.decision import has_run
-from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Figure, SkippedNearTies, if_cut_short
+from conclave.checking.evidence import Carries, Doubt, Evidence, Figure, RelatedAnswer, SkippedNearTies, if_cut_short
 from conclave.checking.further.tied_outages import known_figure
 from conclave.checking.questions import FIRST_BUDGET, with_finer_tick
 from conclave.checking.saved.replaying import replay_of_copy
@@ -96,7 +96,7 @@ def _has_limit_inside_tick(check: Check) -> bool:
 
 
 def _undecided(names: list[str], evidence: list[Evidence]) -> list[str]:
-    decided = {one.verdict.property for one in evidence if isinstance(one, Answer)}
+    decided = {one.verdict.property for one in evidence if isinstance(one, RelatedAnswer)}
     return [name for name in names if name not in decided]
 
 
@@ -118,9 +118,9 @@ def _answers(check: Check, found: Run | None, names: list[str]) -> Iterator[Evid
         if not _is_answer(found, verdict):
             continue
         if verdict.is_proof or not replaces_bounds(found.model):
-            yield Answer(verdict, Carries.RUNS | Carries.DOUBTS)
+            yield RelatedAnswer(verdict, Carries.RUNS | Carries.DOUBTS)
         elif has_run(verdict) and (replayed := replay_of_copy(check.result, found, verdict)) is not None:
-            yield Answer(replayed, Carries.RUNS)
+            yield RelatedAnswer(replayed, Carries.RUNS)
 
 
 def _proved_without_ties(check: Check) -> list[str]:

@@ -12,7 +12,7 @@ from conclave.base.errors import ModelFault, ModelMistake
 from conclave.base.text import Text
 from conclave.checking import budgets
 from conclave.checking.asking.search import Check
-from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Guarded, Vacuous, if_cut_short
+from conclave.checking.evidence import Carries, Doubt, Evidence, Guarded, RelatedAnswer, Vacuous, if_cut_short
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.language.rules import RuleKind
@@ -54,10 +54,10 @@ def _opinion(proof: Verdict, explored: Verdict) -> Iterator[Evidence]:
     name = proof.property
     if proof.horizon and explored.cause is Cause.HORIZON:
         yield Doubt([name], Stop(Cause.HORIZON, explored.reason))
-        yield Answer(explored, Carries.DOUBTS)
+        yield RelatedAnswer(explored, Carries.DOUBTS)
         yield Guarded(name, [Safeguard.SECOND_OPINION])
     elif explored.cause is Cause.INCONCLUSIVE or explored.outcome is Outcome.VIOLATED:
-        yield Answer(explored, Carries.RUNS | Carries.DOUBTS)
+        yield RelatedAnswer(explored, Carries.RUNS | Carries.DOUBTS)
     elif name == _RECOVERY and explored.vacuous:
         yield Vacuous(name, explored.vacuous)
 

@@ -11,9 +11,9 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import InternalError
 from conclave.checking.asking.search import Check
 from conclave.checking.evidence import (
-    Answer,
     Carries,
     Evidence,
+    RelatedAnswer,
 )
 from conclave.language.formulas.formula import is_ctl
 from conclave.semantics.interpreter.subject import Traits
@@ -27,7 +27,7 @@ def shared_counterexamples(check: Check) -> Iterator[Evidence]:
     _require_consistent_outage(check)
     names = [verdict.property for verdict in check.result.verdicts if _is_open(verdict)]
     for verdict in refutations(check.request, names, check.result.violated.values()):
-        yield Answer(verdict, Carries.RUNS)
+        yield RelatedAnswer(verdict, Carries.RUNS)
 
 
 def refutations(request: Request, names: Collection[str], violations: Iterable[Verdict]) -> list[Verdict]:

@@ -11,7 +11,7 @@ from conclave.base.deadline import Cause
 from conclave.base.exact import exact
 from conclave.base.text import Text
 from conclave.checking.asking.search import Check
-from conclave.checking.evidence import Answer, Assumed, Carries, Doubt, Evidence, Weaker, if_cut_short
+from conclave.checking.evidence import Assumed, Carries, Doubt, Evidence, RelatedAnswer, Weaker, if_cut_short
 from conclave.language.timeouts.expansion import with_endless_ties
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.language.timeouts.timing import timing_of
@@ -59,7 +59,7 @@ def tied_outages(check: Check) -> Iterator[Evidence]:
             found = check.explore(with_endless_ties(model), [TIME_LIMIT])
             verdict = replace(found.verdict(TIME_LIMIT), beyond=verdict.horizon)
         yield _doubt(f"the time is {figure}", verdict.cause)
-        yield Answer(verdict, Carries.RUNS)
+        yield RelatedAnswer(verdict, Carries.RUNS)
         yield from if_cut_short(found)
     elif figure.excludes_ties:
         yield Assumed(TIME_LIMIT, [_NO_TIE])

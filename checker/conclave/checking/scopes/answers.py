@@ -14,7 +14,7 @@ from conclave.base.text import map_parts
 from conclave.checking.asking.simplest import supersedes
 from conclave.checking.asking.unknown import NO_STALLS, SMALLER
 from conclave.checking.decision import has_run
-from conclave.checking.evidence import Answer, Carries, CoveredBy, Evidence, Tried, Weaker, Widened
+from conclave.checking.evidence import Carries, CoveredBy, Evidence, RelatedAnswer, Tried, Weaker, Widened
 from conclave.checking.scopes.sequence import EasierScope, is_within
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
@@ -103,7 +103,9 @@ class Answers:
         proofs = [self.proofs[one.property] for one in unknown if one.property in self.proofs]
         if self.widest is not None and proofs and not any(verdict.is_proof for verdict in result.verdicts):
             yield CoveredBy(self.widest)
-        yield from (Answer(self.runs[one.property], Carries.RUNS) for one in unknown if one.property in self.runs)
+        yield from (
+            RelatedAnswer(self.runs[one.property], Carries.RUNS) for one in unknown if one.property in self.runs
+        )
         yield from (Widened(proof, 1, is_demanded=True) for proof in proofs)
 
         tried = self._best_remedy(result.model, {verdict.property for verdict in unknown} - self.answered)

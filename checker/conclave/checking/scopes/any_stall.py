@@ -27,7 +27,7 @@ from conclave.semantics.results.cutoffs import CutoffKind
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run, Verdict
 
-FOLDED_LINKS = StandIn(Relation.MORE_RUNS)
+FOLDED_LINKS = StandIn(Relation.OVER_APPROXIMATION)
 
 
 def any_stall(request: Request, result: Run, kept: FoldedSearch, max_zones: int | None = None) -> Iterator[Evidence]:

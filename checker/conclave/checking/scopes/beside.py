@@ -31,7 +31,7 @@ from conclave.checking.asking.unknown import (
     stop_for_ending,
 )
 from conclave.checking.decision import decide
-from conclave.checking.evidence import Answer, Carries, SimplerRun
+from conclave.checking.evidence import Carries, RelatedAnswer, SimplerRun
 from conclave.checking.questions import longest_stall
 from conclave.checking.scopes.answers import Answers, describe_random_violation
 from conclave.checking.scopes.easier import FEWER_NODES, SHORTER_STALLS, SMALLER_SCOPES
@@ -102,7 +102,7 @@ class SideSearches:
         self._prepared = Prepared()
         self._shown_lines: set[str] = set()
         self._replayed: set[bytes] = set()
-        self._side_runs: list[Answer] = []
+        self._side_runs: list[RelatedAnswer] = []
         """What the user has seen stands, even if the search ends without it, as within a bound of its own."""
         self._attempt = Attempt()
         self._stop: Stop | None = None
@@ -152,7 +152,7 @@ class SideSearches:
         self._replay_violations()
         if self._stop is ALL_DECIDED:
             self._include_reports()
-            runs = [Answer(verdict, Carries.RUNS) for verdict in self._found.runs.values()]
+            runs = [RelatedAnswer(verdict, Carries.RUNS) for verdict in self._found.runs.values()]
             return decide(result, [*runs, *self._side_runs])
         is_unbounded = any(verdict.cause is Cause.UNBOUNDED for verdict in result.verdicts)
         lacked_room = is_unbounded and any(task.started for task in self._tasks.values())
@@ -443,7 +443,7 @@ class SideSearches:
             if isinstance(value, bytes) and value not in self._replayed:
                 violation = self._read(value)
                 if supersedes(violation, self._found.runs.get(violation.property)):
-                    self._side_runs.append(Answer(violation, Carries.RUNS))
+                    self._side_runs.append(RelatedAnswer(violation, Carries.RUNS))
                     self._keep(violation)
                 self._replayed.add(value)
 

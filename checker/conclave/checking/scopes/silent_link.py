@@ -14,7 +14,7 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.work import Allowance, spending
 from conclave.checking.asking.follow_up import follow_up, widening_work, with_limits_of
 from conclave.checking.asking.search import Check, search
-from conclave.checking.evidence import Answer, Carries, CutShort, Evidence
+from conclave.checking.evidence import Carries, CutShort, Evidence, RelatedAnswer
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.election import Election
 from conclave.language.properties import Scope
@@ -73,4 +73,4 @@ def _refutations(check: Check, found: Run) -> Iterator[Evidence]:
         with interruptible(check.request.deadline):
             stalled = replay_as_stall(check.result.model, found, verdict)
         if stalled is not None:
-            yield Answer(replace(stalled, needs_wider_limits=True), Carries.RUNS)
+            yield RelatedAnswer(replace(stalled, needs_wider_limits=True), Carries.RUNS)

@@ -74,7 +74,7 @@ _LASSO_WEIGHT_ALONE = 8
 _EVENTS_PER_REPLAYED_STEP = 4_000
 """A replayed step costs about 1 000 events, so rare overflows get a fifth of the time."""
 
-TIMED_RUNS = StandIn(Relation.FEWER_RUNS, confirms=Carries.PROBABILITY)
+TIMED_RUNS = StandIn(Relation.UNDER_APPROXIMATION, confirms=Carries.PROBABILITY)
 """The replay rejects a loop that repeats a random draw, if the claim is one with probability 1."""
 
 

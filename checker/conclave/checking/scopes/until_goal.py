@@ -27,7 +27,7 @@ from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
-RUNS_UNTIL_GOAL = StandIn(Relation.FEWER_RUNS, confirms=Carries.PROOFS | Carries.PROBABILITY | Carries.TIES)
+RUNS_UNTIL_GOAL = StandIn(Relation.UNDER_APPROXIMATION, confirms=Carries.PROOFS | Carries.PROBABILITY | Carries.TIES)
 """Each run that it leaves out satisfies the property, whatever the scheduler and chance do after the goal."""
 
 _NAME = "up to the goal"

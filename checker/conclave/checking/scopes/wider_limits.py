@@ -21,7 +21,7 @@ from conclave.checking.asking.search import Check
 from conclave.checking.asking.unknown import all_unknown, remedy_for, stop_with_remedy
 from conclave.checking.cutoffs import cutoffs_of
 from conclave.checking.decision import decide, has_run
-from conclave.checking.evidence import Answer, Carries, CutShort, Doubt, Evidence, Ran, Widened
+from conclave.checking.evidence import Carries, CutShort, Doubt, Evidence, Ran, RelatedAnswer, Widened
 from conclave.checking.questions import has_default_stall, longest_stall, with_longer_stall
 from conclave.checking.sizes.sizing import with_room_for_widening
 from conclave.language.data.lifted_bounds import ceilings_of, ignores_bounds, is_widened, lifted_lines
@@ -217,7 +217,7 @@ class _Widening:
                     return
                 if confirmed is not None:
                     wider = replace(confirmed, is_shortest=False, widening=factor, needs_wider_limits=True)
-                    yield Answer(wider, Carries.RUNS)
+                    yield RelatedAnswer(wider, Carries.RUNS)
 
     def _confirmed(self, found: Run, verdict: Verdict) -> Verdict | None:
         """Return the verdict with a run of the user's model. One beyond a ``within`` may turn out to be spurious."""

@@ -27,7 +27,7 @@ from conclave.base.open_time import CannotOpen, value_at
 from conclave.base.stack import call_on_large_stack
 from conclave.base.text import Summarized, brief_of
 from conclave.checking.faults.untried import UntriedFaults, faults_to_add, untried_faults, untried_in
-from conclave.checking.settings.question import Question, Unopened, invariants_of, open_question, share_of
+from conclave.checking.settings.question import SettingsQuestion, Unopened, invariants_of, open_question, share_of
 from conclave.checking.settings.ranges import Box
 from conclave.checking.settings.replaying import Replay, ReplayingOracle
 from conclave.checking.settings.result import Bug, Clause, FailoverFormula, SafeSettings, conjuncts, shares_text
@@ -109,7 +109,7 @@ def _with_unit(result: Settings, request: Request) -> Settings:
     return replace(result, time_unit=time_unit_of(type(request.model)), warnings=(*own, *others))
 
 
-def _prepared(question: Question, deadline: Deadline) -> "_Answer":
+def _prepared(question: SettingsQuestion, deadline: Deadline) -> "_Answer":
     with question.request.deadline.paused(), deadline.paused():
         settings_kernels()  # only the first use compiles them
     with _ending_at(deadline):
@@ -135,7 +135,7 @@ def _unanswered(request: Request, box: Box, cause: Cause, problem: BaseException
 
 
 class _Answer:
-    def __init__(self, question: Question) -> None:
+    def __init__(self, question: SettingsQuestion) -> None:
         parametric = question.parametric
         self._question = question
         self._deadline = question.request.deadline

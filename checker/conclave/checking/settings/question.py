@@ -43,7 +43,7 @@ _REFINEMENTS = (1, 10, 120, 2520)
 
 
 @dataclass(frozen=True)
-class Question:
+class SettingsQuestion:
     """``request`` names the invariants. ``own`` is the valid setting of the box that is nearest to the model's."""
 
     request: Request
@@ -108,7 +108,7 @@ def _nearest_value(model: type[Model], name: str, low: Fraction, high: Fraction)
     return high if has_no_limit else min(max(value, low), high)
 
 
-def open_question(request: Request, box: Box) -> Question | Unopened:
+def open_question(request: Request, box: Box) -> SettingsQuestion | Unopened:
     """Open the parameters of the box, or without one, all that can be. Raise ``UsageError`` if no samples do either."""
     model = request.model
     _require_times(request, box)
@@ -133,7 +133,7 @@ def open_question(request: Request, box: Box) -> Question | Unopened:
     fixed = fixed_parameters(model, names)
     notes = [f"{name} keeps its value: {refusal}" for name, refusal in refusals.items()]
     notes += [f"{name} has no effect in this configuration" for name in parametric.unused]
-    return Question(request, parametric, Commands(request.name, fixed), own, moved, steps, tuple(notes))
+    return SettingsQuestion(request, parametric, Commands(request.name, fixed), own, moved, steps, tuple(notes))
 
 
 def fixed_parameters(model: Model, varying: Collection[str]) -> dict[str, str]:

@@ -9,7 +9,7 @@ from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, check_dea
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import as_fraction, exact
 from conclave.checking.settings.opening import reduced_space, with_room
-from conclave.checking.settings.question import Question
+from conclave.checking.settings.question import SettingsQuestion
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.settings.oracle import Kind, Part
 from conclave.engines.settings.parametric import ParametricAutomaton
@@ -47,7 +47,7 @@ class Replay(NamedTuple):
 class ReplayingOracle:
     """An ``Oracle`` that calls no part unsafe unless the interpreter has taken its run."""
 
-    def __init__(self, question: Question) -> None:
+    def __init__(self, question: SettingsQuestion) -> None:
         self._question = question
         self._memory = question.request.memory // 3  # for the locations, a search, and an ordinary check
         self.parametric = question.parametric

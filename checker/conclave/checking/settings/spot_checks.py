@@ -14,7 +14,7 @@ from conclave.checking.asking.follow_up import Ask
 from conclave.checking.asking.search import search
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
-from conclave.checking.settings.question import Question, share_of
+from conclave.checking.settings.question import SettingsQuestion, share_of
 from conclave.checking.settings.replaying import Replay
 from conclave.engines.settings.failover import Failover
 from conclave.engines.settings.formula import Condition
@@ -38,7 +38,7 @@ _SHARE_BEYOND_LIMITS = 1 / 10
 class SpotChecks:
     """Checks single settings with the sizes and the bounds of ``parametric``."""
 
-    def __init__(self, question: Question, parametric: ParametricAutomaton, deadline: Deadline) -> None:
+    def __init__(self, question: SettingsQuestion, parametric: ParametricAutomaton, deadline: Deadline) -> None:
         self._question = question
         self._parametric = parametric
         self._deadline = deadline

@@ -12,7 +12,7 @@ from conclave.language.model import Model
 from conclave.language.properties import Property
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
-from conclave.semantics.results.answers import Answer
+from conclave.semantics.results.answers import WhyAnswer
 from conclave.semantics.results.deciding_lines import Finding
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.trace import Trace
@@ -37,7 +37,7 @@ def with_deciding_lines(verdict: Verdict, target: Property | Formula | None, tri
     return replace(verdict, deciding_lines=rows, next_question=next(iter(answer.further), ""))
 
 
-def find_deciding_lines(name: str, trace: Trace, target: Property | Formula | None) -> Answer:
+def find_deciding_lines(name: str, trace: Trace, target: Property | Formula | None) -> WhyAnswer:
     """Ask a run about a state property, a formula with resolved atoms, or the error that ends it."""
     from conclave.engines.counterexamples.questions.answering import Answers
 

@@ -61,13 +61,13 @@ _REAL_BITS = (16, 12, 10)
 _INEXACT = Stop(Cause.UNBOUNDED, "no violation with saturated gaps, but these may add runs", Safeguard.INEXACT_GAPS)
 
 SATURATED_GAPS = StandIn(
-    Relation.MORE_RUNS,
+    Relation.OVER_APPROXIMATION,
     confirms=REPLAYED,
     explain=lambda verdict, missing: _INEXACT if verdict.is_proof else SPURIOUS,
     is_exact=lambda found: found.is_complete and not found.is_inexact,
 )
 """The explorer replays each run with real numbers."""
-WITHIN_BOUND = StandIn(Relation.FEWER_RUNS, names_limit=True)
+WITHIN_BOUND = StandIn(Relation.UNDER_APPROXIMATION, names_limit=True)
 
 
 class CannotSaturate(Exception):

@@ -18,7 +18,7 @@ _MANY_STATES = 50_000
 
 
 @dataclass(frozen=True)
-class Question:
+class RunArguments:
     """The arguments of a ``conclave run``. Without ``properties``, it asks what that command asks by default."""
 
     name: str
@@ -42,19 +42,19 @@ def configurations_of(name: str) -> list[Configuration]:
     return [one for suite in map(read_suite, files) if suite.model == name for one in suite.configurations]
 
 
-def first_question_of(name: str) -> Question:
+def first_question_of(name: str) -> RunArguments:
     """Return a quick check of a model: the plainest in its suites. A mistake brings its own parameters."""
     if name in mistakes():
-        return Question(name)
+        return RunArguments(name)
     recorded = configurations_of(family_of(name) if name.startswith(PLAIN) else name)
     quick = [one for one in recorded if one.engine in (EXPLORER, AUTO) and _is_small(one)]
     if not quick:
-        return Question(name)
+        return RunArguments(name)
     chosen = min(quick, key=_complexity)
-    return Question(name, parameters_of(chosen), chosen.only)
+    return RunArguments(name, parameters_of(chosen), chosen.only)
 
 
-def recommended_question_of(name: str) -> Question:
+def recommended_question_of(name: str) -> RunArguments:
     """Return the check to try first: that of ``first_question_of``, with the faults that the model should survive."""
     first = first_question_of(name)
     faults = None if name in mistakes() else survived_faults(shipped()[name])

@@ -11,7 +11,7 @@ from conclave.command.manual.places import PLACES, places
 
 
 @dataclass(frozen=True)
-class Answer:
+class HelpMatch:
     """What a word opens.
 
     sections: the best one first.
@@ -27,7 +27,7 @@ class Answer:
     similar: list[str] = field(default_factory=list)
 
 
-def exact_answer(topic: str) -> Answer:
+def exact_answer(topic: str) -> HelpMatch:
     """Return the definitions of exactly this word, and the places that have it as their name; perhaps neither."""
     word = topic.removeprefix("@").removesuffix("()")
     matching = [one for one in _defined() if _plain(one.word) == _plain(word)]
@@ -39,7 +39,7 @@ def exact_answer(topic: str) -> Answer:
     similar = [name.word for name in names if name not in spelled]
     is_name = any(name.word == word for name in names)
     if is_name and topic != word.lower():
-        return Answer(spelled, similar=similar)
+        return HelpMatch(spelled, similar=similar)
 
     if is_name:  # "next_" asks for the operator, and only "next" for the label
         entries = [entry for entry in entries if entry.word == word]
@@ -50,10 +50,10 @@ def exact_answer(topic: str) -> Answer:
     opened = places(topic)
     known = [*opened, *(definition.section for definition in found)]
     related = [section for section in _heading(topic).sections if section not in known]
-    return Answer(found, opened, related, similar=similar)
+    return HelpMatch(found, opened, related, similar=similar)
 
 
-def find_topic(topic: str) -> Answer:
+def find_topic(topic: str) -> HelpMatch:
     """Return the most specific answer to ``topic``. Raise ``UsageError`` if it occurs nowhere."""
     searches = (
         exact_answer,
@@ -80,67 +80,67 @@ def find_topic(topic: str) -> Answer:
     raise UsageError(f"the documentation has no topic {topic}{hint} conclave help lists the pages")
 
 
-def other_meanings(model: str) -> Answer:
+def other_meanings(model: str) -> HelpMatch:
     """Return the definitions of a model's name, and as ``related`` the sections that have it in their heading."""
     exact = exact_answer(model)
     headed = [section for section in sections() if _occurrences(model, section.heading)]
-    return Answer(exact.definitions, related=[*dict.fromkeys([*exact.sections, *headed])])
+    return HelpMatch(exact.definitions, related=[*dict.fromkeys([*exact.sections, *headed])])
 
 
-def _marks(topic: str) -> Answer:
+def _marks(topic: str) -> HelpMatch:
     """Find each mark in a piece of a diagram, such as "├╌╌✗"."""
     if any(char.isalnum() for char in topic):
-        return Answer()
-    return Answer(_distinct([term for mark in topic for term in _terms() if term.word == mark]))
+        return HelpMatch()
+    return HelpMatch(_distinct([term for mark in topic for term in _terms() if term.word == mark]))
 
 
-def _page(topic: str) -> Answer:
-    return Answer(sections=[page for name, page in pages().items() if _stems(name) == _stems(topic)])
+def _page(topic: str) -> HelpMatch:
+    return HelpMatch(sections=[page for name, page in pages().items() if _stems(name) == _stems(topic)])
 
 
-def _heading(topic: str) -> Answer:
-    return Answer(sections=[section for section in sections() if _stems(section.heading) == _stems(topic)])
+def _heading(topic: str) -> HelpMatch:
+    return HelpMatch(sections=[section for section in sections() if _stems(section.heading) == _stems(topic)])
 
 
-def _other_form(topic: str) -> Answer:
+def _other_form(topic: str) -> HelpMatch:
     """Find "tie" for "ties", and "vacuous" for "vacuously"."""
-    return Answer(_distinct([one for one in _defined() if _stems(one.word) == _stems(topic)]))
+    return HelpMatch(_distinct([one for one in _defined() if _stems(one.word) == _stems(topic)]))
 
 
-def _first_cell(topic: str) -> Answer:
+def _first_cell(topic: str) -> HelpMatch:
     """Find the rows of tables that begin with the word, such as those of options and keys."""
-    return Answer([one for one in definitions() if _plain(one.word) == _plain(topic)])
+    return HelpMatch([one for one in definitions() if _plain(one.word) == _plain(topic)])
 
 
-def _step_of_timeout(topic: str) -> Answer:
+def _step_of_timeout(topic: str) -> HelpMatch:
     """Explain "stand_early" and "stand_together", whatever the model calls its timeout."""
     if topic.endswith(("_early", "_together", "_at_once")):
-        return Answer(sections=places("time-reference#ways-to-expire"))
-    return Answer()
+        return HelpMatch(sections=places("time-reference#ways-to-expire"))
+    return HelpMatch()
 
 
-def _part_of_term(topic: str) -> Answer:
+def _part_of_term(topic: str) -> HelpMatch:
     """Find "quiescent state" for "quiescent"."""
-    return Answer(_distinct([term for term in _terms() if _occurrences(topic, term.word)]))
+    return HelpMatch(_distinct([term for term in _terms() if _occurrences(topic, term.word)]))
 
 
-def _term_in_phrase(topic: str) -> Answer:
+def _term_in_phrase(topic: str) -> HelpMatch:
     """Find "up to the horizon" for "holds up to the horizon": the longest term, if it is most of the phrase."""
     found = [term for term in _terms() if _occurrences(term.word, topic) and 2 * len(term.word) > len(topic)]
-    return Answer(sorted(found, key=lambda term: -len(term.word))[:1])
+    return HelpMatch(sorted(found, key=lambda term: -len(term.word))[:1])
 
 
-def _part_of_heading(topic: str) -> Answer:
+def _part_of_heading(topic: str) -> HelpMatch:
     """Return the section with the shortest heading that contains the word."""
     found = [section for section in sections() if _occurrences(topic, section.heading)]
-    return Answer(sections=sorted(found, key=lambda section: len(section.heading))[:1])
+    return HelpMatch(sections=sorted(found, key=lambda section: len(section.heading))[:1])
 
 
-def _mention(topic: str) -> Answer:
+def _mention(topic: str) -> HelpMatch:
     most = max(sections(), key=lambda section: _occurrences(topic, section.own_text))
     if not _occurrences(topic, most.own_text):
-        return Answer()
-    return Answer(sections=[most], is_mention=True)
+        return HelpMatch()
+    return HelpMatch(sections=[most], is_mention=True)
 
 
 def _defined() -> list[Definition]:

@@ -20,7 +20,7 @@ from conclave.command.reports.page import paragraph
 from conclave.command.reports.state_table import StateTable
 from conclave.command.reports.why_markup import findings_markup
 from conclave.engines.counterexamples.questions.answering import Answers
-from conclave.engines.counterexamples.questions.question import Question, parse_question
+from conclave.engines.counterexamples.questions.question import WhyQuestion, parse_question
 from conclave.engines.counterexamples.slicing.events import Cell
 from conclave.semantics.interpreter.expression_limits import evaluate_limited, expression_limits
 from conclave.semantics.interpreter.subject import Traits
@@ -74,11 +74,11 @@ def _element(trace: Trace, name: str, element_id: str) -> Markup:
     return element("div", *topics, *notes, compressed_markup(join(found)), id=element_id, hidden=True)
 
 
-def _is_abandoned(question: Question) -> bool:
+def _is_abandoned(question: WhyQuestion) -> bool:
     return isinstance(question.subject, UserExpression) and question.subject.source in expression_limits().abandoned
 
 
-def _answers_and_failures(trace: Trace, name: str, questions: list[Question]) -> Iterator[Markup | str]:
+def _answers_and_failures(trace: Trace, name: str, questions: list[WhyQuestion]) -> Iterator[Markup | str]:
     """Yield the markup of each answer, and then the plain text of each failure."""
     effort = Effort(trace.model, name)
     with effort.on("the answers"), redirect_stdout(io.StringIO()):  # The author's code may print.
@@ -86,7 +86,7 @@ def _answers_and_failures(trace: Trace, name: str, questions: list[Question]) ->
     yield from effort.failures
 
 
-def _question(path: str, trace: Trace) -> Question | None:
+def _question(path: str, trace: Trace) -> WhyQuestion | None:
     """Return the question for a cell of the table: its rule for a timer, and none for a clock."""
     if timer := _TIMER.fullmatch(path):
         path = f"{timer[1]}({', '.join(re.findall(r'[^][]+', timer[2]))})"
@@ -96,7 +96,7 @@ def _question(path: str, trace: Trace) -> Question | None:
         return None
 
 
-def _answers(trace: Trace, questions: list[Question], effort: Effort) -> Iterator[Markup]:
+def _answers(trace: Trace, questions: list[WhyQuestion], effort: Effort) -> Iterator[Markup]:
     is_spent = effort.portion(_SHARE)
     is_all_spent = effort.portion(_SHARE_WITH_WRITES)
     answers = Answers(trace)
@@ -118,7 +118,9 @@ def _answers(trace: Trace, questions: list[Question], effort: Effort) -> Iterato
         yield _markup(answers.in_state(question, at).sections, question, first, at)
 
 
-def _markup(sections: Sequence[Section], question: Question, since: int, at: int, is_partial: bool = False) -> Markup:
+def _markup(
+    sections: Sequence[Section], question: WhyQuestion, since: int, at: int, is_partial: bool = False
+) -> Markup:
     spend(RECORDED_STEP, _STEPS_PER_ANSWER)
     parts = []
     for section in sections:

@@ -60,7 +60,7 @@ class TimeCell(NamedTuple):
     period: int = 0
 
 
-class Question(NamedTuple):
+class CellComparison(NamedTuple):
     """Whether ``cell`` - ``other`` <= ``limit``. Without another cell, it is a cut."""
 
     cell: int
@@ -82,7 +82,7 @@ class Comparisons(SumAnalysis[Expr]):
         terms: Terms,
         times: Mapping[int, TimeCell],
         presents: Collection[int],
-        new_bit: Callable[[Question], Expr],
+        new_bit: Callable[[CellComparison], Expr],
     ) -> None:
         self._terms = terms
         self._times = times
@@ -93,8 +93,8 @@ class Comparisons(SumAnalysis[Expr]):
         self._sums: dict[Expr, Sums[Expr]] = {}
         self._values: dict[Expr, set[int] | None] = {}
         self.cuts: dict[int, set[int]] = {cell: set() for cell in times}
-        self.bits: dict[Question, Expr] = {}
-        self.questions: list[Question] = []
+        self.bits: dict[CellComparison, Expr] = {}
+        self.questions: list[CellComparison] = []
         self.place = Place()
         self._use: Expr | None = None
         self.is_closed = False
@@ -208,7 +208,7 @@ class Comparisons(SumAnalysis[Expr]):
         if not condition.is_const and limit not in self.cuts[cell]:
             if len(self.cuts[cell]) == _MAX_CUTS:
                 raise self.refusal(f"makes more than {_MAX_CUTS} values of {{}} matter", [cell], _FEWER_DURATIONS)
-            self._ask(Question(cell, None, limit))
+            self._ask(CellComparison(cell, None, limit))
             self.cuts[cell].add(limit)
         return condition
 
@@ -253,7 +253,7 @@ class Comparisons(SumAnalysis[Expr]):
         if by_ranges.is_const and first.stops and second.stops:
             return by_ranges
 
-        question = Question(cell, other, limit)
+        question = CellComparison(cell, other, limit)
         if question not in self.bits:
             if len(self.bits) == self._max_bits:
                 raise self.refusal("makes too many differences of {} matter", [cell, other], _FEWER_DURATIONS)
@@ -267,7 +267,7 @@ class Comparisons(SumAnalysis[Expr]):
             answer = terms.ite(self.cut(cell, 0), terms.not_(self.cut(other, -limit - 1)), answer)
         return answer
 
-    def _ask(self, question: Question) -> None:
+    def _ask(self, question: CellComparison) -> None:
         check_deadlines()
         if self.is_closed:
             remedy = "make the same comparison in an @invariant"

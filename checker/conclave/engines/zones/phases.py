@@ -27,7 +27,7 @@ from conclave.base.errors import Position
 from conclave.engines.liveness.graph.labels import is_tick
 from conclave.engines.search.symmetry.renaming import cells_of
 from conclave.engines.zones.clocks import Slot, owed_leader
-from conclave.engines.zones.comparisons import Comparisons, Question, TimeCell
+from conclave.engines.zones.comparisons import CellComparison, Comparisons, TimeCell
 from conclave.engines.zones.instant_clocks import InstantRates, instant_clocks
 from conclave.engines.zones.kernels_matrix import UNBOUNDED
 from conclave.engines.zones.places import Place
@@ -274,7 +274,7 @@ class Phases:
             below = terms.ite(terms.lt(cut, self.times[cell].value), cut, below)
         return below
 
-    def _stopping(self, question: Question) -> list[int]:
+    def _stopping(self, question: CellComparison) -> list[int]:
         return [cell for cell in (question.cell, question.other) if cell is not None and self.times[cell].stops]
 
     # The further cells.
@@ -287,7 +287,7 @@ class Phases:
             self._cells.append(Cell(number, name, self._cells[times[0]].variable, ScalarLeaf(0, 1), is_bool=True))
         return self._terms.cell(number, 0, 1, Sort.BOOL)
 
-    def _bit(self, question: Question) -> Expr:
+    def _bit(self, question: CellComparison) -> Expr:
         assert question.other is not None
         if self._holds.get(question.cell) != self._holds.get(question.other):
             use = "compares {}, of which one waits for the start of its node"
@@ -472,7 +472,7 @@ class Phases:
             if substitute(terms, step.guard, {is_alive: terms.false}, {}) is not terms.false:
                 raise self._comparisons.refusal("may copy {} before a node has started", times, _SET_AFTER_START)
 
-    def _asked_before(self, updates: Mapping[int, Expr], question: Question) -> dict[int, Expr]:
+    def _asked_before(self, updates: Mapping[int, Expr], question: CellComparison) -> dict[int, Expr]:
         """Add the questions that answer one after some updates. Return the update of its bit, if there is one."""
         comparisons = self._comparisons
         left = updates.get(question.cell, self.times[question.cell].value)

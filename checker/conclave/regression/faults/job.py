@@ -58,7 +58,7 @@ _UNFINISHED = Stop(Cause.NOT_NEEDED, "the check of this row ended before this wa
 
 
 @dataclass(frozen=True)
-class Question:
+class FaultTableQuestion:
     """What all rows share.
 
     name: the model as the command line names it.
@@ -160,7 +160,7 @@ def import_engines() -> None:
 class RowCheck:
     """The work of one engine on one row. It sends each ``Report`` through the channel."""
 
-    def __init__(self, question: Question, fault: Fault, engine: str, channel: Channel) -> None:
+    def __init__(self, question: FaultTableQuestion, fault: Fault, engine: str, channel: Channel) -> None:
         self._question = question
         self._fault = fault
         self._engine = engine
@@ -360,7 +360,7 @@ def _provisional(request: Request, result: Run) -> Run:
     return withheld(result, _UNFINISHED, lambda verdict: verdict.is_proof and (is_open or bool(verdict.horizon)))
 
 
-def _needs_no_flag(question: Question, fault: Fault) -> bool:
+def _needs_no_flag(question: FaultTableQuestion, fault: Fault) -> bool:
     """Return whether a model's own fault may happen without the flag of its row, which may then be a protection."""
     if not fault.rule or fault.is_variant or any(value is not True for value in fault.values.values()):
         return False

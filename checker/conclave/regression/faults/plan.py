@@ -17,7 +17,7 @@ from conclave.checking.questions import default_timing
 from conclave.checking.time_method import time_method
 from conclave.language.parameter_text import format_title, instantiate
 from conclave.language.timeouts.timing import timing_of
-from conclave.regression.faults.job import Question
+from conclave.regression.faults.job import FaultTableQuestion
 from conclave.regression.faults.rows import FaultRow
 from conclave.regression.faults.trial import SWEEP_SHARE, TICKS_SHARE, Job, Trial
 from conclave.semantics.interpreter.subject import Traits
@@ -44,7 +44,7 @@ class FaultPlan:
     idle: by parameter, the faults that no code has been seen to notice so far, each with the reason.
     """
 
-    def __init__(self, question: Question, pairs: bool) -> None:
+    def __init__(self, question: FaultTableQuestion, pairs: bool) -> None:
         self.question = question
         # This also fills the caches that all jobs inherit, such as that of a program's compiled modules.
         self.model = instantiate(question.cls, question.values)

@@ -25,7 +25,7 @@ from conclave.checking.faults.isolated_failover import isolated_failover
 from conclave.language.parameter_text import instantiate
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.units import time_unit_of
-from conclave.regression.faults.job import Question, Report, RowCheck, import_engines
+from conclave.regression.faults.job import FaultTableQuestion, Report, RowCheck, import_engines
 from conclave.regression.faults.plan import FaultPlan
 from conclave.regression.faults.rows import FaultRow, FaultTable
 from conclave.regression.faults.table import build_table, final_row
@@ -56,7 +56,7 @@ def default_seconds(pairs: bool) -> float:
 class FaultSchedule:
     """One table of faults. Raise ``UsageError`` or ``ModelMistake`` if the model cannot be checked at all."""
 
-    def __init__(self, question: Question, pairs: bool, memory: int, threads: int | None) -> None:
+    def __init__(self, question: FaultTableQuestion, pairs: bool, memory: int, threads: int | None) -> None:
         if threads is not None and not (isinstance(threads, int) and threads >= 1):
             raise UsageError(f"--threads takes a number of at least 1, not {threads!r}")
         self._question = question

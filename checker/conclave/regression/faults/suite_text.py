@@ -6,7 +6,7 @@ from typing import Any
 
 import tomlkit
 
-from conclave.regression.faults.job import RECORD, Question
+from conclave.regression.faults.job import RECORD, FaultTableQuestion
 from conclave.regression.faults.rows import FaultRow, FaultTable
 from conclave.regression.suites.toml_editing import KeyPath, set_value
 from conclave.semantics.results.engine_names import AUTO, SIMULATE
@@ -17,7 +17,7 @@ def unrecorded(table: FaultTable) -> list[str]:
     return [row.fault for row in table.rows if row.rendered.get(RECORD) is None]
 
 
-def suite_text(table: FaultTable, question: Question, path: Path) -> str:
+def suite_text(table: FaultTable, question: FaultTableQuestion, path: Path) -> str:
     """Return the suite for the file ``path``, which names the model's file relative to itself."""
     numbers = {name for name, parameter in question.cls.declared_parameters.items() if type(parameter.default) is int}
     model = question.name
@@ -34,7 +34,7 @@ def suite_text(table: FaultTable, question: Question, path: Path) -> str:
     return tomlkit.dumps(document)
 
 
-def _entry(row: FaultRow, numbers: set[str], question: Question) -> Any:
+def _entry(row: FaultRow, numbers: set[str], question: FaultTableQuestion) -> Any:
     """Parameters are written as on the command line, and the whole ``numbers`` without quotes."""
     entry = tomlkit.table()
     entry["name"] = row.fault

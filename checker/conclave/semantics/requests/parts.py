@@ -1,6 +1,6 @@
 """The parts of a ``Request``.
 
-A further question inherits ``Resources`` and ``Policy`` whole, and has its own ``Question``, ``Tactics`` and
+A further question inherits ``Resources`` and ``Policy`` whole, and has its own ``CheckQuestion``, ``Tactics`` and
 ``Listener``. That decides where a new field belongs. The ``TypedDict`` after a part types its fields as keywords.
 """
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True)
-class Question:
+class CheckQuestion:
     """What is asked, and who asks it."""
 
     model: Model

@@ -16,11 +16,11 @@ from conclave.language.parameter_text import title_of
 from conclave.semantics.requests.memory_limit import default_memory
 from conclave.semantics.requests.parts import (
     SILENCE,
+    CheckQuestion,
     Listener,
     ListenerFields,
     Policy,
     PolicyFields,
-    Question,
     QuestionFields,
     RequestFields,
     Resources,
@@ -77,7 +77,7 @@ class Option(Generic[T]):
 class Request:
     """A model checking job for one engine."""
 
-    question: Question
+    question: CheckQuestion
     resources: Resources
     policy: Policy
     tactics: Tactics
@@ -107,7 +107,7 @@ class Request:
         deadline = Deadline() if deadline is None else deadline
         vars(self).update(
             resources=Resources(memory, deadline, threads, has_company),
-            question=Question(model, name, properties, **given(Question)),
+            question=CheckQuestion(model, name, properties, **given(CheckQuestion)),
             policy=Policy(**given(Policy)),
             tactics=Tactics({} if options is None else options, **given(Tactics)),
             listener=Listener(**given(Listener)),
@@ -116,7 +116,7 @@ class Request:
     def with_parts(
         self,
         *,
-        question: Question | None = None,
+        question: CheckQuestion | None = None,
         resources: Resources | None = None,
         policy: Policy | None = None,
         tactics: Tactics | None = None,

@@ -16,7 +16,7 @@ class Section:
 
 
 @dataclass(frozen=True)
-class Answer:
+class WhyAnswer:
     """``text`` is the value that was asked about, or says why there is no answer.
 
     step: the step that it is about, or after which it reads the state; None if there is no answer.

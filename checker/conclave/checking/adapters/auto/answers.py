@@ -21,7 +21,7 @@ from conclave.semantics.results.verdict import (
 )
 
 if TYPE_CHECKING:
-    from conclave.checking.adapters.auto.worker import Answer
+    from conclave.checking.adapters.auto.worker import SerializedVerdict
 
 
 class Answers:
@@ -36,7 +36,7 @@ class Answers:
         self.outcomes: set[Outcome] = set()
         """Those of all answers that have arrived."""
         self.verdicts: list[Verdict] = []
-        self._unreplayed: list[Answer] = []
+        self._unreplayed: list[SerializedVerdict] = []
         self._reported: set[str] = set()
         self._unshared: list[Verdict] = []
         """The violations whose runs have not yet been tried on the other properties."""
@@ -45,7 +45,7 @@ class Answers:
     def violated(self) -> list[str]:
         return [verdict.property for verdict in self.verdicts if verdict.outcome is Outcome.VIOLATED]
 
-    def add(self, answer: Answer) -> None:
+    def add(self, answer: SerializedVerdict) -> None:
         self.outcomes.add(answer.outcome)
         self._unreplayed.append(answer)
 

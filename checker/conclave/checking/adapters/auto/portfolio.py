@@ -41,7 +41,7 @@ from conclave.semantics.results.verdict import (
 )
 
 if TYPE_CHECKING:
-    from conclave.checking.adapters.auto.worker import Answer
+    from conclave.checking.adapters.auto.worker import SerializedVerdict
 
 
 def has_endless_states(result: Run) -> bool:
@@ -264,7 +264,7 @@ class Portfolio:
             elif self._race.is_searching and self._progress.memory + worker.used_memory > self._request.memory:
                 self._retire(entrant, "the explorer needed its memory")
 
-    def _receive(self, entrant: Entrant, message: Answer | Progress) -> None:
+    def _receive(self, entrant: Entrant, message: SerializedVerdict | Progress) -> None:
         if isinstance(message, Progress):
             entrant.is_promising = message.is_promising
             self._left_out |= message.left_out

@@ -1,4 +1,4 @@
-"""An engine in a worker of the default engine. It sends a ``Progress`` or an ``Answer`` whenever it has one."""
+"""An engine in a worker of the default engine. It sends each ``Progress`` and ``SerializedVerdict`` at once."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from conclave.semantics.results.verdict import Outcome, Verdict
 
 
 @dataclass(frozen=True)
-class Answer:
+class SerializedVerdict:
     """A verdict that decides a property. It stays serialized until there is time to replay its run."""
 
     property: str
@@ -74,7 +74,7 @@ def _answer(request: Request, engine: str, channel: Channel) -> None:
         name = NO_MODEL_ERROR.name if verdict.outcome is Outcome.MODEL_ERROR else verdict.property
         if covers(verdict) and name not in answered:
             answered.add(name)
-            channel.send(Answer(name, verdict.outcome, to_bytes(verdict)))
+            channel.send(SerializedVerdict(name, verdict.outcome, to_bytes(verdict)))
 
     def on_progress(progress: Progress) -> None:
         if progress.activity:

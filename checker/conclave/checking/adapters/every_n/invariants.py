@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Cause, Deadline, OutOfTime, deadline_scope
 from conclave.checking.adapters.every_n.failed_proofs import failed_validation, with_diagnosis
 from conclave.checking.adapters.every_n.small_instances import SmallInstances
-from conclave.checking.adapters.every_n.termination import Answer
+from conclave.checking.adapters.every_n.termination import VerdictWithNotes
 from conclave.checking.asking.unknown import out_of_time, stop_with_remedy
 from conclave.checking.verdicts.certificates import CertificateWriter
 from conclave.engines.every_n.validation.errors import NotValidated
@@ -36,7 +36,7 @@ class InvariantVerdicts:
         self._builder = builder
         self._small = small
 
-    def decide(self, prop: Property, limit: Deadline) -> Answer:
+    def decide(self, prop: Property, limit: Deadline) -> VerdictWithNotes:
         from conclave.engines.every_n.invariants.proof import ProofGap
         from conclave.engines.every_n.prover import LemmasNeeded
 
@@ -69,7 +69,7 @@ class InvariantVerdicts:
             return None
         return self._small.counterexamples([prop.name]).get(prop.name)
 
-    def _validated(self, prop: Property, proof: Proof) -> Answer:
+    def _validated(self, prop: Property, proof: Proof) -> VerdictWithNotes:
         prover = self._prover
         try:
             validated = prover.validate(prop.function, proof)

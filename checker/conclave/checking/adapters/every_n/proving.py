@@ -24,7 +24,7 @@ from conclave.checking.adapters.every_n.invariants import InvariantVerdicts
 from conclave.checking.adapters.every_n.lemma_file import check_lemma_file, write_lemma_file
 from conclave.checking.adapters.every_n.model_errors import find_failed_assertion, find_model_error
 from conclave.checking.adapters.every_n.small_instances import FIRST_SIZES, SmallInstances, small_violations
-from conclave.checking.adapters.every_n.termination import Answer, TerminationVerdicts
+from conclave.checking.adapters.every_n.termination import TerminationVerdicts, VerdictWithNotes
 from conclave.checking.adapters.every_n.timeouts import prove_under_any_timing, without_timing
 from conclave.checking.adapters.symbolic.engine import CERTIFICATE, LEMMAS, cores_for_proofs, has_fitting_lemmas
 from conclave.checking.asking.unknown import stopped_by
@@ -188,7 +188,9 @@ class _Attempt:
     def _is_open(self, prop: Property | TemporalProperty) -> bool:
         return prop.name not in self._decided
 
-    def _ask(self, prover: InvariantVerdicts | TerminationVerdicts, decide: Callable[[], Answer | None]) -> None:
+    def _ask(
+        self, prover: InvariantVerdicts | TerminationVerdicts, decide: Callable[[], VerdictWithNotes | None]
+    ) -> None:
         started = time.perf_counter()
         if answer := decide():
             verdict, notes = answer

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from conclave.engines.every_n.termination.conditions import TerminationConditions
     from conclave.engines.every_n.termination.prover import TerminationProof, TerminationProver
 
-Answer = tuple[Verdict, list[str]]
+VerdictWithNotes = tuple[Verdict, list[str]]
 """The verdict on a property, and notes on what its proof uses."""
 
 
@@ -50,7 +50,7 @@ class TerminationVerdicts:
 
         return TerminationProver(self._request.model)
 
-    def decide_at_once(self, prop: Property | TemporalProperty) -> Answer | None:
+    def decide_at_once(self, prop: Property | TemporalProperty) -> VerdictWithNotes | None:
         """Return the answer if it needs no measure and no lemma, or None if ``decide`` has to search for a proof.
 
         Raise ``ModelMistake`` or ``UsageError`` if the model says why the property holds, but cannot be translated.
@@ -82,7 +82,7 @@ class TerminationVerdicts:
             return self._unknown(prop, obstacle)
         return None
 
-    def decide(self, prop: Property | TemporalProperty) -> Answer:
+    def decide(self, prop: Property | TemporalProperty) -> VerdictWithNotes:
         """Search for a proof of a property that ``decide_at_once`` has left open. Raises the same errors."""
         from conclave.engines.every_n.termination.prover import NotProved
 
@@ -124,7 +124,7 @@ class TerminationVerdicts:
         reason = f"nothing is guessed about the ends of runs if a model has {feature}"
         return f"{reason}: write {remedy}, or use --engine explorer"
 
-    def _validated(self, prop: Property | TemporalProperty, proof: TerminationProof) -> Answer:
+    def _validated(self, prop: Property | TemporalProperty, proof: TerminationProof) -> VerdictWithNotes:
         termination = self._termination
         try:
             validated = termination.validate(proof)
@@ -137,10 +137,12 @@ class TerminationVerdicts:
         self.certificates[prop.name] = partial(termination.certificate, proof)
         return self._builder.limited_by(proof.limits).build(prop, Outcome.HOLDS), notes
 
-    def _refused(self, prop: Property | TemporalProperty, problem: ModelMistake | UsageError) -> Answer:
+    def _refused(self, prop: Property | TemporalProperty, problem: ModelMistake | UsageError) -> VerdictWithNotes:
         if isinstance(problem, ModelMistake):
             return self._unknown(prop, f"{problem.problem}; {problem.remedy}", problem.position)
         return self._unknown(prop, str(problem))
 
-    def _unknown(self, prop: Property | TemporalProperty, reason: str, position: Position | None = None) -> Answer:
+    def _unknown(
+        self, prop: Property | TemporalProperty, reason: str, position: Position | None = None
+    ) -> VerdictWithNotes:
         return self._builder.unknown(prop, Stop(Cause.UNSUPPORTED, reason), position=position), []

@@ -16,7 +16,7 @@ from conclave.base.text import Text
 from conclave.checking.adapters.simulate.simulation import never_taken
 from conclave.checking.asking.unknown import all_unknown, stopped_by
 from conclave.checking.decision import decide
-from conclave.checking.evidence import Answer, Carries, Tried
+from conclave.checking.evidence import Carries, RelatedAnswer, Tried
 from conclave.checking.scopes.timed_runs import TimedRuns
 from conclave.checking.time_method import Fallback, method_of_timed_runs
 from conclave.semantics.requests.request import Request
@@ -47,7 +47,7 @@ def simulate_with_durations(request: Request, with_ticks: Callable[[Request], Ru
         result = all_unknown(request, SIMULATE, Stop(Cause.INCONCLUSIVE, reason))
     if result is None:
         result = with_ticks(_rest(request, found))
-    result = decide(result, (Answer(verdict, Carries.RUNS) for verdict in found.values()))
+    result = decide(result, (RelatedAnswer(verdict, Carries.RUNS) for verdict in found.values()))
     if not runs.runs:
         return result
     result = decide(result, (Tried(name, trial) for name, trial in runs.trials().items()))

@@ -20,7 +20,7 @@ from conclave.semantics.results.verdict import Run, Stop, Verdict
 
 Prover = Callable[[Request], Run]
 
-_TURN = StandIn(Relation.SAME_RUNS)
+_TURN = StandIn(Relation.EQUIVALENT)
 
 
 def prove_in_turns(request: Request, by_zones: Prover, by_short_proofs: Prover) -> Run:

@@ -17,8 +17,8 @@ from conclave.engines.counterexamples.questions.listing import Listing
 from conclave.engines.counterexamples.questions.missed_goal import MissedGoal, misses_goal
 from conclave.engines.counterexamples.questions.question import (
     PropertyName,
-    Question,
     RulePattern,
+    WhyQuestion,
     cell_named,
 )
 from conclave.engines.counterexamples.questions.reads import entries_of
@@ -34,7 +34,7 @@ from conclave.language.properties import Property
 from conclave.semantics.interpreter.expression_names import SELF, outer_names
 from conclave.semantics.interpreter.shortening import shortened, with_magnitudes
 from conclave.semantics.interpreter.user_expressions import UserExpression
-from conclave.semantics.results.answers import Answer, Section
+from conclave.semantics.results.answers import Section, WhyAnswer
 from conclave.semantics.results.deciding_lines import DecidingLine, Finding, Reading
 from conclave.semantics.results.finding_rows import without_details
 from conclave.semantics.traces.shown_values import ShownValue, value_in
@@ -62,12 +62,12 @@ class Answers:
         self._functions: dict[UserExpression, Callable[[Any], Any]] = {}
         self._shown: dict[tuple[UserExpression, int], ShownValue] = {}
 
-    def answer(self, question: Question) -> Answer:
+    def answer(self, question: WhyQuestion) -> WhyAnswer:
         if isinstance(question.subject, PropertyName):
             return self.of_property(question.text)
         steps = len(self._trace)
         if question.step is not None and question.step > steps:
-            return Answer(question.text, f"there is no step {question.step}: the run has {plural(steps, 'step')}")
+            return WhyAnswer(question.text, f"there is no step {question.step}: the run has {plural(steps, 'step')}")
         answer = self._answer(question, steps if question.step is None else question.step)
         answer = replace(answer, sections=tuple(map(_with_values_once, answer.sections)))
         further = self._further(answer)
@@ -76,11 +76,11 @@ class Answers:
         further = [text for text in dict.fromkeys(further) if text != question.text]
         return replace(answer, further=tuple(further[:_MAX_FURTHER]))
 
-    def of_property(self, question: str) -> Answer:
+    def of_property(self, question: str) -> WhyAnswer:
         """Return the rows of *Why*, and the questions about the values that the property reads."""
         section = Section("the deciding lines", tuple(self._violation.rows()))
         further = tuple(self._violation.questions[:_MAX_FURTHER])
-        return Answer(question, "this run violates it", len(self._trace), (section,), further)
+        return WhyAnswer(question, "this run violates it", len(self._trace), (section,), further)
 
     @property
     def _is_goal_missed(self) -> bool:
@@ -96,43 +96,43 @@ class Answers:
             return MissedGoal(self._wording, self._target)
         return BadState(self._listing, self._target)
 
-    def bare_value(self, question: Question) -> Answer | None:
+    def bare_value(self, question: WhyQuestion) -> WhyAnswer | None:
         """Return the value of an expression without the lines behind it, which take far longer. Else return None."""
         steps = len(self._trace)
         if not isinstance(question.subject, UserExpression) or (question.step or 0) > steps:
             return None
         at = min(steps if question.step is None else question.step, len(self._trace.states) - 1)
-        return Answer(question.text, self._value_text(question.topic, question.subject, at), at)
+        return WhyAnswer(question.text, self._value_text(question.topic, question.subject, at), at)
 
-    def _answer(self, question: Question, number: int) -> Answer:
+    def _answer(self, question: WhyQuestion, number: int) -> WhyAnswer:
         subject = question.subject
         step = self._trace[number - 1] if question.step else None
         if step and (subject is None or (isinstance(subject, RulePattern) and subject.matches(step.rule, step.step))):
             text = f"step {number} is {format_step(self._model, step)}"
-            return Answer(question.text, text, number, self._rules.of_step(number))
+            return WhyAnswer(question.text, text, number, self._rules.of_step(number))
         return self.in_state(question, number)
 
-    def in_state(self, question: Question, number: int) -> Answer:
+    def in_state(self, question: WhyQuestion, number: int) -> WhyAnswer:
         """Answer a question about a value or a rule for the state after a step, whichever step the question has."""
         subject = question.subject
         if isinstance(subject, RulePattern):
             text = f"the rule {question.topic} up to step {number}" if number else f"the rule {question.topic}"
-            return Answer(question.text, text, number, self._rules.sections(subject, number))
+            return WhyAnswer(question.text, text, number, self._rules.sections(subject, number))
 
         at = min(number, len(self._trace.states) - 1)  # a step that fails has no state
         if isinstance(subject, UserExpression):
             return self._of_expression(question, subject, at)
         cell = cell_named(self._model, question.topic)  # the run may have other nodes than were asked for
         if cell is None:
-            return Answer(question.text, f"this run has no {question.topic}")
+            return WhyAnswer(question.text, f"this run has no {question.topic}")
         text = f"{question.topic} = {show_cell(self._model, cell, self._trace.states[at])} {describe_state(at)}"
-        return Answer(question.text, text, at, tuple(self._of_cells([cell], at)))
+        return WhyAnswer(question.text, text, at, tuple(self._of_cells([cell], at)))
 
     def last_writes(self, cell: Cell, at: int) -> list[Section]:
         """Return the part of an answer that takes little work."""
         return [self._values.last_write(entry, at) for entry in entries_of(self._model, cell)[:_MAX_CELLS]]
 
-    def start_of_stretch(self, question: Question, at: int) -> int:
+    def start_of_stretch(self, question: WhyQuestion, at: int) -> int:
         """Return the first state with the same last writes of a value, or the same start of a rule's timer."""
         subject = question.subject
         if isinstance(subject, RulePattern):
@@ -150,7 +150,7 @@ class Answers:
             return f"{topic} fails {describe_state(at)}: {value.text}"
         return f"{topic} = {value.text} {describe_state(at)}"
 
-    def _of_expression(self, question: Question, expression: UserExpression, at: int) -> Answer:
+    def _of_expression(self, question: WhyQuestion, expression: UserExpression, at: int) -> WhyAnswer:
         text = self._value_text(question.topic, expression, at)
         values = self._read_by(expression, at)
         lines = tuple(_short_line(line) for line in self._listing.of_values(values, at) if line.position.file != _FILE)
@@ -161,7 +161,7 @@ class Answers:
             readings = "; ".join(map(str, _short_readings(self._wording.readings(parts, at))))
             fact = Finding("these lines compute it", lines) if lines else Finding(readings or "no variable")
             sections.insert(0, Section("what it reads", (fact,)))
-        return Answer(question.text, text, at, tuple(sections))
+        return WhyAnswer(question.text, text, at, tuple(sections))
 
     def _read_by(self, expression: UserExpression, at: int) -> tuple[Value, ...]:
         if expression not in self._functions:
@@ -188,7 +188,7 @@ class Answers:
         if rest := latest[_MAX_CELLS:]:
             yield Section("the other values", tuple(Finding(str(self._wording.cell(cell, at))) for cell in rest))
 
-    def _further(self, answer: Answer) -> list[str]:
+    def _further(self, answer: WhyAnswer) -> list[str]:
         """Return a question for each cell that a line has read: the author's first, and the last written first."""
         end = min(answer.step or 0, len(self._trace.states) - 1)
         titles = [section.title for section in answer.sections]

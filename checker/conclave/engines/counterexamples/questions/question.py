@@ -53,7 +53,7 @@ class PropertyName:
 
 
 @dataclass(frozen=True)
-class Question:
+class WhyQuestion:
     """``text`` is all that the user has typed, and ``topic`` its part before the step.
 
     subject: None for a question about the step itself.
@@ -66,7 +66,7 @@ class Question:
     step: int | None
 
 
-def parse_question(text: str, model: Model) -> Question:
+def parse_question(text: str, model: Model) -> WhyQuestion:
     """Raise ``UsageError`` for a question that no run of the model could answer."""
     topic = text.strip()
     step = None
@@ -80,7 +80,7 @@ def parse_question(text: str, model: Model) -> Question:
     subject = _subject(topic, model) if topic else None
     if isinstance(subject, PropertyName) and step is not None:
         raise UsageError(f"{subject.name} is a property of the whole run: leave out @{step}")
-    return Question(text, topic, subject, step)
+    return WhyQuestion(text, topic, subject, step)
 
 
 def _subject(topic: str, model: Model) -> Cell | UserExpression | RulePattern | PropertyName:

@@ -56,7 +56,7 @@ from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 from conclave.specs.election import uniqueness
 
-HULLS = StandIn(Relation.MORE_RUNS, confirms=REPLAYED | Carries.CTL | Carries.PROBABILITY | Carries.TIES)
+HULLS = StandIn(Relation.OVER_APPROXIMATION, confirms=REPLAYED | Carries.CTL | Carries.PROBABILITY | Carries.TIES)
 """Zones report a dead end or a trap only if no path leaves it, and then no run does."""
 
 _NO_RUN = (Undecided, NoConcreteRun, ReplayError)
