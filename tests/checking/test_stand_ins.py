@@ -30,7 +30,7 @@ from conclave import (
     with_probability_1,
 )
 from conclave.base.deadline import Cause, Deadline
-from conclave.checking.asking.ladder import Ladder, Rung
+from conclave.checking.asking.search_sequence import SearchSequence, StandInSearch
 from conclave.checking.evidence import Relation, StandIn
 from conclave.checking.run_engine import run_engine
 from conclave.semantics.requests.request import Request
@@ -108,8 +108,8 @@ def searched(doors):
     return run_engine(Request(Doors(doors=doors), threads=1))
 
 
-def rung(relation, doors):
-    return Rung(StandIn(relation), lambda _: searched(doors), wants=lambda _: True)
+def search(relation, doors):
+    return StandInSearch(StandIn(relation), lambda _: searched(doors), wants=lambda _: True)
 
 
 def has_sign(sign):
@@ -143,7 +143,9 @@ DOORS_OF_MODEL = {MORE: 1, SAME: 2, FEWER: 3}
 def proof_without_facts(doors):
     """Return a search that proves what holds, but says nothing of runs or times."""
     result = searched(doors)
-    return Rung(StandIn(MORE), lambda _: replace(result, verdicts=[replace(v, failover=None) for v in result.verdicts]))
+    return StandInSearch(
+        StandIn(MORE), lambda _: replace(result, verdicts=[replace(v, failover=None) for v in result.verdicts])
+    )
 
 
 def test_a_claim_carries_over_exactly_if_the_relation_makes_it_true():
@@ -153,16 +155,16 @@ def test_a_claim_carries_over_exactly_if_the_relation_makes_it_true():
         for relation, doors in DOORS_OF_MODEL.items():
             # Non-vacuity and times are claims about a proof, which fewer runs cannot supply.
             is_about_proof = relation is FEWER and name in ("recovery", "second leads")
-            rungs = [*[proof_without_facts(doors)] * is_about_proof, rung(relation, 2)]
-            known = Ladder(Request(Doors(doors=doors))).climb(rungs).verdict(name)
+            searches = [*[proof_without_facts(doors)] * is_about_proof, search(relation, 2)]
+            known = SearchSequence(Request(Doors(doors=doors))).run_all(searches).verdict(name)
             truth = searched(doors).verdict(name)
             assert is_claimed(known) == is_claimed(truth) == (relation in relations), (kind, relation)
 
 
 def test_a_ctl_proof_needs_the_same_runs():
     assert [searched(doors).verdict("can return").sign for doors in (1, 2, 3)] == ["✓", "✗", "✓"]
-    for one in (rung(MORE, 3), rung(FEWER, 1)):
-        assert Ladder(Request(Doors(doors=2))).climb([one]).verdict("can return").sign == "?"
+    for one in (search(MORE, 3), search(FEWER, 1)):
+        assert SearchSequence(Request(Doors(doors=2))).run_all([one]).verdict("can return").sign == "?"
 
 
 class Coin(Election):
@@ -214,7 +216,7 @@ class SplitVotes(Election):
 
 def carried_sign(relation, found, request):
     (name,) = request.properties
-    return Ladder(request).climb([Rung(StandIn(relation), lambda _: found)]).verdict(name).sign
+    return SearchSequence(request).run_all([StandInSearch(StandIn(relation), lambda _: found)]).verdict(name).sign
 
 
 def with_and_without_luck(election):
@@ -237,15 +239,15 @@ def test_a_claim_that_ties_stop_needs_the_same_runs():
 
 
 def test_a_proof_for_more_runs_leaves_a_vacuous_one_vacuous():
-    ladder = Ladder(Request(Doors(doors=1)), searched(1))
-    assert ladder.climb([rung(MORE, 2)]).verdict("second leads").sign == "○"
+    sequence = SearchSequence(Request(Doors(doors=1)), searched(1))
+    assert sequence.run_all([search(MORE, 2)]).verdict("second leads").sign == "○"
 
 
 def test_the_caller_hears_only_of_real_runs():
     for relation, expected in ((MORE, []), (FEWER, ["avoids second"])):
         heard = []
         request = Request(Doors(doors=2), properties=["avoids second"], on_verdict=heard.append)
-        Ladder(request).climb([Rung(StandIn(relation), run_engine)])
+        SearchSequence(request).run_all([StandInSearch(StandIn(relation), run_engine)])
         assert [verdict.property for verdict in heard] == expected
 
 
@@ -257,8 +259,8 @@ def test_an_ending_keeps_what_is_known_and_begins_no_search(cause):
         deadline.is_cancelled = cause is Cause.TIME
         raise KeyboardInterrupt
 
-    rungs = [rung(MORE, 2), Rung(StandIn(SAME), end), rung(SAME, 1)]
-    result = Ladder(Request(Doors(doors=1), deadline=deadline)).climb(rungs)
+    searches = [search(MORE, 2), StandInSearch(StandIn(SAME), end), search(SAME, 1)]
+    result = SearchSequence(Request(Doors(doors=1), deadline=deadline)).run_all(searches)
     assert result.verdict("avoids third").sign == "✓"
     assert result.verdict("avoids second").cause is cause
     assert result.interrupted == (cause is Cause.INTERRUPT)

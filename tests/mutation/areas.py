@@ -72,7 +72,7 @@ AREAS = {
     "packing": Area(("engines/zones/kernels_packing.py",), "packing|stand_ins/test_hulls"),
     "timed_smt": Area(("engines/timed_smt/*.py",), "timed_smt|certificate"),
     "decision": Area(
-        ("checking/decision.py", "checking/claims.py", "checking/asking/ladder.py"),
+        ("checking/decision.py", "checking/claims.py", "checking/asking/search_sequence.py"),
         "decision|test_stand_ins|declarations",
     ),
 }

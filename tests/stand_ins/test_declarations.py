@@ -80,7 +80,7 @@ def test_each_declaration_has_a_row() -> None:
 def test_no_other_copy_of_a_declaration_carries_more() -> None:
     fields = ("relation", "confirms", "names_limit", "is_exact")
     copies: dict[str, list[str]] = {}
-    for module, tree in trees_with("StandIn", "stand_in", "Rung", "evidence_of"):
+    for module, tree in trees_with("StandIn", "stand_in", "StandInSearch", "evidence_of"):
         for keyword in (keyword for call in calls_of("replace", tree) for keyword in call.keywords):
             is_about_figure = keyword.arg == "is_exact" and isinstance(keyword.value, ast.Constant)
             if keyword.arg in fields and not is_about_figure:

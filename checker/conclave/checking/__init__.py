@@ -18,8 +18,8 @@ Start with ``decision.py``, which says what ✓ and ◐ need, and ``plan.py``, w
    replays such a file in a changed model. ``advice/`` suggests what to change, and tries it.
    On request, ``several/`` lists further runs that use other rules or faults.
 
-Any step may search a *stand-in* for the model (``asking/ladder.py``). ``claims.py`` says what a verdict about it
-claims, and ``decision.py`` which of these claims carry over.
+Any step may search a *stand-in* for the model (``asking/search_sequence.py``). ``claims.py`` says what a verdict about
+it claims, and ``decision.py`` which of these claims carry over.
 If clocks drift, ``drift/`` takes several copies of the model through steps 2 to 4.
 ``timed_cluster.py`` decides what a cluster does for a model with durations.
 ``zone_checkpoint.py`` keeps the searches of zones that ``--checkpoint`` saves.

@@ -11,7 +11,7 @@ from conclave.base.exact import as_fraction
 from conclave.base.thresholds import threshold
 from conclave.checking import budgets
 from conclave.checking.asking.follow_up import Ask
-from conclave.checking.asking.ladder import Rung, is_open, seems_vacuous
+from conclave.checking.asking.search_sequence import StandInSearch, is_open, seems_vacuous
 from conclave.checking.drift.candidates import lateness
 from conclave.checking.drift.retiming import with_drift_steps
 from conclave.checking.drift.searches import DriftSearches
@@ -55,10 +55,10 @@ def check_with_budget(request: Request, engine: str, check: Ask) -> Run:
             return by_ticks
 
     searches = DriftSearches(request, engine, check)
-    return searches.climb(_rungs(request, searches, engine, check))
+    return searches.run_all(_searches_in_order(request, searches, engine, check))
 
 
-def _rungs(request: Request, searches: DriftSearches, engine: str, check: Ask) -> Iterator[Rung]:
+def _searches_in_order(request: Request, searches: DriftSearches, engine: str, check: Ask) -> Iterator[StandInSearch]:
     model = request.model
     retime = partial(with_drift_steps, model)
     yield searches.widened(with_clocks(model, WIDENED_BY_DRIFT), _BORDER, retime)
@@ -75,10 +75,10 @@ def _rungs(request: Request, searches: DriftSearches, engine: str, check: Ask) -
     exact = with_clocks(model, _EXACT)
     yield searches.measuring(exact, retime)
     yield from searches.testing_vacuity([exact], retime)
-    if not searches.ladder.has_model_error:
-        yield Rung(_TICKS, partial(_search_ticks, engine, check))
-    if not searches.ladder.has_model_error:  # a proof is not worth a search that may never end
-        yield Rung(_TICKS, partial(_search_limited_ticks, check), seems_vacuous)
+    if not searches.sequence.has_model_error:
+        yield StandInSearch(_TICKS, partial(_search_ticks, engine, check))
+    if not searches.sequence.has_model_error:  # a proof is not worth a search that may never end
+        yield StandInSearch(_TICKS, partial(_search_limited_ticks, check), seems_vacuous)
 
 
 def _with_fixed_rates(model: Model, suspect: Trace) -> Iterator[Model]:

@@ -7,7 +7,7 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import UsageError
 from conclave.base.exact import as_fraction
 from conclave.checking.asking.follow_up import Ask, follow_up
-from conclave.checking.asking.ladder import Rung
+from conclave.checking.asking.search_sequence import StandInSearch
 from conclave.checking.drift.candidates import EXACT, RateChoice, Rates, slow_sets
 from conclave.checking.drift.searches import DriftSearches
 from conclave.checking.tick_features import ENGINES_WITH_DELAYS
@@ -44,11 +44,11 @@ def check_with_rate(request: Request, engine: str, check: Ask) -> Run:
         request = request.with_policy(prefers_zones=None)
 
     searches = DriftSearches(request, engine, check)
-    rungs = _rungs_with_timers if has_drifting_timers(request.model) else _rungs
-    return searches.climb(rungs(request, engine, searches))
+    in_order = _searches_with_timers if has_drifting_timers(request.model) else _searches_in_order
+    return searches.run_all(in_order(request, engine, searches))
 
 
-def _rungs(request: Request, engine: str, searches: DriftSearches) -> Iterator[Rung]:
+def _searches_in_order(request: Request, engine: str, searches: DriftSearches) -> Iterator[StandInSearch]:
     model = request.model
     needs_ticks = engine not in (SIMULATE, EVERY_N) and bool(time_method(request, engine).obstacles)
     if engine in ENGINES_WITH_DELAYS:  # ticks check its temporal properties, and come first in a suite
@@ -62,14 +62,14 @@ def _rungs(request: Request, engine: str, searches: DriftSearches) -> Iterator[R
         if time_method(follow_up(request, model, [suspect.property for suspect in suspects])).obstacles:
             model = _in_coarse_ticks(model)
         yield from searches.refuting(_with_fixed_rates(model, suspects[0].trace), _if_real)
-    if searches.ladder.wanted(searches.lacks_failover):
+    if searches.sequence.wanted(searches.lacks_failover):
         rates = _choice(model).with_parts(1) if model.parameters[RESOLUTION] else _choice(model).readable()
         all_slow = ClockSetting(rates.of(clocks_of(model), clocks_of(model)))
         yield searches.measuring(with_clocks(model, all_slow), _if_real)
     yield from searches.testing_vacuity(_with_fixed_rates(model, None), _if_real)
 
 
-def _rungs_with_timers(request: Request, engine: str, searches: DriftSearches) -> Iterator[Rung]:
+def _searches_with_timers(request: Request, engine: str, searches: DriftSearches) -> Iterator[StandInSearch]:
     model = request.model
     if not has_fine_ticks(model):
         raise UsageError(

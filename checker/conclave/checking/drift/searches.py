@@ -1,4 +1,4 @@
-"""The stand-ins for a model whose clocks drift, as rungs of a ladder (``asking/ladder.py``).
+"""The stand-ins for a model whose clocks drift, as a sequence of searches (``asking/search_sequence.py``).
 
 Widened durations come first, and prove. Copies with fixed rates then supply what needs a real run: a counterexample,
 a lower bound on the time without a leader, or a run that puts a proved property to the test.
@@ -13,9 +13,15 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking import budgets
 from conclave.checking.asking.follow_up import Ask, follow_up
-from conclave.checking.asking.ladder import Ladder, Replay, Rung, may_be_vacuous, seems_vacuous
 from conclave.checking.asking.log import asking_all
 from conclave.checking.asking.search import sample
+from conclave.checking.asking.search_sequence import (
+    Replay,
+    SearchSequence,
+    StandInSearch,
+    may_be_vacuous,
+    seems_vacuous,
+)
 from conclave.checking.decision import decide, has_run
 from conclave.checking.dispatch import dispatch
 from conclave.checking.evidence import Carries, Doubt, Relation, StandIn
@@ -66,22 +72,22 @@ _SHORT_SEARCH, _ = budgets.FIXED_RATES_STATES
 
 
 class DriftSearches:
-    """Makes the rungs for one request, of which the first is ``widened``. ``check`` takes a copy to its verdicts."""
+    """Makes the searches for one request, of which the first is ``widened``. ``check`` takes a copy to its verdicts."""
 
     def __init__(self, request: Request, engine: str, check: Ask) -> None:
         self._request = request
         self._engine = engine
         self._check = check
-        self.ladder = Ladder(request)
+        self.sequence = SearchSequence(request)
         self._unfinished: list[Model] = []
         """The copies with fixed rates that have had too many states in the last round."""
 
-    def climb(self, rungs: Iterable[Rung]) -> Run:
-        """Return what is known about real clocks after these rungs."""
-        result = self.ladder.climb(rungs)
-        if self._unfinished and self.ladder.stop is None:
-            result = decide(result, [Doubt(self.ladder.wanted(self.is_suspect), _TOO_MANY_STATES)])
-        if untested := self.ladder.wanted(lambda verdict: verdict.may_be_vacuous and not verdict.vacuous):
+    def run_all(self, searches: Iterable[StandInSearch]) -> Run:
+        """Return what is known about real clocks after these searches."""
+        result = self.sequence.run_all(searches)
+        if self._unfinished and self.sequence.stop is None:
+            result = decide(result, [Doubt(self.sequence.wanted(self.is_suspect), _TOO_MANY_STATES)])
+        if untested := self.sequence.wanted(lambda verdict: verdict.may_be_vacuous and not verdict.vacuous):
             note = f"{join_with_and(untested)} may hold only vacuously: no search with fixed clock rates has ended"
             result = decide(result, [note])
         return result
@@ -89,16 +95,16 @@ class DriftSearches:
     @property
     def suspects(self) -> list[Verdict]:
         """The runs of widened durations, for the properties that are still undecided."""
-        widened = self.ladder.searches[0]
+        widened = self.sequence.results[0]
         found = widened.with_traces
         if has_drifting_timers(self._request.model):  # the interpreter cannot follow a path of widened phases
             found += [v for v in widened.verdicts if v.cause is Cause.INCONCLUSIVE and v.trace is None]
-        return [verdict for verdict in found if not self.ladder.result.verdict(verdict.property).is_final]
+        return [verdict for verdict in found if not self.sequence.result.verdict(verdict.property).is_final]
 
     def is_suspect(self, verdict: Verdict) -> bool:
         return any(suspect.property == verdict.property for suspect in self.suspects)
 
-    def widened(self, model: Model, border: Stop, replay: Replay | None = None) -> Rung:
+    def widened(self, model: Model, border: Stop, replay: Replay | None = None) -> StandInSearch:
         """Return the search of a copy with widened durations. A run that does not replay is unknown, by ``border``."""
 
         def explain(verdict: Verdict, missing: Carries) -> Stop:
@@ -114,19 +120,21 @@ class DriftSearches:
         def search(request: Request) -> Run:
             return retitled(self._check(request.about(model).revising_partial_results(retitled), self._engine))
 
-        return Rung(replace(WIDENED, explain=explain), search, replay=replay)
+        return StandInSearch(replace(WIDENED, explain=explain), search, replay=replay)
 
-    def refuting(self, models: Iterable[Model], replay: Replay) -> Iterator[Rung]:
+    def refuting(self, models: Iterable[Model], replay: Replay) -> Iterator[StandInSearch]:
         """Yield searches of copies with fixed rates. Each gets a short search before any gets a long one."""
-        rung = partial(Rung, FIXED_RATES, wants=self.is_suspect, replay=partial(self._unless_new_doubt, replay))
+        make_search = partial(
+            StandInSearch, FIXED_RATES, wants=self.is_suspect, replay=partial(self._unless_new_doubt, replay)
+        )
         for max_states in budgets.FIXED_RATES_STATES if self.suspects else ():
             limit = min(max_states, self._request.tactics.max_states or max_states)
             self._unfinished = []
             for model in models:
-                yield rung(partial(self._search, model, limit))
+                yield make_search(partial(self._search, model, limit))
                 if self._was_too_large():
                     self._unfinished.append(model)
-                    yield rung(partial(self._sample, model))
+                    yield make_search(partial(self._sample, model))
                 if not self.suspects:
                     return
             models = self._unfinished
@@ -135,45 +143,45 @@ class DriftSearches:
         """Return whether widened durations have a time without a leader that is no upper bound."""
         if not verdict.is_proof or verdict.failover is not None:
             return False
-        return self.ladder.searches[0].verdict(verdict.property).failover is not None
+        return self.sequence.results[0].verdict(verdict.property).failover is not None
 
-    def measuring(self, model: Model, replay: Replay) -> Rung:
+    def measuring(self, model: Model, replay: Replay) -> StandInSearch:
         """Return the search for a lower bound on that time, in a copy whose runs are real."""
         search = partial(self._search, model, _SHORT_SEARCH)
-        return Rung(FIXED_RATES, search, self.lacks_failover, partial(_unless_doubt, replay))
+        return StandInSearch(FIXED_RATES, search, self.lacks_failover, partial(_unless_doubt, replay))
 
-    def testing_vacuity(self, models: Iterable[Model], replay: Replay) -> Iterator[Rung]:
+    def testing_vacuity(self, models: Iterable[Model], replay: Replay) -> Iterator[StandInSearch]:
         """Yield searches of copies whose runs are real, until these put each proved property to the test."""
-        if self._request.question.is_follow_up or not self.ladder.wanted(may_be_vacuous):
+        if self._request.question.is_follow_up or not self.sequence.wanted(may_be_vacuous):
             return
-        rung = partial(Rung, wants=may_be_vacuous, replay=partial(_unless_doubt, replay))
+        make_search = partial(StandInSearch, wants=may_be_vacuous, replay=partial(_unless_doubt, replay))
         for number, model in enumerate(models):
             if (timely := self._without_stalls(model)) is not None:
-                yield rung(_WITHOUT_STALLS, partial(self._search, timely, _SHORT_SEARCH))
-            yield rung(FIXED_RATES, partial(self._search, model, _SHORT_SEARCH))
+                yield make_search(_WITHOUT_STALLS, partial(self._search, timely, _SHORT_SEARCH))
+            yield make_search(FIXED_RATES, partial(self._search, model, _SHORT_SEARCH))
             # The proof may cover wider limits. Each search of these takes the whole work for widening.
-            if number == 0 and self.ladder.searches[-1].bounded:
-                yield rung(FIXED_RATES, partial(self._search_wider, model), wants=seems_vacuous)
+            if number == 0 and self.sequence.results[-1].bounded:
+                yield make_search(FIXED_RATES, partial(self._search_wider, model), wants=seems_vacuous)
             # Clocks that drift apart have even more states.
-            if not self.ladder.wanted(may_be_vacuous) or not self.ladder.searches[-1].is_complete:
+            if not self.sequence.wanted(may_be_vacuous) or not self.sequence.results[-1].is_complete:
                 return
 
     def _without_stalls(self, model: Model) -> Model | None:
         """Return a copy without stalls, if a short search would hardly end with them."""
-        figures = self.ladder.result.figures
+        figures = self.sequence.result.figures
         if figures is not None and figures.states > _SHORT_SEARCH and model.parameters.get(SLOW_LINKS):
             with suppress(UsageError, ModelMistake):
                 return copy_model(model, parameters={SLOW_LINKS: 0})
         return None
 
     def _was_too_large(self) -> bool:
-        found = self.ladder.searches[-1]
+        found = self.sequence.results[-1]
         causes = {verdict.cause for verdict in found.verdicts if self.is_suspect(verdict)}
         return not found.is_complete and not causes.isdisjoint([Cause.NOT_NEEDED, Cause.MEMORY])
 
     def _unless_new_doubt(self, replay: Replay, verdict: Verdict) -> Verdict | None:
         """A mere doubt would end the search for the violation that widened durations have."""
-        suspect = self.ladder.searches[0].verdict(verdict.property)
+        suspect = self.sequence.results[0].verdict(verdict.property)
         return replay(verdict) if has_run(verdict) or not has_run(suspect) else None
 
     def _search(self, model: Model, max_states: int, request: Request) -> Run:
@@ -190,7 +198,7 @@ class DriftSearches:
             return sample(dispatch, self._with_limits_of_widened(model, None, request))
 
     def _with_limits_of_widened(self, model: Model, max_states: int | None, request: Request) -> Request:
-        widened = self.ladder.searches[0]
+        widened = self.sequence.results[0]
         suspects = [verdict for verdict in self.suspects if verdict.property in request.properties]
         stall = max((variant_of(v.trace.model).extra_stall for v in suspects if v.trace is not None), default=0)
         with suppress(UsageError):

@@ -8,9 +8,9 @@ from functools import partial
 from conclave.base.errors import ModelMistake
 from conclave.checking import budgets
 from conclave.checking.asking.follow_up import follow_up
-from conclave.checking.asking.ladder import Ladder, Rung
 from conclave.checking.asking.log import asking, logged
 from conclave.checking.asking.search import FoldedSearch, search
+from conclave.checking.asking.search_sequence import SearchSequence, StandInSearch
 from conclave.checking.engine import engines
 from conclave.checking.evidence import CutShort, Evidence, Ran, Relation, StandIn, Widened
 from conclave.checking.questions import asks_about_rivals, starves_as_given
@@ -35,19 +35,19 @@ def any_stall(request: Request, result: Run, kept: FoldedSearch, max_zones: int 
     proofs = [verdict for verdict in result.verdicts if _names_only_stall(verdict)]
     if not proofs or result.interrupted or not _may_fold(request, result):
         return
-    ladder = Ladder(request, result)
-    rung = Rung(FOLDED_LINKS, partial(_search, result, kept, max_zones), _names_only_stall)
+    sequence = SearchSequence(request, result)
+    folding = StandInSearch(FOLDED_LINKS, partial(_search, result, kept, max_zones), _names_only_stall)
     if kept.result is None:
-        ladder.climb([rung])
+        sequence.run_all([folding])
     elif _lets_time_pass(kept.result):
-        ladder.take(rung, kept.result)
+        sequence.take(folding, kept.result)
 
-    if ladder.result.interrupted or (kept.result is not None and kept.result.interrupted):
+    if sequence.result.interrupted or (kept.result is not None and kept.result.interrupted):
         yield CutShort(is_interrupted=True)
     for proof in proofs:
-        if (wider := ladder.result.verdict(proof.property)) != proof:  # an equal copy has gained no scope
+        if (wider := sequence.result.verdict(proof.property)) != proof:  # an equal copy has gained no scope
             yield Widened(_for_any_stall(result, proof, wider), 1)
-    yield from (Ran(replace(folded, unreached=result.unreached)) for folded in ladder.searches)
+    yield from (Ran(replace(folded, unreached=result.unreached)) for folded in sequence.results)
 
 
 def _search(result: Run, kept: FoldedSearch, max_zones: int | None, request: Request) -> Run | None:

@@ -12,8 +12,8 @@ from functools import partial
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
 from conclave.checking import budgets
-from conclave.checking.asking.ladder import Ladder, Rung, may_be_vacuous
 from conclave.checking.asking.log import call_engine
+from conclave.checking.asking.search_sequence import SearchSequence, StandInSearch, may_be_vacuous
 from conclave.checking.asking.spurious import SPURIOUS
 from conclave.checking.claims import evidence_of
 from conclave.checking.decision import carried, decide
@@ -80,50 +80,54 @@ def check_saturated(request: Request, sized: Sized) -> Run:
 
 
 class _Saturation:
-    """The rungs for one request."""
+    """The searches for one request."""
 
     _numbers: GrowingNumbers
 
     def __init__(self, request: Request, sized: Sized) -> None:
         self._request = request
         self._sized = sized
-        self._ladder = Ladder(request)
+        self._sequence = SearchSequence(request)
         self._gaps = SATURATED_GAPS
         if request.question.is_follow_up:  # the first question has shown what is vacuous
             self._gaps = replace(SATURATED_GAPS, confirms=REPLAYED | Carries.NON_VACUITY)
 
     def check(self) -> Run:
-        ladder = self._ladder
-        ladder.climb([Rung(self._gaps, self._search_gaps)])
+        sequence = self._sequence
+        sequence.run_all([StandInSearch(self._gaps, self._search_gaps)])
         names = join_with_and(self._numbers.names)
         with suppress(CannotSaturate):
-            ladder.climb(self._sharper_gaps())
-        result = ladder.climb(self._bounds())
+            sequence.run_all(self._sharper_gaps())
+        result = sequence.run_all(self._bounds())
         note = DetailNote(f"{names}: searched for all values, by their order and the gaps between them")
-        return decide(result, [Doubt(ladder.wanted(may_be_vacuous), ladder.stop or _INEXACT), note])
+        return decide(result, [Doubt(sequence.wanted(may_be_vacuous), sequence.stop or _INEXACT), note])
 
-    def _sharper_gaps(self) -> Iterator[Rung]:
+    def _sharper_gaps(self) -> Iterator[StandInSearch]:
         for _ in range(_DOUBLINGS):
             if any(map(_is_spurious, self._last_verdicts())):
-                yield Rung(self._gaps, self._search_doubled, _is_spurious)
+                yield StandInSearch(self._gaps, self._search_doubled, _is_spurious)
         if self._request.policy.prefers_zones is None and not time_method(self._request).is_by_zones:
-            yield Rung(self._gaps, self._search_zones, lambda one: _is_inexact(one) or _needs_chance(one))
+            yield StandInSearch(self._gaps, self._search_zones, lambda one: _is_inexact(one) or _needs_chance(one))
 
-    def _bounds(self) -> Iterator[Rung]:
+    def _bounds(self) -> Iterator[StandInSearch]:
         """Only a real run shows that a property is put to the test. In a copy, the model's own bounds do the rest."""
         for bound in _WITNESS_BOUNDS:
-            yield Rung(WITHIN_BOUND, partial(self._search_witnesses, bound), may_be_vacuous)
-        if not replaces_bounds(self._ladder.result.model):
+            yield StandInSearch(WITHIN_BOUND, partial(self._search_witnesses, bound), may_be_vacuous)
+        if not replaces_bounds(self._sequence.result.model):
             search = partial(self._search_bounded, FIRST_BOUND)
-            yield Rung(WITHIN_BOUND, search, lambda one: _is_inexact(one) or one.may_be_vacuous, has_last_word=True)
-            yield Rung(WITHIN_BOUND, partial(search, may_hide_loop=True), _has_saturated_run, has_last_word=True)
+            yield StandInSearch(
+                WITHIN_BOUND, search, lambda one: _is_inexact(one) or one.may_be_vacuous, has_last_word=True
+            )
+            yield StandInSearch(
+                WITHIN_BOUND, partial(search, may_hide_loop=True), _has_saturated_run, has_last_word=True
+            )
 
     def _last_verdicts(self) -> Iterator[Verdict]:
-        found = self._ladder.searches[-1]
+        found = self._sequence.results[-1]
         return (carried(evidence_of(self._gaps.as_searched(found), self._request, one)) for one in found.verdicts)
 
     def _limited(self, request: Request, model: Model) -> Request:
-        first = self._ladder.result.figures
+        first = self._sequence.result.figures
         states = max(budgets.SATURATION_STATES, 0 if first is None else budgets.SATURATION_FACTOR * first.states)
         return request.about(model).with_tactics(max_states=request.tactics.max_states or states)
 
@@ -131,11 +135,11 @@ class _Saturation:
         return self._sized(request, self._search_with_room)
 
     def _search_doubled(self, request: Request) -> Run:
-        model = self._ladder.searches[-1].model
+        model = self._sequence.results[-1].model
         return self._search_gaps(self._limited(request, with_gap_limit(model, 2 * gap_limit(model))))
 
     def _search_zones(self, request: Request) -> Run | None:
-        question = self._limited(request, self._ladder.result.model).with_policy(prefers_zones=True)
+        question = self._limited(request, self._sequence.result.model).with_policy(prefers_zones=True)
         return self._search_gaps(question) if time_method(question).is_by_zones else None
 
     def _search_witnesses(self, bound: int, request: Request) -> Run:
@@ -143,7 +147,7 @@ class _Saturation:
 
     def _search_bounded(self, bound: int, request: Request, may_hide_loop: bool = False) -> Run:
         """Search within a bound. ``may_hide_loop``: a saturated run violates the properties, so a real one may."""
-        model = self._ladder.result.model
+        model = self._sequence.result.model
         bound = max(bound, *(numbers.anchor + 2 * numbers.increase for numbers in self._numbers.classes))
         variant = variant_of(model).with_bounds(dict.fromkeys(self._numbers.names, bound))
         variant = replace(variant, has_known_progress=not may_hide_loop)

@@ -10,7 +10,7 @@ from functools import partial
 from conclave.base.deadline import Cause, OutOfTime, deadline_scope
 from conclave.base.work import Allowance, spending
 from conclave.checking import budgets
-from conclave.checking.asking.ladder import Ladder, Rung
+from conclave.checking.asking.search_sequence import SearchSequence, StandInSearch
 from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.evidence import Relation, StandIn
 from conclave.engines.smt.effort import INDUCTION
@@ -25,16 +25,18 @@ _TURN = StandIn(Relation.EQUIVALENT)
 
 def prove_in_turns(request: Request, by_zones: Prover, by_short_proofs: Prover) -> Run:
     """Try few zones, short proofs, and then all zones, each on what is still undecided."""
-    ladder = Ladder(request)
+    sequence = SearchSequence(request)
 
-    def rungs() -> Iterator[Rung]:
-        yield Rung(_TURN, partial(_within_work, by_zones, budgets.FIRST_ZONES_WORK), _lacked_time)
-        if ladder.searches and not ladder.has_model_error:
-            yield Rung(_TURN, partial(_within_work, by_short_proofs, budgets.SHORT_PROOFS_WORK), _may_have_short_proof)
-        if not ladder.has_model_error:
-            yield Rung(_TURN, by_zones, _lacked_time, has_last_word=True)
+    def turns() -> Iterator[StandInSearch]:
+        yield StandInSearch(_TURN, partial(_within_work, by_zones, budgets.FIRST_ZONES_WORK), _lacked_time)
+        if sequence.results and not sequence.has_model_error:
+            yield StandInSearch(
+                _TURN, partial(_within_work, by_short_proofs, budgets.SHORT_PROOFS_WORK), _may_have_short_proof
+            )
+        if not sequence.has_model_error:
+            yield StandInSearch(_TURN, by_zones, _lacked_time, has_last_word=True)
 
-    return _climbed(ladder, rungs())
+    return _result_of(sequence, turns())
 
 
 def with_quick_liveness(request: Request, of_states: Run, by_lemmas: Prover) -> Run:
@@ -45,8 +47,8 @@ def with_quick_liveness(request: Request, of_states: Run, by_lemmas: Prover) -> 
     untried = (verdict for verdict in unknown.verdicts if verdict.property in temporal)
     result = replace(of_states, verdicts=(*of_states.verdicts, *untried))
     # The invariants may serve as lemmas, so it gets the whole request.
-    quick = Rung(_TURN, lambda _: _within_work(by_lemmas, budgets.UNNAMED_LIVENESS_WORK, request))
-    return _climbed(Ladder(request, result), [quick])
+    quick = StandInSearch(_TURN, lambda _: _within_work(by_lemmas, budgets.UNNAMED_LIVENESS_WORK, request))
+    return _result_of(SearchSequence(request, result), [quick])
 
 
 def _within_work(prover: Prover, work: float, request: Request) -> Run | None:
@@ -60,10 +62,10 @@ def _within_work(prover: Prover, work: float, request: Request) -> Run | None:
             return None
 
 
-def _climbed(ladder: Ladder, rungs: Iterable[Rung]) -> Run:
+def _result_of(sequence: SearchSequence, turns: Iterable[StandInSearch]) -> Run:
     """Return the result with the notes of the last turn, which state the time of all."""
-    result = ladder.climb(rungs)
-    for found in ladder.searches:
+    result = sequence.run_all(turns)
+    for found in sequence.results:
         starvation = result.starvation if found.starvation is None else found.starvation
         result = replace(result, notes=found.notes, starvation=starvation)
     return result

@@ -1,7 +1,8 @@
 """Asks one stand-in after the other about what is still open, and keeps what carries over from each.
 
-To add a search of a changed model, declare a ``StandIn`` (``evidence.py``) and yield a ``Rung`` for it. The ladder
-ends at the deadline or on Ctrl-C, keeps partial results, and lets the caller hear only what is true of the model.
+To add a search of a changed model, declare a ``StandIn`` (``evidence.py``) and yield a ``StandInSearch`` for it. The
+sequence ends at the deadline or on Ctrl-C, keeps partial results, and lets the caller hear only what is true of the
+model.
 """
 
 from collections.abc import Callable, Collection, Iterable
@@ -37,42 +38,42 @@ def seems_vacuous(verdict: Verdict) -> bool:
     return verdict.may_be_vacuous and bool(verdict.vacuous)
 
 
-class Rung(NamedTuple):
+class StandInSearch(NamedTuple):
     """One search of a stand-in.
 
-    search: gets the request for the model, with the wanted properties. It returns None if it has no result.
+    run: gets the request for the model, with the wanted properties. It returns None if it has no result.
     wants: chooses these properties by what is known of them. The first search gets all.
     replay: if given, a run of the stand-in counts only after it.
     has_last_word: its verdicts replace the open ones, even by another *unknown*.
     """
 
     stand_in: StandIn
-    search: Callable[[Request], Run | None]
+    run: Callable[[Request], Run | None]
     wants: Callable[[Verdict], bool] = is_open
     replay: Replay | None = None
     has_last_word: bool = False
 
 
-class Ladder:
-    """Answers a request, or improves a ``known`` result. A generator of rungs may read what is known so far."""
+class SearchSequence:
+    """Answers a request, or improves a ``known`` result. A generator of searches may read what is known so far."""
 
     def __init__(self, request: Request, known: Run | None = None) -> None:
         self._request = request
         self._known = known
-        self.searches: list[Run] = []
+        self.results: list[Run] = []
         """The results of the stand-ins. They are not true of the model, and only guide the choice of the next."""
 
-    def climb(self, rungs: Iterable[Rung]) -> Run:
-        """Return what is known after these rungs. An ending is raised only if nothing is."""
+    def run_all(self, searches: Iterable[StandInSearch]) -> Run:
+        """Return what is known after these searches. An ending is raised only if nothing is."""
         try:
-            for rung in rungs:
-                names = self.wanted(rung.wants)
+            for search in searches:
+                names = self.wanted(search.wants)
                 if self._known is None:
-                    self._search_first(rung)
+                    self._search_first(search)
                 elif names and self.stop is None:
-                    self._search_again(rung, names)
-                if names and self.stop is not None and self.wanted(rung.wants):
-                    self._end(rung, self.stop)
+                    self._search_again(search, names)
+                if names and self.stop is not None and self.wanted(search.wants):
+                    self._end(search, self.stop)
                     break
         except ENDINGS as ending:
             if self._known is None:
@@ -80,18 +81,18 @@ class Ladder:
             self._known = cut_short(self._request, self._known, ending)
         return self.result
 
-    def take(self, rung: Rung, found: Run) -> None:
+    def take(self, search: StandInSearch, found: Run) -> None:
         """Add what carries over from a search, which may have been made elsewhere."""
-        self.searches.append(found)
+        self.results.append(found)
         if self._known is None:
             verdicts = [*found.verdicts]
-            self._known = self._for_model(rung, found)
+            self._known = self._for_model(search, found)
         else:
-            verdicts = [verdict for verdict in found.verdicts if self._is_heard(rung, verdict)]
-            self._add(rung, found, verdicts)
+            verdicts = [verdict for verdict in found.verdicts if self._is_heard(search, verdict)]
+            self._add(search, found, verdicts)
         for verdict in verdicts:
-            if rung.replay is not None and verdict.trace is not None:
-                self._add_replayed(rung.replay, verdict)
+            if search.replay is not None and verdict.trace is not None:
+                self._add_replayed(search.replay, verdict)
 
     @property
     def result(self) -> Run:
@@ -114,32 +115,32 @@ class Ladder:
     def wanted(self, wants: Callable[[Verdict], bool]) -> list[str]:
         return [] if self._known is None else [verdict.property for verdict in self._known.verdicts if wants(verdict)]
 
-    def _search_first(self, rung: Rung) -> None:
-        question = self._reporting_what_carries(rung).revising_partial_results(partial(self._for_model, rung))
-        if (found := rung.search(question)) is not None:
-            self.take(rung, found)
+    def _search_first(self, search: StandInSearch) -> None:
+        question = self._reporting_what_carries(search).revising_partial_results(partial(self._for_model, search))
+        if (found := search.run(question)) is not None:
+            self.take(search, found)
 
-    def _search_again(self, rung: Rung, names: list[str]) -> None:
+    def _search_again(self, search: StandInSearch, names: list[str]) -> None:
         """The caller gets no partial result of this search, since that would lack what is known."""
-        question = self._reporting_what_carries(rung).for_properties(names).with_listener(on_partial_result=None)
+        question = self._reporting_what_carries(search).for_properties(names).with_listener(on_partial_result=None)
         try:
-            if (found := rung.search(question)) is not None:
-                self.take(rung, found)
+            if (found := search.run(question)) is not None:
+                self.take(search, found)
         except ENDINGS as ending:
-            self._end(rung, stop_for_ending(ending, self._request.deadline))
+            self._end(search, stop_for_ending(ending, self._request.deadline))
             raise
 
-    def _reporting_what_carries(self, rung: Rung) -> Request:
+    def _reporting_what_carries(self, search: StandInSearch) -> Request:
         request = self._request
-        if rung.stand_in.relation is Relation.EQUIVALENT:
+        if search.stand_in.relation is Relation.EQUIVALENT:
             return request
 
         def report(verdict: Verdict) -> None:
-            if rung.replay is None and self._is_heard(rung, verdict):
-                report_finding(request, carried(evidence_of(rung.stand_in, request, verdict)))
+            if search.replay is None and self._is_heard(search, verdict):
+                report_finding(request, carried(evidence_of(search.stand_in, request, verdict)))
 
         def report_progress(progress: Progress) -> None:
-            has_real_runs = rung.replay is None and Carries.RUNS in carries_of(rung.stand_in)
+            has_real_runs = search.replay is None and Carries.RUNS in carries_of(search.stand_in)
             request.report_progress(progress if has_real_runs else replace(progress, violated=()))
 
         return request.with_listener(
@@ -148,22 +149,22 @@ class Ladder:
             on_easier_answer=None,
         )
 
-    def _is_heard(self, rung: Rung, verdict: Verdict) -> bool:
+    def _is_heard(self, search: StandInSearch, verdict: Verdict) -> bool:
         """A stand-in is made for its questions, but the same runs may also show a model error on the way."""
-        is_error = verdict.outcome is Outcome.MODEL_ERROR and rung.stand_in.relation is Relation.EQUIVALENT
-        return self._known is None or is_error or verdict.property in self.wanted(rung.wants)
+        is_error = verdict.outcome is Outcome.MODEL_ERROR and search.stand_in.relation is Relation.EQUIVALENT
+        return self._known is None or is_error or verdict.property in self.wanted(search.wants)
 
-    def _for_model(self, rung: Rung, found: Run) -> Run:
-        stand_in = rung.stand_in.as_searched(found)
+    def _for_model(self, search: StandInSearch, found: Run) -> Run:
+        stand_in = search.stand_in.as_searched(found)
         evidence = [evidence_of(stand_in, self._request, verdict, found.model) for verdict in found.verdicts]
         return carried_result(found, evidence)
 
-    def _add(self, rung: Rung, found: Run, verdicts: Collection[Verdict]) -> None:
-        stand_in = rung.stand_in.as_searched(found)
+    def _add(self, search: StandInSearch, found: Run, verdicts: Collection[Verdict]) -> None:
+        stand_in = search.stand_in.as_searched(found)
         for verdict in verdicts:
-            if rung.replay is None or verdict.trace is None:
+            if search.replay is None or verdict.trace is None:
                 evidence = evidence_of(stand_in, self._request, verdict, found.model)
-                self._known = decide(self.result, [evidence._replace(has_last_word=rung.has_last_word)])
+                self._known = decide(self.result, [evidence._replace(has_last_word=search.has_last_word)])
         if found.interrupted or ran_out_of_memory(found):
             self._known = decide(self.result, [CutShort(found.interrupted)])
 
@@ -183,7 +184,7 @@ class Ladder:
         """The time for replaying all runs that an interrupted search has found."""
         return Deadline(GRACE_SECONDS)
 
-    def _end(self, rung: Rung, stop: Stop) -> None:
-        """Blame the ending for what this rung might have decided."""
-        names = self.wanted(lambda one: rung.wants(one) and not one.is_final and one.cause is not stop.cause)
+    def _end(self, search: StandInSearch, stop: Stop) -> None:
+        """Blame the ending for what this search might have decided."""
+        names = self.wanted(lambda one: search.wants(one) and not one.is_final and one.cause is not stop.cause)
         self._known = decide(self.result, [Doubt(names, stop), CutShort(stop.cause is Cause.INTERRUPT)])
