@@ -1,5 +1,6 @@
 """Live runs of executable nodes: their time, their faults, their stores, and what is told of them."""
 
+import gc
 import json
 import re
 
@@ -9,6 +10,8 @@ from conclave import Actor, Executable, Param, Party, RedisServer, check
 from conclave.command.main import main
 from conclave.errors import ModelMistake, UsageError
 from conclave.semantics.traces.narrator import Narrator
+from conclave.systems.executables.live.states import TimedState
+from conclave.systems.programs.live import simulation
 from tests.systems.executables import running
 from tests.systems.executables.running import Lease, Lives, Ranged, Sleeper, Stream, Voter
 
@@ -183,6 +186,17 @@ def test_a_report_needs_no_violation(name, tmp_path):
     question = [f"{FILE}:{name}", "slow_links=0", "--engine", "simulate", "--runs", "3"]
     main(["run", *question, "--report", str(page)])
     assert "no violation in 3 runs" in page.read_text()
+
+
+def test_the_steps_of_earlier_runs_are_freed(monkeypatch):
+    def states():
+        gc.collect()
+        return sum(type(one) is TimedState for one in gc.get_objects())
+
+    monkeypatch.setattr(simulation, "_STATES_PER_MODEL", 100)
+    before = states()
+    simulated(Voter, runs=40)  # about 1 000 states
+    assert states() - before < 400
 
 
 def test_python_code_that_would_not_run_is_refused():

@@ -256,6 +256,7 @@ class LiveSimulation:
         behavior.expect_steps(self.tally.steps)
         if behavior.size > _STATES_PER_MODEL:
             self._rules = Rules(rebind(model, behavior.restarted()))
+            Driving.of(model).release_steps()
             gc.collect()
         return LiveRun(self._rules, self._open)
 
