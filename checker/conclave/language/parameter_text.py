@@ -72,7 +72,7 @@ def _value(model: type[Model], name: str, given: Any) -> Any:
 
 
 def _why_no_suspends(model: type[Model], name: str) -> str:
-    if hasattr(model, "__conclave_facets__"):
+    if hasattr(model, "__conclave_implementations__"):
         return "; the clocks of actors and programs never stop, but pauses=1 stops their code"
     if hasattr(model, "suspends") or "suspend" in model.rule_names:
         return "; the fault needs the names suspends and suspend: rename those of the model"
@@ -98,7 +98,7 @@ def _parameter(model: type[Model], name: str) -> Parameter:
         hint = "; it needs an Election with time: give a @timeout a duration with after=, or declare a Timer"
     if name in ("suspends", "suspend_length"):
         hint = _why_no_suspends(model, name)
-    if name in ("skew", "clock_steps") and not hint and not hasattr(model, "__conclave_facets__"):
+    if name in ("skew", "clock_steps") and not hint and not hasattr(model, "__conclave_implementations__"):
         hint = "; it needs an Election that reads self.now(i), and has no other use for the names now and skew"
     hint += _hint_at_timed_variant(model, name)
     listed = ", ".join(f"{p.name}={p.show(p.default)}" for p in declared.values()) or "none"

@@ -119,7 +119,7 @@ def _lack_of_unit(cls: Any) -> str:
     """Say why a model has no unit, and what to do."""
     model = cls.__name__
     declared = getattr(cls, TIME_UNIT, None)
-    if not is_user_class(cls) or hasattr(cls, "__conclave_facets__"):
+    if not is_user_class(cls) or hasattr(cls, "__conclave_implementations__"):
         from conclave.language.timed_variants import timed_variants
 
         hints = (f"\n    the model {name} takes real times: conclave list {name}" for name in timed_variants(cls))

@@ -1,4 +1,4 @@
-"""A facet has the implementation that fits the model, and a model loads only what its kind of subject needs."""
+"""An interface has the implementation that fits the model, and a model loads only what its kind of subject needs."""
 
 import subprocess
 import sys
@@ -44,7 +44,7 @@ def test_one_program_among_the_classes_makes_a_subject_of_programs(file: Path) -
     assert [one.has_timeline for one in traits] == [False, False, True, True]
 
 
-def test_the_facets_of_a_program_follow_its_binding(file: Path) -> None:
+def test_the_implementations_of_a_program_follow_its_binding(file: Path) -> None:
     live = find_model(f"{file}:Idle")(n=2, partitions=1)
     searched = Rebinder.of(live).for_search()
     assert Traits.of(live).has_live_runs

@@ -96,7 +96,7 @@ def _is_written_in(model: type[Any], position: Position | None) -> bool:
 def remark_on_time(model: type[Any]) -> str:
     if unit := time_unit_of(model):
         return f"unit of time: {unit}; a time may also be given with a unit, as in 500ms, 15s or 1m30s"
-    if hasattr(model, "__conclave_facets__"):
+    if hasattr(model, "__conclave_implementations__"):
         return ""
     if has_durations(model):
         return 'unit of time: not declared; with time_unit = "ms" in the class, a time may be given as 15s'

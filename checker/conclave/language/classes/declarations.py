@@ -159,7 +159,7 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
         from conclave.language.faults.skew import declare_skew
 
         declare_skew(cls)
-    has_node_clocks = hasattr(cls, "__advance_clocks__") and not hasattr(cls, "__conclave_facets__")
+    has_node_clocks = hasattr(cls, "__advance_clocks__") and not hasattr(cls, "__conclave_implementations__")
     if has_node_clocks and (has_durations(cls) or declares_timer(variables)):
         declare_suspends(cls)
 
@@ -178,7 +178,7 @@ def _declares_instant(cls: type[Declarations]) -> bool:
 
 def _reads_clock(cls: type) -> bool:
     """Return whether a method of the author uses the inherited ``now`` or ``monotonic``."""
-    if is_environment_class(cls) or hasattr(cls, "__conclave_facets__"):
+    if is_environment_class(cls) or hasattr(cls, "__conclave_implementations__"):
         return False
     clocks = {name for name in _CLOCKS if getattr(cls, f"__has_{name}__", False)}
     own = [base for base in cls.__mro__ if not is_environment_class(base)]

@@ -84,7 +84,7 @@ def is_probed(cls: type) -> bool:
 
 
 def _is_exempt(cls: type) -> bool:
-    return hasattr(cls, IS_PROBE) or hasattr(cls, "__conclave_facets__") or _ORIGINAL in vars(cls)
+    return hasattr(cls, IS_PROBE) or hasattr(cls, "__conclave_implementations__") or _ORIGINAL in vars(cls)
 
 
 def _declare_own(cls: Any, root: type, names: set[str]) -> None:

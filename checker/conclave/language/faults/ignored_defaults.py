@@ -49,7 +49,7 @@ _INDIRECT_READS = {"getattr", "attrgetter", "vars", "__dict__", "parameters", "e
 
 def ignored_default_warnings(cls: Any) -> Iterator[ModelWarning]:
     """Yield a warning for each such member."""
-    if not hasattr(cls, SHARES_FAULTS) or hasattr(cls, IS_PROBE) or hasattr(cls, "__conclave_facets__"):
+    if not hasattr(cls, SHARES_FAULTS) or hasattr(cls, IS_PROBE) or hasattr(cls, "__conclave_implementations__"):
         return
     for name, example in _EXAMPLES.items():
         owner = next((base for base in cls.__mro__ if name in vars(base)), object)

@@ -26,7 +26,7 @@ _SHORT_TIMER = 300
 
 def own_timers(model: Any) -> list[TimerLeaf]:
     """Return the timers that the author has declared. Actors and programs have none, and let time pass themselves."""
-    if hasattr(type(model), "__conclave_facets__"):
+    if hasattr(type(model), "__conclave_implementations__"):
         return []
     of_clock = timing_of(model).variables
     return [timer for timer in bound_timers(model) if timer.variable not in of_clock]

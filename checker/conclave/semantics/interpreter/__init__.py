@@ -17,6 +17,6 @@ Start with ``interpreter.py``. Every other back end is tested against it, and it
   ``waiting.py`` lets these pass many ticks in one step. ``lookahead.py`` finds a shortest way to a goal.
 * What a user asks about a state: ``user_expressions.py``, with ``expression_names.py``.
   ``expression_limits.py`` bounds the time and memory of an evaluation, and ``shortening.py`` the text of its value.
-* Rules, actors or programs: ``subject.py`` defines ``Facet``, through which callers ask for what differs between
-  them. The facets of this package are ``Traits`` and ``Rebinder`` (``rebinder.py``).
+* Rules, actors or programs: ``subject.py`` defines ``SubjectInterface``, through which callers ask for what differs
+  between them. The interfaces of this package are ``Traits`` and ``Rebinder`` (``rebinder.py``).
 """

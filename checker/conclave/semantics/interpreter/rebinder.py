@@ -6,10 +6,10 @@ from typing import ClassVar
 
 from conclave.language.data.sizes import with_large_sizes
 from conclave.language.model import Model
-from conclave.semantics.interpreter.subject import Facet
+from conclave.semantics.interpreter.subject import SubjectInterface
 
 
-class Rebinder(Facet):
+class Rebinder(SubjectInterface):
     sizing_threads: ClassVar[int | None] = None
     """The threads of a search for sizes; None for all cores."""
     sizing_states: ClassVar[int | None] = None

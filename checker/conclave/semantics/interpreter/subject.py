@@ -1,7 +1,7 @@
 """The subject of a check is what its author wrote: a model of rules, actors, or programs.
 
-Every subject is a ``Model`` to the engines. Whatever else differs between the three is asked of a ``Facet``, as in
-``Traits.of(model).has_compiled_steps``, so that engines and reports need not know which one they have.
+Every subject is a ``Model`` to the engines. Whatever else differs between the three is asked of a ``SubjectInterface``,
+as in ``Traits.of(model).has_compiled_steps``, so that engines and reports need not know which one they have.
 """
 
 from typing import ClassVar, Self
@@ -9,11 +9,11 @@ from typing import ClassVar, Self
 from conclave.language.model import Model
 from conclave.language.timeouts.timing import timing_of
 
-FACETS = "__conclave_facets__"
-"""The attribute of a generated model class that lists its subclasses of facets. The first that fits is taken."""
+IMPLEMENTATIONS = "__conclave_implementations__"
+"""The attribute of a generated model class that lists its implementations. The first that fits is taken."""
 
 
-class Facet:
+class SubjectInterface:
     """What one kind of caller needs of a subject.
 
     Each direct subclass is an interface, and also its implementation for models of rules. Those for the other
@@ -33,14 +33,14 @@ class Facet:
     @classmethod
     def of_class(cls, model_class: type[Model]) -> type[Self]:
         """Return the implementation for a model class. Its class attributes do not depend on parameters."""
-        facets: tuple[type[Facet], ...] = getattr(model_class, FACETS, ())
-        for facet in facets:
-            if issubclass(facet, cls) and issubclass(model_class, facet.fits):
-                return facet
+        implementations: tuple[type[SubjectInterface], ...] = getattr(model_class, IMPLEMENTATIONS, ())
+        for implementation in implementations:
+            if issubclass(implementation, cls) and issubclass(model_class, implementation.fits):
+                return implementation
         return cls
 
 
-class Traits(Facet):
+class Traits(SubjectInterface):
     """What engines and reports may assume of a subject."""
 
     has_compiled_steps: ClassVar[bool] = True

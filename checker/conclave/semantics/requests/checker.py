@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator, Sequence
 from conclave.base.deadline import Deadline
 from conclave.language.data.lifted_bounds import ceilings_by_slot
 from conclave.language.model import Model
-from conclave.semantics.interpreter.subject import Facet
+from conclave.semantics.interpreter.subject import SubjectInterface
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind, cutoff_while
 from conclave.semantics.results.limits import LimitKind
@@ -20,7 +20,7 @@ EngineCall = Callable[[Request, str], Run]
 """Runs the engine of this name, and enlarges open sizes until they suffice."""
 
 
-class Checker(Facet):
+class Checker(SubjectInterface):
     def cutoffs(self, proof: Verdict) -> Iterator[Cutoff]:
         """Yield the limits of a proof that only this subject can name: its horizon, and those of its environment."""
         ceilings = join_with_and(f"{slot} {limit}" for slot, limit in ceilings_by_slot(self.model).items())

@@ -13,5 +13,5 @@ Start with ``verdict.py``: a ``Run`` is the answer to a request, and has a ``Ver
 * An *unknown*: ``reasons.py`` has the parts of its reason, and ``weaker.py`` its answers in easier scopes.
 * ``statements.py`` has the only sentences that may stand beside a verdict: facts of its run, and results of trials
   (``trial_results.py``).
-* ``advisor.py`` is the facet of a subject (see ``interpreter/subject.py``) that words reasons and remedies.
+* ``advisor.py`` is the interface of a subject (see ``interpreter/subject.py``) that words reasons and remedies.
 """

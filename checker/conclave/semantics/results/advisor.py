@@ -6,7 +6,7 @@ from conclave.base.errors import Position
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.election import Election
 from conclave.language.properties import Property
-from conclave.semantics.interpreter.subject import Facet
+from conclave.semantics.interpreter.subject import SubjectInterface
 from conclave.semantics.results.statements import Statement
 from conclave.semantics.traces.trace import Trace, TraceStep
 
@@ -18,7 +18,7 @@ class Advice(NamedTuple):
     position: Position | None
 
 
-class Advisor(Facet):
+class Advisor(SubjectInterface):
     refused_faults: ClassVar[frozenset[str]] = frozenset()
     """The parameters of faults that the model inherits, but that no subject of this kind accepts."""
 

@@ -10,6 +10,6 @@ executing them in the interpreter.
   message), ``executed_lines.py`` (lines of source), and ``timeline.py`` (a run of programs, in seconds).
 * Words that all reports share: ``trace_text.py`` and ``step_wording.py``; for durations, ``time_axis.py`` and
   ``shown_variables.py``. ``shown_values.py`` evaluates the expressions of a ``VariableChoice``.
-* The facets of a subject (see ``interpreter/subject.py``) that concern runs: ``replayer.py``, ``author_code.py``,
+* The interfaces of a subject (see ``interpreter/subject.py``) that concern runs: ``replayer.py``, ``author_code.py``,
   ``state_wording.py`` and ``narrator.py``.
 """

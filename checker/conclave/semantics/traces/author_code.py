@@ -7,11 +7,11 @@ from typing import Any, ClassVar
 from conclave.language.model import Model
 from conclave.language.properties import Property
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.interpreter.subject import Facet
+from conclave.semantics.interpreter.subject import SubjectInterface
 from conclave.semantics.traces.trace import Trace, TraceStep
 
 
-class AuthorCode(Facet):
+class AuthorCode(SubjectInterface):
     can_explain_assertions: ClassVar[bool] = True
     """Whether the test of an assertion can be evaluated apart from its step."""
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from conclave.semantics.interpreter.subject import Facet
+from conclave.semantics.interpreter.subject import SubjectInterface
 from conclave.semantics.traces.step_wording import BY_NUMBER, StepWording
 
 if TYPE_CHECKING:
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from conclave.semantics.traces.trace import Trace
 
 
-class Narrator(Facet):
+class Narrator(SubjectInterface):
     def timeline(self, trace: Trace, everything: bool = False) -> Timeline | None:
         return None
 

@@ -6,13 +6,13 @@ from typing import Any, ClassVar, TypeVar
 
 from conclave.base.errors import UsageError
 from conclave.language.model import Model
-from conclave.semantics.interpreter.subject import Facet
+from conclave.semantics.interpreter.subject import SubjectInterface
 from conclave.semantics.traces.trace import Trace
 
 T = TypeVar("T")
 
 
-class Replayer(Facet):
+class Replayer(SubjectInterface):
     max_reordered_steps: ClassVar[int] = 200
     """A longer counterexample is shown in the order in which it was found. Most of it is folded anyway."""
 

@@ -7,11 +7,11 @@ from conclave.language.data.types import Type
 from conclave.language.data.values import TypeView, show_nested
 from conclave.language.model import Model
 from conclave.language.timers import has_instants
-from conclave.semantics.interpreter.subject import Facet
+from conclave.semantics.interpreter.subject import SubjectInterface
 from conclave.semantics.traces.trace import Trace
 
 
-class StateWording(Facet):
+class StateWording(SubjectInterface):
     hidden_variables: ClassVar[frozenset[str]] = frozenset()
     """Variables of the model that mean nothing to the author."""
 

@@ -18,7 +18,7 @@ from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.language.party import Parties
 from conclave.language.properties import NEGATION
-from conclave.semantics.interpreter.subject import FACETS
+from conclave.semantics.interpreter.subject import IMPLEMENTATIONS
 from conclave.systems.actors.actor import Actor
 from conclave.systems.actors.binding import new_model_class
 from conclave.systems.actors.config import declarations
@@ -65,7 +65,7 @@ def build_model_class(cls: type[Actor], kind: SubjectKind) -> type[Model]:
     if PARTY_CUTS in declared.keys() - body[READ_ELSEWHERE] and system.party_cuts is None:
         remedy = "write partitions, which also cuts a program off from a party"
         raise ModelMistake(f"{cls.__name__} has no fault {PARTY_CUTS}", remedy, declared[PARTY_CUTS].position)
-    body[FACETS] = kind.facets
+    body[IMPLEMENTATIONS] = kind.implementations
     model = new_model_class(
         cls, system, body | attrs, predicates=[prop.predicate for prop in properties], binder_for=kind.binder_for
     )

@@ -1,7 +1,7 @@
-"""Actors as the subject of a check: their implementation of each ``Facet``.
+"""Actors as the subject of a check: their implementation of each ``SubjectInterface``.
 
-The rules of ``ActorSystem`` look up the steps of the author's classes in tables. So the facets go back from the
-tables to those classes: to confirm a run on live objects, to show their lines and values, and to word advice.
+The rules of ``ActorSystem`` look up the steps of the author's classes in tables. So the implementations go back from
+the tables to those classes: to confirm a run on live objects, to show their lines and values, and to word advice.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.model import Model, State
 from conclave.language.tables import ROW_LOCK
 from conclave.semantics.interpreter.rebinder import Rebinder
-from conclave.semantics.interpreter.subject import Facet, Traits
+from conclave.semantics.interpreter.subject import SubjectInterface, Traits
 from conclave.semantics.requests.checker import CodeChecker, EngineCall
 from conclave.semantics.results.advisor import Advice, Advisor
 from conclave.semantics.results.election_properties import election_property_names, unclaimed_properties
@@ -233,15 +233,15 @@ class ActorAdvisor(Advisor):
 
 
 class SubjectKind(NamedTuple):
-    """What the model class of an actor class is built from: its base class, its binder, and its facets."""
+    """What the model class of an actor class is built from: its base class, its binder, and its implementations."""
 
     system_for: Callable[[type[Actor]], type[ActorSystem]]
     binder_for: Callable[[ActorConfig], Binder]
-    facets: tuple[type[Facet], ...]
+    implementations: tuple[type[SubjectInterface], ...]
 
 
 ACTORS = SubjectKind(
     system_for=lambda node_class: ActorSystem,
     binder_for=lambda config: Binder(),
-    facets=(ActorTraits, ActorChecker, ActorRebinder, ActorReplayer, ActorCode, ActorWording, ActorAdvisor),
+    implementations=(ActorTraits, ActorChecker, ActorRebinder, ActorReplayer, ActorCode, ActorWording, ActorAdvisor),
 )

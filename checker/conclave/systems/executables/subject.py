@@ -1,4 +1,4 @@
-"""Executable nodes as the subject of a check: their implementation of each ``Facet``.
+"""Executable nodes as the subject of a check: their implementation of each ``SubjectInterface``.
 
 A configuration is bound for live runs at first, and the classes whose names begin with ``Live`` fit such a model.
 Start with ``LiveChecker.check``.
@@ -45,7 +45,13 @@ from conclave.systems.executables.protocol import Reply
 from conclave.systems.executables.search.behavior import SearchBehavior, obstacle_in
 from conclave.systems.executables.search.checking import search
 from conclave.systems.executables.search.model import bound_for_search
-from conclave.systems.executables.search.subject import NO_DEBUGGER, NO_PAGE, SEARCH_FACETS, SEARCH_TICK, SearchReplayer
+from conclave.systems.executables.search.subject import (
+    NO_DEBUGGER,
+    NO_PAGE,
+    SEARCH_IMPLEMENTATIONS,
+    SEARCH_TICK,
+    SearchReplayer,
+)
 from conclave.systems.programs.checking import RunThenProve, search_alone, simulate
 from conclave.systems.programs.config import limits_leaderless_time
 from conclave.systems.programs.leaderless import LEADER_WITHIN
@@ -236,9 +242,20 @@ def _system_for(node_class: type[Actor]) -> type[NodeSystem]:
     return WITH_PROPERTY if limits_leaderless_time(node_class) else NodeSystem
 
 
-_LIVE_FACETS = (LiveTraits, LiveChecker, LiveRebinder, LiveReplayer, LiveCode, LiveWording, LiveNarrator, LiveAdvisor)
-_OTHER_FACETS = (*SEARCH_FACETS, ActorTraits, ActorRebinder, ActorCode, NodeAdvisor)
+_LIVE_IMPLEMENTATIONS = (
+    LiveTraits,
+    LiveChecker,
+    LiveRebinder,
+    LiveReplayer,
+    LiveCode,
+    LiveWording,
+    LiveNarrator,
+    LiveAdvisor,
+)
+_OTHER_IMPLEMENTATIONS = (*SEARCH_IMPLEMENTATIONS, ActorTraits, ActorRebinder, ActorCode, NodeAdvisor)
 
 EXECUTABLES = SubjectKind(
-    _system_for, lambda config: NodeBinder(), facets=(*_LIVE_FACETS, NodeQueues, NodeDriving, *_OTHER_FACETS)
+    _system_for,
+    lambda config: NodeBinder(),
+    implementations=(*_LIVE_IMPLEMENTATIONS, NodeQueues, NodeDriving, *_OTHER_IMPLEMENTATIONS),
 )

@@ -1,4 +1,4 @@
-"""Programs as the subject of a check: their implementation of each ``Facet``.
+"""Programs as the subject of a check: their implementation of each ``SubjectInterface``.
 
 Each program is an actor on a virtual machine, so these classes derive from those of actors. A configuration is bound
 for live runs at first, if it can be. The classes whose names begin with ``Live`` fit such a model, and bind it again
@@ -375,8 +375,10 @@ def _binder_for(config: ActorConfig) -> Binder:
     return LiveBinder() if can_run_live(config) else ProgramBinder()
 
 
-_LIVE_FACETS = (LiveTraits, LiveChecker, LiveRebinder, LiveReplayer)
-_SEARCH_FACETS = (ProgramTraits, ProgramChecker, ProgramRebinder, ProgramReplayer)
-_COMMON_FACETS = (ProgramCode, ProgramWording, ProgramNarrator, ProgramAdvisor)
+_LIVE_IMPLEMENTATIONS = (LiveTraits, LiveChecker, LiveRebinder, LiveReplayer)
+_SEARCH_IMPLEMENTATIONS = (ProgramTraits, ProgramChecker, ProgramRebinder, ProgramReplayer)
+_COMMON_IMPLEMENTATIONS = (ProgramCode, ProgramWording, ProgramNarrator, ProgramAdvisor)
 
-PROGRAMS = SubjectKind(_system_for, _binder_for, facets=_LIVE_FACETS + _SEARCH_FACETS + _COMMON_FACETS)
+PROGRAMS = SubjectKind(
+    _system_for, _binder_for, implementations=_LIVE_IMPLEMENTATIONS + _SEARCH_IMPLEMENTATIONS + _COMMON_IMPLEMENTATIONS
+)

@@ -6,5 +6,5 @@ The second search decides the rest in ticks (``timing.py``), by the rules of ``m
 
 * One step: ``behavior.py`` tabulates what a ``process.py`` does with an event. ``histories.py`` asks the real node.
 * ``audit.py`` compares histories with the same state, and replays each counterexample on new processes.
-* ``subject.py`` has the facets of a model that is bound for a search.
+* ``subject.py`` has the implementations of a model that is bound for a search.
 """

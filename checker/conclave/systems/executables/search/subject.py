@@ -1,4 +1,4 @@
-"""Executable nodes that are bound for a search, as the subject of a check: each ``Facet`` that differs from actors."""
+"""Executable nodes that are bound for a search: each ``SubjectInterface`` in which they differ from actors."""
 
 from __future__ import annotations
 
@@ -96,4 +96,4 @@ class SearchWording(ActorWording):
     hidden_variables = frozenset({"phase", "stall_ticks", "pause_ticks"})
 
 
-SEARCH_FACETS = (SearchTraits, SearchChecker, SearchReplayer, SearchWording)
+SEARCH_IMPLEMENTATIONS = (SearchTraits, SearchChecker, SearchReplayer, SearchWording)

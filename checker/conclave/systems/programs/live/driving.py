@@ -4,11 +4,11 @@ import math
 import time
 from typing import ClassVar
 
-from conclave.semantics.interpreter.subject import Facet
+from conclave.semantics.interpreter.subject import SubjectInterface
 from conclave.systems.programs.live.swarm import Swarm
 
 
-class Driving(Facet):
+class Driving(SubjectInterface):
     """This is the implementation for programs."""
 
     swarm_class: ClassVar[type[Swarm]] = Swarm

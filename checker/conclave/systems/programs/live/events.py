@@ -14,7 +14,7 @@ from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.model import Rule, State
 from conclave.language.network import FIFO
 from conclave.language.timers import bound_timers
-from conclave.semantics.interpreter.subject import Facet
+from conclave.semantics.interpreter.subject import SubjectInterface
 from conclave.systems.actors.local import EventOutcomes, LocalState
 from conclave.systems.actors.model import MESSAGE, START, TIMEOUT, ActorSystem
 from conclave.systems.actors.process import ActorEvent, EventKind
@@ -232,7 +232,7 @@ class EventQueue:
         rule.function(self.system, *values)
 
 
-class Queues(Facet):
+class Queues(SubjectInterface):
     """Makes the event queues of a live model. This is the implementation for programs."""
 
     queue_class: ClassVar[type[EventQueue]] = EventQueue
