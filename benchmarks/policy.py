@@ -15,7 +15,7 @@ from benchmarks.default import Row, print_rows
 from benchmarks.questions import HELD_OUT
 from benchmarks.recording import Recording, load
 from conclave.base.scheduler import Scheduler
-from conclave.checking.adapters.auto.race import Entrant, Race
+from conclave.checking.adapters.auto.policy import Entrant, PortfolioPolicy
 from conclave.checking.engine import engines
 from conclave.engines.smt.effort import INDUCTION
 from conclave.semantics.results.engine_names import EVERY_N, EXPLORER
@@ -41,24 +41,24 @@ def replay(recordings: Mapping[str, Recording], only: str = "") -> float:
         for name, engine in engines().items()
         if engine.role is not None and name in recordings
     ]
-    race = Race(recordings[EXPLORER].decidable, entrants)
+    policy = PortfolioPolicy(recordings[EXPLORER].decidable, entrants)
     scheduler = Scheduler(CORES, count(0, _TICK).__next__)
     work = dict.fromkeys(recordings, 0.0)
 
     for tick in range(_MAX_TICKS):
-        if not race.undecided:
+        if not policy.undecided:
             return START_SECONDS + tick * _TICK
 
         forecast = recordings[EXPLORER].estimate_at(work[EXPLORER], 0.0)
         expected = math.inf if forecast is None else forecast / SPEED_UP
-        race.take_forecast(expected, work[EXPLORER] / SPEED_UP, recordings[EXPLORER].concurrency)
-        tasks = [race.explorer, *race.useful] if only else race.tasks()
+        policy.take_forecast(expected, work[EXPLORER] / SPEED_UP, recordings[EXPLORER].concurrency)
+        tasks = [policy.explorer, *policy.useful] if only else policy.tasks()
         running = scheduler.give_turns(task for task in tasks if only in ("", task.name))
         demands = {task: _demand(task.name, recordings[task.name], work[task.name]) for task in running}
         for task in running:
             recording = recordings[task.name]
             work[task.name] += _TICK * demands[task] * min(1, CORES / sum(demands.values()))
-            race.undecided -= {name for name, at in recording.decided.items() if at <= work[task.name]}
+            policy.undecided -= {name for name, at in recording.decided.items() if at <= work[task.name]}
             if isinstance(task, Entrant):
                 task.is_promising = recording.estimate_at(work[task.name], None) is not None
                 if recording.has_ended and work[task.name] >= recording.seconds:

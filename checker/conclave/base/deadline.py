@@ -1,8 +1,8 @@
 """Deadlines and cooperative cancellation. Callers set deadlines, which nest, and long loops poll them.
 
 Reading a deadline changes nothing. Polling it, with ``check_deadlines`` or ``check_time``, also runs its scheduler:
-engines that race have no thread to give them turns, so they get them whenever the work in this process polls. A long
-loop that reads ``remaining`` instead, so as to end without an exception, must call ``attend`` itself.
+the engines of the portfolio have no thread to give them turns, so they get them whenever the work in this process
+polls. A long loop that reads ``remaining`` instead, so as to end without an exception, must call ``attend`` itself.
 
 The first Ctrl-C is only recorded and raised at the next poll, because an exception raised in a finalizer would be lost.
 A second Ctrl-C raises at once, if that is safe. ``time_limit`` interrupts work that does not poll. Engines turn an

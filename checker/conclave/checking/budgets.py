@@ -1,4 +1,4 @@
-"""How much a check spends on what nobody has asked for. The race of ``auto`` has its own figures.
+"""How much a check spends on what nobody has asked for. The portfolio of ``auto`` has its own figures.
 
 Budgets count work, so that all machines print the same verdicts. Only those of the last section go by the clock.
 A name that ends in ``_WORK`` gives nominal seconds, for which ``base/work.py`` has the prices.

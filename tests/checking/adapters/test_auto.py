@@ -13,8 +13,8 @@ from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import InternalError
 from conclave.checking.adapters.auto import engine as auto
 from conclave.checking.adapters.auto import portfolio, worker
+from conclave.checking.adapters.auto.policy import PortfolioPolicy
 from conclave.checking.adapters.auto.portfolio import Portfolio
-from conclave.checking.adapters.auto.race import Race
 from conclave.checking.adapters.explorer.engine import ExplorerEngine
 from conclave.checking.asking.serialization import to_bytes
 from conclave.checking.asking.unknown import all_unknown
@@ -64,7 +64,7 @@ def only(monkeypatch: pytest.MonkeyPatch, *names: str) -> None:
         portfolio, "entrants_for", lambda request: [e for e in all_entrants(request) if e.name in names]
     )
     monkeypatch.setattr(Portfolio, "_is_explorer_enough", lambda _: False)
-    monkeypatch.setattr(Race, "tasks", lambda race: race.useful or [race.explorer])
+    monkeypatch.setattr(PortfolioPolicy, "tasks", lambda policy: policy.useful or [policy.explorer])
 
 
 @pytest.fixture
@@ -160,7 +160,9 @@ def test_an_unknown_names_a_killed_engine_and_the_next_command(monkeypatch) -> N
         os.kill(os.getpid(), signal.SIGKILL) if engine == "bmc" else time.sleep(600)
 
     only(monkeypatch, "bmc", "every-n")
-    monkeypatch.setattr(Race, "tasks", lambda race: race.useful if len(race.useful) == 2 else [race.explorer])
+    monkeypatch.setattr(
+        PortfolioPolicy, "tasks", lambda policy: policy.useful if len(policy.useful) == 2 else [policy.explorer]
+    )
     monkeypatch.setattr(worker, "dispatch", die_or_wait)
     request = Request(ChangRoberts(n=9), "chang-roberts", ["uniqueness"], MUCH, threads=2)
     run = Portfolio(request).check(lambda asked: all_unknown(asked, "explorer", Stop(Cause.TIME, "out of time")))

@@ -10,7 +10,7 @@ from conclave import Election, Map, Model, Network, Param, Range, Var, invariant
 from conclave.base.deadline import Cause, Deadline
 from conclave.checking.adapters.auto import portfolio, stopping
 from conclave.checking.adapters.auto.account import with_next_step
-from conclave.checking.adapters.auto.race import Race
+from conclave.checking.adapters.auto.policy import PortfolioPolicy
 from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.run_engine import run_engine
 from conclave.semantics.requests.progress import Progress
@@ -144,12 +144,12 @@ class Sorting(Model):
 
 def test_no_engine_is_suggested_that_refuses_the_model():
     request = Request(Sorting(), properties=["low"])
-    race = Race(request.selection.names, portfolio.entrants_for(request))
-    for entrant in race.entrants:
+    policy = PortfolioPolicy(request.selection.names, portfolio.entrants_for(request))
+    for entrant in policy.entrants:
         entrant.seconds = 1
         entrant.is_promising = entrant.name == "every-n"
-    race.tasks()
+    policy.tasks()
 
-    (note,) = with_next_step(all_unknown(request, "explorer", Stop(Cause.TIME, "out of time")), race).notes
+    (note,) = with_next_step(all_unknown(request, "explorer", Stop(Cause.TIME, "out of time")), policy).notes
     engine = note.partition("--engine ")[2].split()[0]
     assert run_engine(request, engine).verdict("low").is_final

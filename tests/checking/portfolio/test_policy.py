@@ -8,8 +8,8 @@ import pytest
 from benchmarks.policy import row_of
 from benchmarks.recording import load
 from conclave.base.scheduler import Scheduler
+from conclave.checking.adapters.auto.policy import HEAD_START_SECONDS, PortfolioPolicy
 from conclave.checking.adapters.auto.portfolio import entrants_for
-from conclave.checking.adapters.auto.race import HEAD_START_SECONDS, Race
 from conclave.models.bully import Bully
 from conclave.semantics.requests.request import Request
 
@@ -23,24 +23,24 @@ def test_the_default_is_never_far_behind_the_best_engine():
 
 def test_a_hopeless_search_is_not_starved_once_only_model_errors_are_open():
     request = Request(Bully(n=5, crashes=1))
-    race = Race(request.selection.names, entrants_for(request))
-    race.explorer.seconds = HEAD_START_SECONDS
-    race.take_forecast(1e6)
-    assert max(task.share for task in race.tasks()) > race.explorer.share
+    policy = PortfolioPolicy(request.selection.names, entrants_for(request))
+    policy.explorer.seconds = HEAD_START_SECONDS
+    policy.take_forecast(1e6)
+    assert max(task.share for task in policy.tasks()) > policy.explorer.share
 
-    race.undecided = {"no model error"}
-    assert max(task.share for task in race.tasks()) == race.explorer.share
+    policy.undecided = {"no model error"}
+    assert max(task.share for task in policy.tasks()) == policy.explorer.share
 
 
 def test_beside_a_hopeless_search_the_provers_get_most_of_a_minute():
     request = Request(Bully(n=5, crashes=1))
-    race = Race(request.selection.names, entrants_for(request), time_limit=60)
-    race.take_forecast(61)
+    policy = PortfolioPolicy(request.selection.names, entrants_for(request), time_limit=60)
+    policy.take_forecast(61)
     scheduler = Scheduler(2, count(0, 0.1).__next__)
     for _ in range(600):
-        scheduler.give_turns(race.tasks())
+        scheduler.give_turns(policy.tasks())
 
-    seconds = {task.name: task.seconds for task in race.tasks()}
+    seconds = {task.name: task.seconds for task in policy.tasks()}
     assert min(seconds["bdd"], seconds["por"]) >= 30
     assert seconds["explorer"] + seconds["simulate"] + seconds["bmc"] <= 16
 
@@ -48,14 +48,14 @@ def test_beside_a_hopeless_search_the_provers_get_most_of_a_minute():
 def seconds_by_engine(properties, forecast, seconds, concurrency=0.0, has_durations=False, promising=()):
     """Who works for how long on two cores, if nobody decides anything."""
     request = Request(Bully(n=5, crashes=1), properties=properties)
-    race = Race(request.selection.names, entrants_for(request), has_durations=has_durations)
-    for entrant in race.entrants:
+    policy = PortfolioPolicy(request.selection.names, entrants_for(request), has_durations=has_durations)
+    for entrant in policy.entrants:
         entrant.is_promising = entrant.name in promising
     scheduler = Scheduler(2, count(0, 0.1).__next__)
     for _ in range(round(10 * seconds)):
-        race.take_forecast(forecast, race.explorer.seconds, concurrency)
-        scheduler.give_turns(race.tasks())
-    return {task.name: task.seconds for task in (race.explorer, *race.entrants) if task.seconds}
+        policy.take_forecast(forecast, policy.explorer.seconds, concurrency)
+        scheduler.give_turns(policy.tasks())
+    return {task.name: task.seconds for task in (policy.explorer, *policy.entrants) if task.seconds}
 
 
 @pytest.mark.parametrize("forecast", [1, 2.5, 4, 5.5])

@@ -12,7 +12,7 @@ from conclave.base.deadline import Cause, Deadline
 from conclave.checking import plan
 from conclave.checking.adapters.auto import portfolio as auto
 from conclave.checking.adapters.auto import stopping, worker
-from conclave.checking.adapters.auto.race import Race
+from conclave.checking.adapters.auto.policy import PortfolioPolicy
 from conclave.checking.adapters.explorer import graph_analysis
 from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.evidence import Doubt
@@ -95,14 +95,18 @@ def test_no_graph_is_built_for_properties_that_others_have_refuted(monkeypatch) 
         return Patient().check(asked)
 
     only(monkeypatch, "simulate")
-    monkeypatch.setattr(Race, "tasks", lambda race: race.useful if "termination" in race.undecided else [race.explorer])
+    monkeypatch.setattr(
+        PortfolioPolicy,
+        "tasks",
+        lambda policy: policy.useful if "termination" in policy.undecided else [policy.explorer],
+    )
     run = auto.Portfolio(Request(Randomized(n=3), "randomized", ["uniqueness", "termination"], 2 << 30)).check(search)
     assert run.violated["termination"].engine == "simulate"
 
 
 def test_the_others_go_on_if_the_explorer_runs_out_of_memory(monkeypatch) -> None:
     only(monkeypatch, "bdd")
-    monkeypatch.setattr(Race, "tasks", lambda race: [race.explorer, *race.useful])
+    monkeypatch.setattr(PortfolioPolicy, "tasks", lambda policy: [policy.explorer, *policy.useful])
     full = Stop(Cause.MEMORY, "out of memory")
     run = auto.Portfolio(request(["in range"])).check(lambda asked: all_unknown(asked, "explorer", full))
     assert run.holds and run.verdict("in range").engine == "bdd"

@@ -4,7 +4,7 @@ import os
 
 import pytest
 
-from conclave.checking.adapters.auto import race, worker
+from conclave.checking.adapters.auto import policy, worker
 from conclave.checking.run_engine import run_engine
 from conclave.engines.search import exploration
 from conclave.models.chang_roberts import ChangRoberts
@@ -31,7 +31,7 @@ def test_it_forks_no_other_engine_and_compiles_nothing_again(monkeypatch):
     monkeypatch.setattr(exploration, "compile_model", compile_in_parent)
     monkeypatch.setattr(worker, "start_engine", start)
     for name in ("HEAD_START_SECONDS", "_TRIAL_SECONDS"):  # on a machine of any speed
-        monkeypatch.setattr(race, name, 1000)
+        monkeypatch.setattr(policy, name, 1000)
 
     ring = ChangRoberts(n=18, identities=tuple(range(18, 0, -1)))
     result = run_engine(Request(ring, properties=["uniqueness"], memory=2 << 30, threads=2), "auto")

@@ -1,4 +1,4 @@
-"""The owner of a check's deadline, memory and tasks. Only the race of ``auto`` schedules workers of its own.
+"""The owner of a check's deadline, memory and tasks. Only the portfolio of ``auto`` schedules workers of its own.
 
 * Cores. A task runs in a worker. With ``--threads 1``, it takes turns with the main search in this process.
 * Memory. A search gets the limit, less a reserve for Python and the compilers. If all processes together come near the

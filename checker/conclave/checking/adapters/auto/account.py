@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.text import Summarized, Text
-from conclave.checking.adapters.auto.race import Entrant, Race
+from conclave.checking.adapters.auto.policy import Entrant, PortfolioPolicy
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.engine_names import EVERY_N, EXPLORER
@@ -14,29 +14,29 @@ from conclave.semantics.results.reasons import brief_reason, detail
 from conclave.semantics.results.verdict import Run
 
 
-def with_next_step(result: Run, race: Race) -> Run:
+def with_next_step(result: Run, policy: PortfolioPolicy) -> Run:
     """If time or memory ran out, add what was tried to the reason, and the most promising command to the notes."""
     names = [verdict.property for verdict in result.verdicts if verdict.cause in (Cause.TIME, Cause.MEMORY)]
-    tried = [entrant for entrant in race.entrants if entrant.seconds or entrant.ending]
+    tried = [entrant for entrant in policy.entrants if entrant.seconds or entrant.ending]
     if not names or not tried:
         return result
 
-    attempts = ", ".join([f"{EXPLORER} for {race.explorer.wall_seconds:.0f} s", *map(_describe_attempt, tried)])
+    attempts = ", ".join([f"{EXPLORER} for {policy.explorer.wall_seconds:.0f} s", *map(_describe_attempt, tried)])
     verdicts = [
         replace(v, reason=Text(v.reason, detail(f". Tried: {attempts}"))) if v.property in names else v
         for v in result.verdicts
     ]
 
-    command = _most_promising_command(result, race, names)
+    command = _most_promising_command(result, policy, names)
     notes = result.notes if command is None else (*result.notes, DetailNote(f"most promising: {command}"))
     return replace(result, verdicts=tuple(verdicts), notes=notes)
 
 
-def _most_promising_command(result: Run, race: Race, unknown: list[str]) -> str | None:
+def _most_promising_command(result: Run, policy: PortfolioPolicy, unknown: list[str]) -> str | None:
     """Return the command that gives one engine all the time, unless all have given up."""
     # Few provers exclude all model errors, so asking for that would spoil their chances with the other properties.
     wanted = [name for name in unknown if name != NO_MODEL_ERROR.name] or unknown
-    for entrant in sorted(race.entrants, key=_prospects, reverse=True):
+    for entrant in sorted(policy.entrants, key=_prospects, reverse=True):
         names = [name for name in wanted if name in entrant.decidable]
         if names and not entrant.ending and not _refuses(entrant, result.model):
             parameters = [f"{name}={value}" for name, value in result.parameters.items()]

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause
 from conclave.base.text import Text
-from conclave.checking.adapters.auto.race import Race
+from conclave.checking.adapters.auto.policy import PortfolioPolicy
 from conclave.checking.further.shared_counterexamples import refutations
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import (
@@ -70,13 +70,13 @@ class Answers:
     def add_counterexamples(self, violations: Iterable[Verdict]) -> None:
         self._unshared += violations
 
-    def share_counterexamples(self, race: Race) -> None:
+    def share_counterexamples(self, policy: PortfolioPolicy) -> None:
         """Try each new counterexample on the undecided properties, so that no engine goes on with a refuted one."""
         while self._unshared:
             source = self._unshared.pop()
-            for verdict in refutations(self._request, race.undecided, [source]):
+            for verdict in refutations(self._request, policy.undecided, [source]):
                 self.verdicts.append(replace(verdict, is_beside_explorer=source.is_beside_explorer))
-                race.undecided.discard(verdict.property)
+                policy.undecided.discard(verdict.property)
 
     def merged_with(self, searched: Run) -> Run:
         """Raise ``InternalError`` if an answer contradicts the explorer."""

@@ -1,6 +1,6 @@
 """Runs the explorer in this process and other engines in workers, until every property is decided.
 
-This is only the mechanism: ``race.py`` says who gets a turn, and ``stopping.py`` when the check ends.
+This is only the mechanism: ``policy.py`` says who gets a turn, and ``stopping.py`` when the check ends.
 
 The explorer is not a worker like the others, because most checks end within a second and should pay for no process.
 Nor is there a coordinating thread, which would fork at arbitrary points of the explorer's work. Instead, the portfolio
@@ -22,7 +22,7 @@ from conclave.base.errors import InternalError, ModelMistake, UsageError
 from conclave.base.scheduler import Scheduler, Task
 from conclave.base.thresholds import has_low_thresholds, threshold
 from conclave.checking.adapters.auto.answers import Answers
-from conclave.checking.adapters.auto.race import Entrant, Race, SearchState
+from conclave.checking.adapters.auto.policy import Entrant, PortfolioPolicy, SearchState
 from conclave.checking.adapters.auto.stopping import StopPolicy
 from conclave.checking.asking.log import new_entry, record
 from conclave.checking.asking.unknown import all_unknown, out_of_time, ran_out_of_memory
@@ -69,10 +69,10 @@ class Portfolio:
             run_scheduler=self._run_scheduler,
         )
         has_durations = time_method(request).has_durations
-        self._race = Race(request.selection.names, (), request.deadline.seconds, has_durations)
+        self._policy = PortfolioPolicy(request.selection.names, (), request.deadline.seconds, has_durations)
         self._scheduler = Scheduler(request.threads or usable_cores())
         started = time.thread_time()
-        self._race.explorer.clock = lambda: time.thread_time() - started
+        self._policy.explorer.clock = lambda: time.thread_time() - started
         self._thread = threading.get_ident()
         self._next_poll: float | None = None
         """When the workers are due to be heard; None unless some are at work."""
@@ -82,13 +82,13 @@ class Portfolio:
         self._activity = ""
         self._left_out: set[str] = set()
         self._answers = Answers(request)
-        self._stop_policy = StopPolicy(request, self._race, self._answers)
+        self._stop_policy = StopPolicy(request, self._policy, self._answers)
         self._stop: Stop | None = None
         self._bug: InternalError | None = None
 
     def check(self, search: Callable[[Request], Run]) -> Run:
         """Raise ``InternalError`` if an engine fails, or two contradict each other."""
-        self._scheduler.give_turns([self._race.explorer])
+        self._scheduler.give_turns([self._policy.explorer])
         try:
             result = self._search(search)
             if has_endless_states(result):
@@ -116,7 +116,7 @@ class Portfolio:
         watched = request.until(self._deadline).with_listener(on_progress=self._on_progress, on_verdict=on_verdict)
         try:
             # With low thresholds the others come first: the explorer would finish a small model before they begin.
-            self._race.explorer.seconds = threshold(0.0, low=16.0)
+            self._policy.explorer.seconds = threshold(0.0, low=16.0)
             self._await_turn()
             result = search(watched.keeping_partial_results(partial_results))
         except (GaveUp, KeyboardInterrupt) as problem:
@@ -131,34 +131,34 @@ class Portfolio:
         return result
 
     def _on_progress(self, progress: Progress) -> None:
-        race = self._race
+        policy = self._policy
         if progress.has_all_states:  # the state properties are decided, and these reports have no forecast
-            race.undecided &= self._request.selection.temporal_names
+            policy.undecided &= self._request.selection.temporal_names
             self._progress = replace(self._progress, memory=progress.memory, will_fit=True)
         elif not progress.activity:
-            race.undecided -= {*progress.violated, *progress.left_out}
+            policy.undecided -= {*progress.violated, *progress.left_out}
             self._progress = progress
 
         forecast = self._progress.expected_seconds if self._progress.will_fit else math.inf
-        race.take_forecast(forecast, self._deadline.elapsed, self._progress.concurrency)
+        policy.take_forecast(forecast, self._deadline.elapsed, self._progress.concurrency)
 
         self._forward(progress)
         self._await_turn()
 
     def _is_explorer_enough(self) -> bool:
         """Return whether no engine without a process would get a turn yet. Most checks end before any is forked."""
-        explorer = self._race.explorer
+        explorer = self._policy.explorer
         if not self._has_workers:
             self._scheduler.give_turns([explorer])
-        if self._race.is_explorer_alone:
+        if self._policy.is_explorer_alone:
             return True
 
-        self._race.entrants = self._race.entrants or entrants_for(self._request)
-        return all(explorer.rank <= task.rank for task in self._race.tasks() if task.worker is None)
+        self._policy.entrants = self._policy.entrants or entrants_for(self._request)
+        return all(explorer.rank <= task.rank for task in self._policy.tasks() if task.worker is None)
 
     def _await_turn(self) -> None:
         """Return when the explorer may go on. It waits only here, where no limit of its own counts the time."""
-        if not self._race.is_searching or not self._is_explorer_enough() or has_low_thresholds():
+        if not self._policy.is_searching or not self._is_explorer_enough() or has_low_thresholds():
             self._start_workers()
         if not self._has_workers:
             return
@@ -166,8 +166,8 @@ class Portfolio:
         from conclave.base.worker import wait_for_message
 
         self._step()
-        while not self._race.explorer.is_running and not self._deadline.is_over:
-            wait_for_message(entrant.worker for entrant in self._race.entrants if entrant.worker is not None)
+        while not self._policy.explorer.is_running and not self._deadline.is_over:
+            wait_for_message(entrant.worker for entrant in self._policy.entrants if entrant.worker is not None)
             try:
                 check_deadlines()
             except GaveUp:  # the explorer notices that itself, and says how far it came
@@ -177,13 +177,13 @@ class Portfolio:
             self._forward(replace(self._progress, seconds=self._deadline.elapsed, activity=self._activity, memory=0))
 
     def _go_on_without_explorer(self, result: Run, state: SearchState) -> Run:
-        self._race.end_search(state)
-        self._race.undecided &= {verdict.property for verdict in result.verdicts if not verdict.is_final}
+        self._policy.end_search(state)
+        self._policy.undecided &= {verdict.property for verdict in result.verdicts if not verdict.is_final}
         self._answers.add_counterexamples(result.violated.values())
         if result.interrupted or self._deadline.is_over:
             return result
         try:
-            self._answers.share_counterexamples(self._race)
+            self._answers.share_counterexamples(self._policy)
             self._await_turn()
         except KeyboardInterrupt:
             return replace(result, interrupted=self._request.deadline.is_ctrl_c())
@@ -198,8 +198,8 @@ class Portfolio:
 
         load_kernels()  # a worker must not be paused while it holds the lock of their cache
         self._has_workers = True
-        self._race.entrants = self._race.entrants or entrants_for(self._request)
-        for entrant in self._race.tasks():
+        self._policy.entrants = self._policy.entrants or entrants_for(self._request)
+        for entrant in self._policy.tasks():
             if not isinstance(entrant, Entrant) or entrant.worker is not None:
                 continue
             try:
@@ -210,7 +210,7 @@ class Portfolio:
     def _stop_workers(self) -> None:
         self._next_poll = None
         self._scheduler.give_turns(())
-        for entrant in self._race.entrants:
+        for entrant in self._policy.entrants:
             if entrant.worker is not None:
                 entrant.worker.stop()
             if entrant.seconds:
@@ -232,17 +232,17 @@ class Portfolio:
 
     def _step(self) -> None:
         self._next_poll = self._deadline.elapsed + POLL_SECONDS
-        for entrant in self._race.entrants:
+        for entrant in self._policy.entrants:
             self._listen(entrant)
         if self._progress.states:  # only a compiled model lets the explorer's result say why they are left out
-            self._race.undecided -= self._left_out
+            self._policy.undecided -= self._left_out
 
-        self._scheduler.give_turns(filter(self._can_work, self._race.tasks()))
+        self._scheduler.give_turns(filter(self._can_work, self._policy.tasks()))
         self._stop = self._stop or self._stop_policy.reason_to_stop(self._progress)
         self._deadline.is_cancelled = self._stop is not None or self._bug is not None
 
     def _can_work(self, task: Task) -> bool:
-        return self._race.is_searching if task is self._race.explorer else task.worker is not None
+        return self._policy.is_searching if task is self._policy.explorer else task.worker is not None
 
     def _listen(self, entrant: Entrant) -> None:
         worker = entrant.worker
@@ -261,7 +261,7 @@ class Portfolio:
         else:
             if worker.is_finished:
                 self._retire(entrant, "it has no more answers")
-            elif self._race.is_searching and self._progress.memory + worker.used_memory > self._request.memory:
+            elif self._policy.is_searching and self._progress.memory + worker.used_memory > self._request.memory:
                 self._retire(entrant, "the explorer needed its memory")
 
     def _receive(self, entrant: Entrant, message: SerializedVerdict | Progress) -> None:
@@ -274,7 +274,7 @@ class Portfolio:
         self._scheduler.note(f"{entrant.name}: {message.property} {message.outcome.value}")
         self._answers.add(message)
         entrant.answers += 1
-        self._race.undecided.discard(message.property)
+        self._policy.undecided.discard(message.property)
         if message.outcome is Outcome.MODEL_ERROR:
             self._stop_policy.note_model_error()
 
@@ -289,7 +289,7 @@ class Portfolio:
     def _forward(self, progress: Progress) -> None:
         self._answers.replay()
         if self._has_workers:
-            self._answers.share_counterexamples(self._race)
+            self._answers.share_counterexamples(self._policy)
         violated = tuple(dict.fromkeys([*self._progress.violated, *self._answers.violated]))
         self._request.report_progress(replace(progress, violated=violated))
 
@@ -304,11 +304,11 @@ class Portfolio:
             # Nobody has asked about model errors, and each proof names those that it leaves open.
             verdicts = [verdict for verdict in verdicts if verdict.outcome is not Outcome.UNKNOWN]
         result = with_growth_note(replace(result, verdicts=tuple(verdicts)), searched)
-        return with_next_step(result, self._race)
+        return with_next_step(result, self._policy)
 
     def _with_reason(self, verdict: Verdict) -> Verdict:
         """Say why the check was stopped. The explorer takes its cancelled deadline for a lack of time."""
-        if verdict.is_final or self._stop is None or self._race.search is SearchState.UNBOUNDED:
+        if verdict.is_final or self._stop is None or self._policy.search is SearchState.UNBOUNDED:
             return verdict
         if Outcome.MODEL_ERROR in self._answers.outcomes:
             return verdict.as_unknown(STOPPED_AT_ERROR)

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from conclave.base.deadline import Cause
 from conclave.checking.adapters.auto.answers import Answers
-from conclave.checking.adapters.auto.race import PATIENCE_SECONDS, Race, SearchState
+from conclave.checking.adapters.auto.policy import PATIENCE_SECONDS, PortfolioPolicy, SearchState
 from conclave.checking.asking.unknown import STOPPED_AT_VIOLATION, WILL_NOT_FIT, out_of_time
 from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.semantics.requests.progress import Progress
@@ -39,12 +39,12 @@ With less, those tests are cut off and the proof is lost. With more, a search th
 
 
 class StopPolicy:
-    """Reads the ``race`` and the ``answers`` of one check, and changes neither."""
+    """Reads the ``policy`` and the ``answers`` of one check, and changes neither."""
 
-    def __init__(self, request: Request, race: Race, answers: Answers) -> None:
+    def __init__(self, request: Request, policy: PortfolioPolicy, answers: Answers) -> None:
         self._request = request
         self._deadline = request.deadline
-        self._race = race
+        self._policy = policy
         self._answers = answers
         self._has_time_limit = request.deadline.seconds is not None
         self._give_up_at = None if self._has_time_limit else PATIENCE_SECONDS
@@ -65,14 +65,14 @@ class StopPolicy:
 
     def reason_to_stop(self, progress: Progress) -> Stop | None:
         """Return None if the check goes on. ``progress`` is the explorer's last report on its search."""
-        race = self._race
-        if race.undecided and self._needs_time_to_test_proofs():
+        policy = self._policy
+        if policy.undecided and self._needs_time_to_test_proofs():
             return out_of_time(self._deadline)
-        if not race.is_searching:
+        if not policy.is_searching:
             return TOO_MANY_STATES if self._is_late or not self._is_any_engine_awaited() else None
         if self._request.selection.names.issubset(progress.violated):
             return None  # the explorer stops by itself once it has the clearest counterexample
-        if not race.undecided and (self._answers.outcomes or self._answers.verdicts):
+        if not policy.undecided and (self._answers.outcomes or self._answers.verdicts):
             return ALL_DECIDED
         if self._is_violation_enough(progress):
             return STOPPED_AT_VIOLATION
@@ -94,28 +94,30 @@ class StopPolicy:
 
     def _is_any_engine_awaited(self) -> bool:
         """On an unbounded model, only a time limit would end the engines that look for violations."""
-        race = self._race
-        wants_violations = self._has_time_limit and not race.is_only_model_error_open
-        if race.search is SearchState.UNBOUNDED and not wants_violations:
-            return any(entrant.role.proves for entrant in race.useful)
-        return bool(race.useful)
+        policy = self._policy
+        wants_violations = self._has_time_limit and not policy.is_only_model_error_open
+        if policy.search is SearchState.UNBOUNDED and not wants_violations:
+            return any(entrant.role.proves for entrant in policy.useful)
+        return bool(policy.useful)
 
     def _is_violation_enough(self, progress: Progress) -> bool:
         """Return whether a user who has a counterexample would have to wait long for the other verdicts."""
         if not self._request.question.is_interactive or self._has_time_limit:
             return False
         is_refuted = bool(progress.violated) or Outcome.VIOLATED in self._answers.outcomes
-        is_long = self._race.explorer.expected_seconds > _LONG_SEARCH_SECONDS
+        is_long = self._policy.explorer.expected_seconds > _LONG_SEARCH_SECONDS
         return is_refuted and is_long and self._deadline.elapsed > _SECONDS_AFTER_VIOLATION
 
     def _is_incomplete_search_useful(self) -> bool:
         """A search whose states will not fit proves nothing, but it may still refute a state property."""
-        race = self._race
+        policy = self._policy
         outcomes = self._answers.outcomes
-        is_invariant_open = any(prop.name in race.undecided for prop in self._request.selection.states)
+        is_invariant_open = any(prop.name in policy.undecided for prop in self._request.selection.states)
         may_refute = is_invariant_open and Outcome.MODEL_ERROR not in outcomes
         if self._is_late and not may_refute:
             return False
-        if outcomes and race.is_only_model_error_open:  # the user has all other answers, so wait only for a near proof
-            return any(entrant.is_promising for entrant in race.useful)
+        if (
+            outcomes and policy.is_only_model_error_open
+        ):  # the user has all other answers, so wait only for a near proof
+            return any(entrant.is_promising for entrant in policy.useful)
         return True

@@ -1,6 +1,7 @@
 """The policy of the default engine: which engines compete for the cores, and with which shares. It runs nothing.
 
-``Race.outlook`` sums up the explorer's forecast, and ``Race.tasks`` draws the consequences. A check has three phases:
+``PortfolioPolicy.outlook`` sums up the explorer's forecast, and ``PortfolioPolicy.tasks`` draws the consequences. A
+check has three phases:
 
 1. The explorer works alone.
 2. If it expects to take a while, ``por`` gets a short *trial*: its reduction mostly helps at once or not at all.
@@ -106,8 +107,8 @@ class Entrant(Task):
     answers: int = 0
 
 
-class Race:
-    """The engines of one check. ``undecided`` has the requested properties without an answer."""
+class PortfolioPolicy:
+    """Shares out the cores in one check. ``undecided`` has the requested properties without an answer."""
 
     def __init__(
         self,
