@@ -11,8 +11,8 @@ def drawn(shortest, longest):
     return {"after": (shortest, longest), "random": True}
 
 
-def race(stale, fresh, can_win=True):
-    class Race(Election):
+def contest(stale, fresh, can_win=True):
+    class Contest(Election):
         """Each request of another node restarts the timer of node 1."""
 
         leads = Var(bool)
@@ -35,20 +35,20 @@ def race(stale, fresh, can_win=True):
         def is_leader(self, i):
             return i == 1 and self.leads
 
-    return Race
+    return Contest
 
 
 @pytest.mark.parametrize("ticks", [{}, {"resolution": 1}], ids=["zones", "ticks"])
 @pytest.mark.parametrize(
     ("model", "is_unlucky"),
     [
-        (race(drawn(15, 30), drawn(15, 30)), True),
-        (race({"after": 20}, drawn(15, 30)), True),
-        (race(drawn(15, 30), {"after": 20}), True),
-        (race(drawn(15, 30), drawn(30, 45)), False),
-        (race({"after": (15, 30)}, drawn(15, 30)), False),
-        (race(drawn(15, 30), {"after": (15, 40)}), False),
-        (race(drawn(15, 30), drawn(15, 30), can_win=False), False),
+        (contest(drawn(15, 30), drawn(15, 30)), True),
+        (contest({"after": 20}, drawn(15, 30)), True),
+        (contest(drawn(15, 30), {"after": 20}), True),
+        (contest(drawn(15, 30), drawn(30, 45)), False),
+        (contest({"after": (15, 30)}, drawn(15, 30)), False),
+        (contest(drawn(15, 30), {"after": (15, 40)}), False),
+        (contest(drawn(15, 30), drawn(15, 30), can_win=False), False),
     ],
 )
 def test_a_loop_has_probability_0_only_if_chance_ends_it(model, is_unlucky, ticks) -> None:
@@ -58,5 +58,5 @@ def test_a_loop_has_probability_0_only_if_chance_ends_it(model, is_unlucky, tick
 
 
 def test_rivals_that_alternate_need_bad_luck_too() -> None:
-    result = check(race(drawn(150, 300), drawn(150, 300)), n=3, slow_links=0, latency=1, properties="termination")
+    result = check(contest(drawn(150, 300), drawn(150, 300)), n=3, slow_links=0, latency=1, properties="termination")
     assert OTHER_DURATIONS in result.verdict("termination").why

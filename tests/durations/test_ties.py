@@ -41,7 +41,7 @@ class Jitter(Election):
 
 
 @batches(1, middle=4, full=24)
-def test_a_race_with_each_heartbeat_does_not_stop(seeds):
+def test_a_contest_with_each_heartbeat_does_not_stop(seeds):
     for rng in map(Random, seeds):
         period = rng.randint(4, 7)
         latency = rng.randint(0, 2)
@@ -138,6 +138,6 @@ class Pings(Election):
 
 @pytest.mark.parametrize("engine", ["explorer", middle("por"), middle("bdd")])
 @pytest.mark.parametrize(("is_harmful", "sign"), [(True, "?"), (False, "✓")])
-def test_a_race_that_returns_does_not_stop_without_durations_either(is_harmful, sign, engine):
+def test_a_contest_that_returns_does_not_stop_without_durations_either(is_harmful, sign, engine):
     run = check(load_class(PINGS.format(is_harmful=is_harmful)), properties="recovery", engine=engine)
     assert run.verdict("recovery").outcome.sign == sign

@@ -13,7 +13,7 @@ pytestmark = pytest.mark.soundness
 
 
 @pytest.mark.parametrize(
-    "model", [traps.LuckyRace, traps.FairReturn, middle(traps.OptionalExit), middle(traps.BoundedRace)]
+    "model", [traps.LuckyContest, traps.FairReturn, middle(traps.OptionalExit), middle(traps.BoundedContest)]
 )
 @pytest.mark.parametrize(("n", "longest"), [(3, 2), middle(3, 3), large(4, 2), large(4, 3), large(4, 4)])
 def test_the_end_of_ties_hides_no_livelock(model: type[Model], n: int, longest: int) -> None:

@@ -14,7 +14,7 @@ from conclave.checking.beyond.look import walk_beyond
 from conclave.checking.saved.replaying import replay_saved
 from conclave.checking.saved.saved_run import save
 from conclave.checking.shrinking.simplification import simplify_traces
-from conclave.checking.timing.lost_races import lost_race
+from conclave.checking.timing.lost_contests import lost_contest
 from conclave.command.main import main
 from conclave.command.reports.live.simulator import StepSimulator
 from conclave.command.reports.standalone.standalone_page import embedded_explorer
@@ -162,7 +162,7 @@ def test_a_run_of_a_model_that_cannot_be_compiled_is_explained_and_shown():
     trace = result.verdicts[0].trace
     assert TimeAxis(replay_in(model, trace)).times[-1] == 4_000_000 and len(trace) == 5
     assert result.verdicts[0].why == coarse.verdict("uniqueness").why
-    assert lost_race(trace, "uniqueness").sentence.endswith("5005003 (rise 3000000 + pulse 2000000 + latency 5003)")
+    assert lost_contest(trace, "uniqueness").sentence.endswith("5005003 (rise 3000000 + pulse 2000000 + latency 5003)")
     assert embedded_explorer(result).page is None
     assert "tick(ticks=3000000)" in [str(one.step) for one in StepSimulator(model).enabled_steps(trace.initial)]
 

@@ -109,8 +109,8 @@ class OptionalExit(Crowd):
         self.is_over = True
 
 
-class LuckyRace(Crowd):
-    """Node 2 may win every race."""
+class LuckyContest(Crowd):
+    """Node 2 may win every contest."""
 
     is_open = Var(bool)
     net = Network(Node, carries=None)
@@ -163,5 +163,5 @@ class BoundedCrowd(Crowd):
         self.rounds += 1
 
 
-class BoundedRace(BoundedCrowd, LuckyRace):
+class BoundedContest(BoundedCrowd, LuckyContest):
     pass

@@ -117,6 +117,6 @@ def test_without_ties_a_failover_takes_two_rounds_and_the_silence_between_them(s
     assert run.failover.time == collect + silence + collect
 
 
-def test_a_short_silence_is_shown_by_a_lost_race_and_not_by_endless_ties() -> None:
+def test_a_short_silence_is_shown_by_a_lost_contest_and_not_by_endless_ties() -> None:
     trace = check(RandomizedTimed, n=2, silence=400, properties="recovery").verdict("recovery").trace
     assert "beat" in [step.rule.name for step in trace.steps[trace.loop_start :]]

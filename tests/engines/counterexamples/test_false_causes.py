@@ -7,7 +7,7 @@ import pytest
 
 from conclave import Election, Map, Network, Optional, Param, Var, check, receive, rule, timeout, when
 from conclave.checking.advice.timing import counterfactual_of
-from conclave.checking.timing.lost_races import lost_race
+from conclave.checking.timing.lost_contests import lost_contest
 from conclave.command.main import main
 from tests.engines.counterexamples.asking import within_two_questions
 from tests.engines.settings.models.patroni import Patroni
@@ -31,7 +31,7 @@ def why(model, **parameters):
 def race(model, **parameters):
     """Return the sums from which a setting is computed. They are printed only if its trial succeeds."""
     verdict = check(model, properties="uniqueness", engine="explorer", **parameters).verdict("uniqueness")
-    found = lost_race(verdict.trace, "uniqueness", counterfactual_of(verdict, verdict.trace))
+    found = lost_contest(verdict.trace, "uniqueness", counterfactual_of(verdict, verdict.trace))
     return "" if found is None else found.sentence
 
 

@@ -23,7 +23,7 @@ from conclave import (
     when,
 )
 from conclave.base.errors import UsageError
-from conclave.checking.timing.lost_races import lost_race
+from conclave.checking.timing.lost_contests import lost_contest
 from conclave.engines.counterexamples.confirm import confirm_lasso
 from conclave.engines.zones.symmetry import find_renamings
 from conclave.engines.zones.undecided import UnsupportedTime
@@ -96,7 +96,7 @@ def test_instants_that_are_equal_pass_together():
 def test_one_more_unit_gives_two_leaders():
     found = verdict(Lease(n=2, pauses=1, excess=1))
     assert found.outcome is Outcome.VIOLATED
-    assert "node 0 steps down only after 9001" in lost_race(found.trace, "uniqueness").sentence
+    assert "node 0 steps down only after 9001" in lost_contest(found.trace, "uniqueness").sentence
 
 
 def test_timeouts_that_are_equal_expire_in_either_order():

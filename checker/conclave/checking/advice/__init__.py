@@ -1,7 +1,7 @@
 """Tries changes to a model whose property is violated or unknown, and reports those with which it holds.
 
-Start with ``suggestion.py``. ``timing.py`` suggests changes to timeouts, ``settings.py`` a duration that avoids a race,
-and ``terms.py`` guesses ``term_of``. ``views.py`` reads the run for all of them.
+Start with ``suggestion.py``. ``timing.py`` suggests changes to timeouts, ``settings.py`` a duration that avoids a
+contest, and ``terms.py`` guesses ``term_of``. ``views.py`` reads the run for all of them.
 ``advise.py`` lists these functions, and has ``trials.py`` check the changed models.
 
 Only ``conclave run`` and the function ``check`` ask for advice, so suites and grids do not pay for it.

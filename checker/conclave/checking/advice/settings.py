@@ -1,4 +1,4 @@
-"""Proposes the nearest value of a parameter, or else of a timeout, that wins the race of a counterexample."""
+"""Proposes the nearest value of a parameter, or else of a timeout, that wins the contest of a counterexample."""
 
 from collections.abc import Iterator
 from contextlib import suppress
@@ -10,7 +10,7 @@ from conclave.base.exact import Time, as_fraction, exact, exact_text, is_rounded
 from conclave.checking.advice.suggestion import Suggestion
 from conclave.checking.advice.timing import counterfactual_of, redecorated
 from conclave.checking.shrinking.changes import Change
-from conclave.checking.timing.lost_races import Race, lost_race
+from conclave.checking.timing.lost_contests import Contest, lost_contest
 from conclave.checking.timing.sums import LATE_MESSAGE, LATENCY, REST, Wait, has_suspend, total
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.classes.marks import mark_value
@@ -27,20 +27,22 @@ from conclave.semantics.traces.trace import Trace
 def change_setting(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
     if not timing_of(trace.model).has_durations or verdict.property == TIME_LIMIT:
         return
-    # A trial tests the setting, so a replay is needed only to find the race with a message that stops no timer.
-    race = lost_race(trace, verdict.property) or lost_race(trace, verdict.property, counterfactual_of(verdict, trace))
-    if race is None:
+    # A trial tests the setting, so a replay is needed only to find the contest with a message that stops no timer.
+    contest = lost_contest(trace, verdict.property) or lost_contest(
+        trace, verdict.property, counterfactual_of(verdict, trace)
+    )
+    if contest is None:
         return
-    has_stall = any(one.name == LATE_MESSAGE for one in race.late)
+    has_stall = any(one.name == LATE_MESSAGE for one in contest.late)
     if has_stall and not trace.model.parameters[LONGEST_STALL]:  # the default grows with any setting
         return
 
-    sums = "" if has_suspend(trace) else race.sentence
+    sums = "" if has_suspend(trace) else contest.sentence
     if sums and len(result.with_traces) > 1:
         sums = f"in the run that violates {verdict.property}, {sums}"
-    found = dict(_longer_leases(trace.model, race)) or dict(_settings(trace.model, race))
+    found = dict(_longer_leases(trace.model, contest)) or dict(_settings(trace.model, contest))
     if not found:
-        yield from (Suggestion(change, label, sums) for change, label in _longer_timeouts(trace.model, race))
+        yield from (Suggestion(change, label, sums) for change, label in _longer_timeouts(trace.model, contest))
         return
     # A little more patience costs the least, but much more would slow down every failover.
     factors = {name: value / trace.model.parameters[name] for name, value in found.items()}
@@ -49,18 +51,18 @@ def change_setting(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugg
     yield Suggestion(Change(((name, found[name]),)), label, sums)
 
 
-def _longer_timeouts(model: Model, race: Race) -> Iterator[tuple[Change, str]]:
+def _longer_timeouts(model: Model, contest: Contest) -> Iterator[tuple[Change, str]]:
     """Yield the edits of an ``after=`` that is written as a number, the timeout that expires last first."""
     if not Traits.of(model).has_editable_rules or not is_user_class(type(model)):
         return
     unit = _unit(model)
-    deficit = -_margin(model, race)
-    for name in dict.fromkeys(wait.name for wait in reversed(race.early) if wait.timer):
+    deficit = -_margin(model, contest)
+    for name in dict.fromkeys(wait.name for wait in reversed(contest.early) if wait.timer):
         after = mark_value(type(model), name).after
         if not isinstance(after, int | float):
             continue
         with suppress(ConclaveError, KeyError):
-            gain = _margin(redecorated(model, {name: {"after": exact(after + unit)}}).bind(model), race) + deficit
+            gain = _margin(redecorated(model, {name: {"after": exact(after + unit)}}).bind(model), contest) + deficit
             if gain > 0:
                 longer = exact(after + (as_fraction(deficit) // as_fraction(gain) + 1) * unit)
                 yield redecorated(model, {name: {"after": longer}}), f"after={exact_text(longer)} for {name}"
@@ -80,25 +82,25 @@ def _adjustable(model: Model) -> Iterator[tuple[str, Time]]:
             yield name, value
 
 
-def _longer_leases(model: Model, race: Race) -> Iterator[tuple[str, Time]]:
+def _longer_leases(model: Model, contest: Contest) -> Iterator[tuple[str, Time]]:
     """The wait for an ``Instant`` is no timer, and polls may fill it. So its parameter is known only by its value."""
     if not has_instants(model):
         return
-    lengths = {total(race.early), *(wait.length for wait in race.early if wait.timer is None)}
-    timers = {wait.length for wait in race.early if wait.timer is not None}
-    overlap = total(race.late) - total(race.early)
+    lengths = {total(contest.early), *(wait.length for wait in contest.early if wait.timer is None)}
+    timers = {wait.length for wait in contest.early if wait.timer is not None}
+    overlap = total(contest.late) - total(contest.early)
     for name, value in _adjustable(model):
         if value in lengths - timers:
             yield name, exact(value + overlap + _unit(model))
 
 
-def _settings(model: Model, race: Race) -> Iterator[tuple[str, Time]]:
+def _settings(model: Model, contest: Contest) -> Iterator[tuple[str, Time]]:
     """Binding the model with a larger value shows how a parameter enters the two sums."""
     unit = _unit(model)
-    deficit = -_margin(model, race)
+    deficit = -_margin(model, contest)
     for name, value in _adjustable(model):
         with suppress(ConclaveError, KeyError):  # the model may refuse the value, or have other timers with it
-            if gain := _margin(Change(((name, exact(value + unit)),)).bind(model), race) + deficit:
+            if gain := _margin(Change(((name, exact(value + unit)),)).bind(model), contest) + deficit:
                 distance = (as_fraction(deficit) // abs(as_fraction(gain)) + 1) * unit
                 if gain > 0 or distance < value:
                     yield name, exact(value + distance if gain > 0 else value - distance)
@@ -111,9 +113,9 @@ def _decimal_step(tick: Time) -> Time:
     return exact(Fraction(10) ** ceil(log10(tick)))
 
 
-def _margin(model: Model, race: Race) -> Time:
+def _margin(model: Model, contest: Contest) -> Time:
     """Return by how much the harm at its earliest follows the remedy at its latest."""
-    return sum(_range(model, one)[0] for one in race.early) - sum(_range(model, one)[1] for one in race.late)
+    return sum(_range(model, one)[0] for one in contest.early) - sum(_range(model, one)[1] for one in contest.late)
 
 
 def _range(model: Model, wait: Wait) -> tuple[Time, Time]:

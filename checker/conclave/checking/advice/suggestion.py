@@ -11,7 +11,7 @@ class Suggestion:
 
     change: the model as the author would edit it.
     label: names the change in its result: "with *ttl=31*, uniqueness holds".
-    sums: the race from which the change is computed, if any.
+    sums: the contest from which the change is computed, if any.
     """
 
     change: Change

@@ -7,7 +7,7 @@ from typing import Any
 from conclave.checking.advice.suggestion import Suggestion
 from conclave.checking.advice.views import loop_without_draws
 from conclave.checking.shrinking.changes import Change
-from conclave.checking.timing.races import TimedRun
+from conclave.checking.timing.timer_causes import TimedRun
 from conclave.checking.timing.unordered import is_heartbeat, is_users
 from conclave.checking.timing.urgency import has_clock
 from conclave.checking.timing.without_durations import declared_timeouts

@@ -33,7 +33,7 @@ class Scheduler:
         self._random = random
         self._avoided = avoided
         self._is_late = False
-        """Whether the present schedule lets time pass up to a deadline, so that a longer timeout can win a race."""
+        """Whether the present schedule lets time pass up to a deadline, so that a longer timeout can win a contest."""
 
     def wander(self, walk: Walk, steps: int) -> None:
         """Add at most ``steps`` random steps."""

@@ -77,7 +77,7 @@ class _Rounds:
         yield self._report("")
 
     def _with_fewer_nodes(self, steps: int) -> Iterator[Report]:
-        """Look for lassos among fewer nodes, where a rare race is far more likely, and its run is shorter."""
+        """Look for lassos among fewer nodes, where a rare interleaving is far more likely, and its run is shorter."""
         from conclave.checking.scopes.timed_runs import TimedRuns
 
         request = self._request

@@ -66,7 +66,7 @@ def axes_of(model: Model, box: Box, properties: Sequence[str]) -> list[Axis]:
     declared = model.declared_parameters
     names = (name for name in declared if name in box or _is_time_or_rate(model, name))
     values = {name: value for name in names if (value := _value(model, name)) is not None}
-    # Neither of these times races with another.
+    # Neither of these times competes with another.
     for name in (START_WITHIN,) if TIME_LIMIT in properties else (START_WITHIN, LEADER_WITHIN):
         if name not in box and isinstance(declared.get(name), TimeParameter):
             del values[name]

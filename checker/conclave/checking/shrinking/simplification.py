@@ -227,7 +227,7 @@ class _Presentation:
         if trials is None or verdict.trace is None:
             return verdict
 
-        from conclave.checking.timing.races import timer_statements
+        from conclave.checking.timing.timer_causes import timer_statements
         from conclave.engines.counterexamples.why_violated import explain_violation
 
         target = trials.prop

@@ -1,7 +1,7 @@
 """Decides whether clocks within the ``drift_rate`` have a run.
 
 With a ``Timer`` or an ``Instant``, the interpreter rounds each drifting clock to whole ticks, which can decide a close
-race wrongly. Such a run counts only if its constraints (``semantics/traces/exact_times.py``) have an exact solution.
+contest wrongly. Such a run counts only if its constraints (``semantics/traces/exact_times.py``) have an exact solution.
 
 The rates may vary within the bound, as they do in a proof. Constant ones would lose a run to each irrelevant pair of
 events that the rounding has put into one tick.

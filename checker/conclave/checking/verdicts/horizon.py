@@ -167,7 +167,7 @@ def downgrade_if_flapping(runs: RunGraph, formula: Formula, valuation: Valuation
 def downgrade_if_unsteady(runs: RunGraph, formula: Formula, valuation: Valuation, verdict: Verdict) -> Verdict:
     """Return "unknown" if timers and messages alone can end a steady state, and go on to the horizon.
 
-    A race that returns with each heartbeat has no loop if each lost race takes a new term.
+    A contest that returns with each heartbeat has no loop if each lost contest takes a new term.
     """
     timing = timing_of(runs.exploration.model)
     goals = [goal for goal in _lasting_goals(formula) if is_propositional(goal) and not steps_of(goal)]

@@ -1,8 +1,8 @@
 """Finds the states in which chance does not stop the ties of random timers.
 
-Chance ends a split vote, since one round without a tie ends the race. It does not end a race that begins anew whatever
-the outcome, as that of each heartbeat with the standby's timer. Such ties lie in an *end component*: a strongly
-connected part of the graph in which the scheduler can keep the run, whichever durations are drawn.
+Chance ends a split vote, since one round without a tie ends the contest. It does not end a contest that begins anew
+whatever the outcome, as that of each heartbeat with the standby's timer. Such ties lie in an *end component*: a
+strongly connected part of the graph in which the scheduler can keep the run, whichever durations are drawn.
 """
 
 from weakref import WeakKeyDictionary

@@ -137,8 +137,8 @@ def _with_lasting_ties(runs: RunGraph, prop: TemporalProperty, verdict: Verdict)
         return verdict
     trace = replay(model, *runs.lasso(lasso))
     if (prop.is_almost_sure and random_rules_in_loop(trace)) or not timing_of(model).has_durations:
-        race = Text("the race in ", detail("this", "a"), " loop returns whichever durations are drawn")
-        reason = Text(race, ", so its ties may never stop")
+        contest = Text("the race in ", detail("this", "a"), " loop returns whichever durations are drawn")
+        reason = Text(contest, ", so its ties may never stop")
         return replace(verdict.as_unknown(Stop(Cause.INCONCLUSIVE, reason, Safeguard.LASTING_TIES)), trace=trace)
     return confirm_violation(
         replace(verdict, vacuous=None), trace, prop, resolve_atoms(model, unexcused), is_trapped=True

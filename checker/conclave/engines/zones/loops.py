@@ -105,7 +105,7 @@ class LoopQuery:
         """Return False if, with probability 1, no run stays by taking ties, too. Chance must be able to avoid all ties.
 
         If chance cannot force a run out of some states, it can keep it there without ties. So these states hold a loop
-        without ties, within a suspect component with ties. A split vote has none; a race with each heartbeat does.
+        without ties, within a suspect component with ties. A split vote has none; a contest with each heartbeat does.
         """
         tied = replace(self, labels=self.labels | ties)
         untied = LoopQuery(self.labels, is_fair=False)

@@ -51,9 +51,9 @@ def _pause_budget(model: Clocks) -> int:
     if not model.pauses:  # proofs for every n translate this function, and cannot read the rest
         return 0
 
-    has_race = model._timers and any(rule.timing is Pace.PROMPT for rule in model.rules)
-    has_race = has_race or has_timeouts(type(model))
-    if not has_race and not _is_observed(model, "is_paused", "paused", "pause", "resume"):
+    has_contest = model._timers and any(rule.timing is Pace.PROMPT for rule in model.rules)
+    has_contest = has_contest or has_timeouts(type(model))
+    if not has_contest and not _is_observed(model, "is_paused", "paused", "pause", "resume"):
         raise IdleParameter(
             f"pauses have no effect on {type(model).__name__}: they delay only steps with prompt=True in "
             "models with timers; other steps take any time anyway, and no @timeout waits for them"

@@ -19,7 +19,7 @@ class TrialResult(Statement):
 
         change: such as "with ttl=31".
         scope: the limits of the proofs, such as " up to term 12".
-        sums: the race from which the change was computed. Only a proof confirms it.
+        sums: the contest from which the change was computed. Only a proof confirms it.
         """
         holding = [verdict.property for verdict in verdicts if verdict.is_proof and not verdict.vacuous]
         if holding:

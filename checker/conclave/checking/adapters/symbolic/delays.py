@@ -39,7 +39,7 @@ from conclave.semantics.results.verdict import NO_VIOLATION, Outcome, Run, Stop,
 from conclave.semantics.traces.trace import with_waits
 
 _FIRST_WORK = 18_000_000
-"""In Z3's resource units, about six seconds. That finds the usual races of three nodes."""
+"""In Z3's resource units, about six seconds. That finds the usual bugs of timing with three nodes."""
 _FEW_TICKS = 2000
 """With a longer duration, a list of states is too long."""
 

@@ -181,7 +181,7 @@ def intern(words: int, hashed: Word, node: TreeNode, entry: int, id_ranges: Stru
             row = row_of_entry(content, tags)
             if not rows_differ(row_address(node, row), words, width):
                 if new_row >= 0:
-                    id_ranges[node.number].next = new_row  # another thread won the race: return the ID
+                    id_ranges[node.number].next = new_row  # another thread was first: return the ID
                 return row
         entry += 4
         if entry == end:

@@ -59,7 +59,7 @@ class _HashicorpParser(RaftParser):
         self.last_leader = ""
         """The leader before the member timed out."""
         self.step_down_reason = ""
-        self.has_raced = False
+        self.has_crossed_heartbeat = False
         """Whether it is unknown if the member follows in the term of its candidacy or in the previous one."""
         supported = (win for win, voters in cluster.voters_of.items() if name in voters)
         self.pending_votes = sorted(supported, key=lambda win: -win.term)
@@ -105,7 +105,7 @@ class _HashicorpParser(RaftParser):
     def reach(self, term: int) -> None:
         """Advance the member to ``term``, which it may have learned from anyone."""
         self.vote(term)
-        if term < self.term and self.has_raced:
+        if term < self.term and self.has_crossed_heartbeat:
             self.observe().given.update(term=term, voted_for=None)
         elif term > self.term:
             event = self.hear_term(term)
@@ -113,16 +113,20 @@ class _HashicorpParser(RaftParser):
             event.is_inferred = True
             self.leader = None
         self.term = term
-        self.has_raced = False
+        self.has_crossed_heartbeat = False
 
     def follow_leader(self, leader: str) -> None:
         if leader == self.leader and self.role == "FOLLOWER":
             return
 
         term = self.cluster.term_of(leader, self.entry.line.time, self.term, self.next_term)
-        may_race = self.candidacy_term == self.term and self.role != "LEADER"
-        if term is None and may_race and any(win.term < self.term for win in self.cluster.wins.get(leader, ())[:1]):
-            self.has_raced = True  # the previous leader's heartbeat arrived while it became a candidate
+        may_cross_heartbeat = self.candidacy_term == self.term and self.role != "LEADER"
+        if (
+            term is None
+            and may_cross_heartbeat
+            and any(win.term < self.term for win in self.cluster.wins.get(leader, ())[:1])
+        ):
+            self.has_crossed_heartbeat = True  # the previous leader's heartbeat arrived while it became a candidate
             return
 
         self.vote(term or self.term)

@@ -5,7 +5,7 @@ states differ from those of the search: each is known by its history (``behavior
 agree (``known_steps.py``), and a step makes its choices by a seed (``binding.py``).
 
 Start with ``run.py``, which is one run. ``swarm.py`` chooses its steps at random; ``sweep.py`` puts each fault at each
-place (``places.py``) and reorders expiries (``races.py``). ``shrinking.py`` shortens a run that violates a property,
-and ``replay.py`` confirms it. ``simulation.py`` takes many runs, and ``beside.py`` does so in another process while the
-search goes on.
+place (``places.py``) and reorders expiries (``expiry_conflicts.py``). ``shrinking.py`` shortens a run that violates a
+property, and ``replay.py`` confirms it. ``simulation.py`` takes many runs, and ``beside.py`` does so in another process
+while the search goes on.
 """

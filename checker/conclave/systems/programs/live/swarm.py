@@ -124,7 +124,7 @@ class Swarm:
         self._world = run.rules.model._constants.world
 
         self._levels = random.choice((_PRIORITIES, _PRIORITIES, (1,)))
-        """The priorities to draw from. Only processes of equal priority are likely to race for long."""
+        """The priorities to draw from. Only processes of equal priority are likely to interleave for long."""
         self._has_slow_links = len(self._levels) > 1 and random.random() < 0.5
         """Whether each link has a priority of its own. Receivers then disagree on who was first, and votes split."""
         self._priorities = defaultdict[tuple[int, ...], int](lambda: random.choice(self._levels))
@@ -182,7 +182,7 @@ class Swarm:
         if rule.name == "start_comes_late" and not self._run.steps:  # it can strike only what has not started
             return _Fault(rule, 0, changes=0)
         if rule.name == "preemption" and random.random() < 0.5:
-            # It lasts for one step only, and the threads of a program often race as it starts.
+            # It lasts for one step only, and the threads of a program often interleave as it starts.
             return _Fault(rule, len(self._run.steps) + int((2 * self._span) ** random.random()) - 1, changes=0)
         if random.random() < 0.5:
             return _Fault(rule, None, changes=random.choice((1, 1, 1, 2, 3)))

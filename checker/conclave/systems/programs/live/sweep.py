@@ -3,8 +3,8 @@
 Random runs rarely hit the one line at which a pause breaks a lease, so the sweep is systematic. Start with
 ``Sweep.runs``. A survey takes a run without faults, and collects its places (``places.py``). Each later run repeats it
 up to one place, strikes, lets the fault last, ends it, and watches what follows. A fault lasts first until another node
-leads, then just beyond the durations that the programs wait for or compare with. Races between an expiry and a request
-(``races.py``) are run in both orders. ``coverage`` says what was tried, for the verdict.
+leads, then just beyond the durations that the programs wait for or compare with. Conflicts between an expiry and a
+request (``expiry_conflicts.py``) are run in both orders. ``coverage`` says what was tried, for the verdict.
 """
 
 from __future__ import annotations
@@ -21,8 +21,8 @@ from conclave.semantics.results.scope_text import has_budget
 from conclave.systems.actors.process import MAX_EFFECTS
 from conclave.systems.programs import departures
 from conclave.systems.programs.live.behavior import DEVIATION, SPARING
+from conclave.systems.programs.live.expiry_conflicts import ExpiryConflict, ExpiryConflicts
 from conclave.systems.programs.live.places import CHOICE, WITHIN_STEPS, Place, Survey, with_seed
-from conclave.systems.programs.live.races import Race, Races
 from conclave.systems.programs.live.run import Choice, LiveRun
 from conclave.systems.programs.live.swarm import idle, is_recovery, seeded
 from conclave.systems.programs.machine.network import RETRANSMISSION_INTERVAL
@@ -79,7 +79,7 @@ class Sweep:
         self._max_length = max_length
         self._places: list[Place] = []
         self._durations: list[int] = []
-        self._races = Races()
+        self._conflicts = ExpiryConflicts()
         self._done: set[tuple[Hashable, int]] = set()
         self._struck: defaultdict[str, set[Hashable]] = defaultdict(set)
         self._lasting: set[Hashable] = set()
@@ -112,7 +112,7 @@ class Sweep:
                     break
 
     def _open_runs(self) -> Iterator[Drive]:
-        yield from self._runs_of_races()
+        yield from self._runs_of_conflicts()
         for place in self._places:
             yield from self._runs_at(place, _UNTIL_SUCCESSOR)
 
@@ -124,11 +124,11 @@ class Sweep:
                 if place.key in self._lasting and is_worthwhile and self._is_in_reach(place.fault, duration):
                     yield from self._runs_at(place, duration)
 
-    def _runs_of_races(self) -> Iterator[Drive]:
-        while self._races.untried:  # one race may lead to another
-            race = self._races.untried.popleft()
-            yield partial(self._expire_first, race=race)
-            yield partial(self._expire_last, race=race)
+    def _runs_of_conflicts(self) -> Iterator[Drive]:
+        while self._conflicts.untried:  # one conflict may lead to another
+            conflict = self._conflicts.untried.popleft()
+            yield partial(self._expire_first, conflict=conflict)
+            yield partial(self._expire_last, conflict=conflict)
 
     def _is_in_reach(self, fault: str, duration: int) -> bool:
         return fault not in self._too_long or duration < self._too_long[fault]
@@ -147,7 +147,7 @@ class Sweep:
             later = place._replace(choices=(*arming, with_seed(step, WITHIN_STEPS[place.fault] + k)))
             yield partial(self._strike, place=later, duration=duration)
         self._done.add((place.key, duration))
-        yield from self._runs_of_races()
+        yield from self._runs_of_conflicts()
 
     def progress(self) -> str:
         """Return text such as "the sweep has reached 12 of 34 places"."""
@@ -180,7 +180,7 @@ class Sweep:
         return self._world.longest_duration().length // self._world.tick + 1
 
     def _survey(self, run: LiveRun) -> None:
-        self._races.forget_untried()
+        self._conflicts.forget_untried()
         survey = Survey(run)
         survey.look()
         while len(run.steps) < self._end_of_survey(run) and self._plain_step(run) and not run.is_over:
@@ -189,7 +189,7 @@ class Sweep:
                 return
             survey.look()
             if not survey.faults:
-                self._races.look(run)
+                self._conflicts.look(run)
             if run.now - survey.last_news > 2 * self._longest() and run.first_leader is not None:
                 break
         self._places = sorted(survey.places, key=lambda place: not place.strikes_leader)
@@ -248,16 +248,16 @@ class Sweep:
         if _is_quiescent(run):
             run.end()
 
-    def _expire_first(self, run: LiveRun, race: Race) -> None:
+    def _expire_first(self, run: LiveRun, conflict: ExpiryConflict) -> None:
         """The request comes last, so that another client can take the lease in between."""
-        if self._follow(run, [*race.prefix, race.timeout]):
-            self._overtake(run, lambda step: run.rules.link_of(step) == (race.party, race.client))
+        if self._follow(run, [*conflict.prefix, conflict.timeout]):
+            self._overtake(run, lambda step: run.rules.link_of(step) == (conflict.party, conflict.client))
             self._wait(run, self._longest(), _AFTERMATH_STEPS)
 
-    def _expire_last(self, run: LiveRun, race: Race) -> None:
-        """Each further request of that tick is another race."""
-        if self._follow(run, race.prefix):
-            self._overtake(run, lambda step: run.choice_of(step) == race.timeout)
+    def _expire_last(self, run: LiveRun, conflict: ExpiryConflict) -> None:
+        """Each further request of that tick is another conflict."""
+        if self._follow(run, conflict.prefix):
+            self._overtake(run, lambda step: run.choice_of(step) == conflict.timeout)
             self._wait(run, self._longest(), _AFTERMATH_STEPS)
 
     def _follow(self, run: LiveRun, choices: Iterable[Choice]) -> bool:
@@ -268,7 +268,7 @@ class Sweep:
         for _ in range(_AFTERMATH_STEPS):
             if not self._goes_on(run):
                 return
-            self._races.look(run)
+            self._conflicts.look(run)
             if not any(run.take(step) for step in run.urgent_steps() if not is_slow(step)):
                 return
 
@@ -318,7 +318,7 @@ class Sweep:
         while not is_done() and not run.violations:
             if len(run.steps) >= first + steps or not self._goes_on(run):
                 return False
-            self._races.look(run)
+            self._conflicts.look(run)
             if not self._take_urgent(run, first) and (run.now >= end or not run.pass_time(end - run.now)):
                 break
         return True

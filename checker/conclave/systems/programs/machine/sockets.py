@@ -62,7 +62,7 @@ def _close(descriptor: int) -> None:
     _network().release(endpoint)
 
 
-def _race_with_woken_calls(descriptor: int) -> None:
+def _compete_with_woken_calls(descriptor: int) -> None:
     """A call that the kernel has woken may return before its socket is closed, or after."""
     machine = current()
     endpoint = machine.descriptors.get(descriptor)
@@ -147,7 +147,7 @@ class Socket:
 
     def close(self) -> None:
         if is_alive():
-            _race_with_woken_calls(self._descriptor)
+            _compete_with_woken_calls(self._descriptor)
         if self._descriptor != -1:
             _close(Socket.detach(self))
 

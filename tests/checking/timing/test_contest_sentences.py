@@ -1,4 +1,4 @@
-"""A sentence on a race is plain and confirmed by a trial, or absent. The expected times follow from the models."""
+"""A sentence on a contest is plain and confirmed by a trial, or absent. The expected times follow from the models."""
 
 from typing import Literal
 
@@ -118,7 +118,7 @@ class Jump(Election):
         return self.leads
 
 
-def test_a_clock_step_is_no_race():
+def test_a_clock_step_is_no_contest():
     text = why(Jump, "keeps leading", skew=5000, clock_steps=1, slow_links=0)
     assert "clock_step" in text and "Counted from" not in text
 
@@ -161,7 +161,7 @@ class Window(Election):
 
 
 @pytest.mark.parametrize("last", [80, 500])
-def test_a_window_races_against_a_round_trip(last, trials):
+def test_a_window_competes_with_a_round_trip(last, trials):
     result = check(Window, last=last, properties=["uniqueness"])
     text = " ".join(result.notes)
     assert "decide(i=0) expires after 80 (decide), but ok from node 1" in text

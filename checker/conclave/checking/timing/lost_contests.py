@@ -1,8 +1,9 @@
-"""Explains a bug of timing as a race between two sums of waits.
+"""Explains a bug of timing as a contest between two sums of waits.
 
-A race is a cause only if another setting wins it, so it is told only if the trial of ``advice/settings.py`` succeeds.
+A contest is a cause only if another setting wins it, so it is told only if the trial of ``advice/settings.py``
+succeeds.
 Some duration must occur more often in the early sum than in the late one. A replay with the two events in the other
-order finds further races. For that, the early timer is held, or the ``Instant`` of the late event is moved.
+order finds further contests. For that, the early timer is held, or the ``Instant`` of the late event is moved.
 """
 
 from collections.abc import Iterator
@@ -49,7 +50,7 @@ _MAX_POSTPONING_STEPS = 12
 """An expiry is postponed by at most so many steps more than its remedy is known to need. Each costs a replay."""
 
 
-class Race(NamedTuple):
+class Contest(NamedTuple):
     """Two chains from step ``origin``. The ``early`` one does harm, which the ``late`` one would have prevented."""
 
     origin: int
@@ -57,22 +58,22 @@ class Race(NamedTuple):
     late: list[Wait]
     sentence: str = ""
 
-    def told(self, harm: str, remedy: str) -> "Race":
+    def told(self, harm: str, remedy: str) -> "Contest":
         """Add the sentence. The two clauses have the durations in them."""
         start = f"step {self.origin}" if self.origin else "the start"
         order = "; either may come first" if total(self.early) == total(self.late) else ""
         return self._replace(sentence=f"counted from {start}, {harm}, but {remedy}{order}")
 
 
-def lost_race(trace: Trace, name: str, trials: Counterfactual | None = None) -> Race | None:
-    """Return the race that best explains a counterexample to the named property.
+def lost_contest(trace: Trace, name: str, trials: Counterfactual | None = None) -> Contest | None:
+    """Return the contest that best explains a counterexample to the named property.
 
-    With ``trials``, a race counts only if the violation does not occur once the other side has won.
+    With ``trials``, a contest counts only if the violation does not occur once the other side has won.
     """
-    return next(filter(None, _races(trace, name, trials)), None) if trace.steps else None
+    return next(filter(None, _contests(trace, name, trials)), None) if trace.steps else None
 
 
-def _races(trace: Trace, name: str, trials: Counterfactual | None) -> Iterator[Race | None]:
+def _contests(trace: Trace, name: str, trials: Counterfactual | None) -> Iterator[Contest | None]:
     states = select_properties(trace.model, [name]).states
     invariants = [one for one in states if one.name == name and one.scope is Scope.ALWAYS and not one.is_about_steps]
     ending = _with_end_of_violation(trace, invariants[0], trials) if invariants else None
@@ -85,8 +86,8 @@ def _races(trace: Trace, name: str, trials: Counterfactual | None) -> Iterator[R
         # The run of another property may go on after the decisive step.
         latest = trace.steps[::-1] if trace.loop_start is None else trace.steps[trace.loop_start :]
         steps = [step for step in latest if timing_of(trace.model).has_timer(step.rule)]
-    expiries = [step for step in steps if _may_race(trace, step)]
-    # An expiry that comes before the fault which makes the last one harmful has lost no race that matters.
+    expiries = [step for step in steps if _may_compete(trace, step)]
+    # An expiry that comes before the fault which makes the last one harmful has lost no contest that matters.
     last = max((step.number for step in expiries), default=0)
     fault = max((step.number for step in trace[:last] if step.is_fault_of_environment), default=0)
     expiries = [step for step in expiries if step.number > fault or trace.loop_start is not None]
@@ -101,46 +102,46 @@ def _critical_expiries(trials: Counterfactual) -> list[TraceStep]:
     trace = trials.trace
     numbers = {len(trace), *CausalGraph(trace).critical_writes(trials.is_bad)}
     steps = (trace[number - 1] for number in sorted(numbers, reverse=True))
-    return [step for step in steps if timing_of(trace.model).has_timer(step.rule) and _may_race(trace, step)]
+    return [step for step in steps if timing_of(trace.model).has_timer(step.rule) and _may_compete(trace, step)]
 
 
-def _may_race(trace: Trace, expiry: TraceStep) -> bool:
+def _may_compete(trace: Trace, expiry: TraceStep) -> bool:
     return not expiry.rule.is_clocked_tie and not is_heartbeat(trace.model, expiry)
 
 
-def _with_end_of_violation(trace: Trace, invariant: Property, trials: Counterfactual | None) -> Race | None:
+def _with_end_of_violation(trace: Trace, invariant: Property, trials: Counterfactual | None) -> Contest | None:
     longer = continued(trace, partial(Interpreter(trace.model).evaluate, invariant.function))
-    race = None if longer is None else _race(trace, longer)
-    if longer is None or race is None:
+    contest = None if longer is None else _contest(trace, longer)
+    if longer is None or contest is None:
         return None
     leaders = _handover(trace, longer) if invariant.name == "uniqueness" else None
-    if trials and not _is_avoided_after_end(trials, race, longer):
+    if trials and not _is_avoided_after_end(trials, contest, longer):
         return None
 
-    early = _sum_of_harm(trace, race.early)
-    is_deadline = _is_wait(longer[-1]) and sum(bool(one.length) for one in race.late) == 1
-    late = str(total(race.late)) if is_deadline else format_sum(race.late)
+    early = _sum_of_harm(trace, contest.early)
+    is_deadline = _is_wait(longer[-1]) and sum(bool(one.length) for one in contest.late) == 1
+    late = str(total(contest.late)) if is_deadline else format_sum(contest.late)
     if leaders:
         new, old = (node_name(trace.model, node, trace.initial) for node in leaders)
         remedy = f"{old} steps down only after {late}" if is_deadline else f"{old} can take {late} to step down"
-        return race.told(f"{new} takes over after {early}", remedy)
+        return contest.told(f"{new} takes over after {early}", remedy)
     remedy = f"{_event(longer, longer[-1])}, which would prevent it, can take {late}"
-    return race.told(f"the violation begins after {early}", remedy)
+    return contest.told(f"the violation begins after {early}", remedy)
 
 
-def _is_avoided_after_end(trials: Counterfactual, race: Race, longer: Trace) -> bool:
+def _is_avoided_after_end(trials: Counterfactual, contest: Contest, longer: Trace) -> bool:
     """Return whether the last step is harmless if it comes after the event that ends the violation in ``longer``."""
     trace = trials.trace
-    expiries = [trace[one.end - 1] for one in race.early if one.timer and _is_decisive(one, race)]
+    expiries = [trace[one.end - 1] for one in contest.early if one.timer and _is_decisive(one, contest)]
     if expiries:
-        if {step.rule.method for step in expiries} <= {one.name for one in race.late if one.length}:
+        if {step.rule.method for step in expiries} <= {one.name for one in contest.late if one.length}:
             return False  # the same timeout lets both nodes try, so it is not what should keep them apart
         return _postponed(trials, expiries[-1], len(longer) - expiries[-1].number) is not None
 
     passed = passed_instant(Interpreter(trace.model), longer.states[-1]) if has_instants(trace.model) else None
     if passed is None:
         return False
-    overlap = int(total(race.late) - total(race.early))
+    overlap = int(total(contest.late) - total(contest.early))
     ended = with_moved_instant(trace.model, trace[-1].before, *passed, -overlap)
     return trials.is_prevented_from(ended, len(trace) - 1)
 
@@ -164,8 +165,8 @@ def _sum_of_harm(trace: Trace, waits: list[Wait]) -> str:
     return str(total(waits)) if is_polled else format_sum(waits)
 
 
-def _with_message(trials: Counterfactual, expiry: TraceStep) -> Race | None:
-    """Return the race of an expiry against a message that leaves the timer running, but makes its expiry harmless."""
+def _with_message(trials: Counterfactual, expiry: TraceStep) -> Contest | None:
+    """Return the contest of an expiry with a message that leaves the timer running, but makes its expiry harmless."""
     longer = _postponed(trials, expiry)
     if longer is None or len(longer) < expiry.number or longer[-1].received is None:
         return None
@@ -190,12 +191,12 @@ def _written_cells(trace: Trace, step: TraceStep) -> Iterator[StatePath]:
             yield from (cell for cell, _ in differences(typ, step.before[k], step.state[k], (k,)))
 
 
-def _against_expiry(harmful: Trace, longer: Trace, effect: str) -> Race | None:
-    if (race := _race(harmful, longer)) is None:
+def _against_expiry(harmful: Trace, longer: Trace, effect: str) -> Contest | None:
+    if (contest := _contest(harmful, longer)) is None:
         return None
-    race = race._replace(late=_with_full_latency(race.late, harmful))
-    remedy = f"{_event(longer, longer[-1])}, {effect}, can take {format_sum(race.late)}"
-    return race.told(f"{harmful[-1].step} expires after {_sum_of_harm(harmful, race.early)}", remedy)
+    contest = contest._replace(late=_with_full_latency(contest.late, harmful))
+    remedy = f"{_event(longer, longer[-1])}, {effect}, can take {format_sum(contest.late)}"
+    return contest.told(f"{harmful[-1].step} expires after {_sum_of_harm(harmful, contest.early)}", remedy)
 
 
 def _with_full_latency(waits: list[Wait], trace: Trace) -> list[Wait]:
@@ -223,7 +224,7 @@ def _postponed(trials: Counterfactual, expiry: TraceStep, known_steps: int = 0) 
     return continued(before, is_harmless, timer, known_steps + _MAX_POSTPONING_STEPS)
 
 
-def _with_restart(trace: Trace, expiry: TraceStep, trials: Counterfactual | None) -> Race | None:
+def _with_restart(trace: Trace, expiry: TraceStep, trials: Counterfactual | None) -> Contest | None:
     interpreter = Interpreter(trace.model)
     timer = timing_of(trace.model).timer_of(expiry.rule, expiry.step.arguments)
     assert timer is not None
@@ -250,7 +251,7 @@ def _event(trace: Trace, step: TraceStep) -> str:
     return str(step.step) if step.received is None else FaultEvents(trace).describe_receipt(step.received)
 
 
-def _race(harmful: Trace, mending: Trace) -> Race | None:
+def _contest(harmful: Trace, mending: Trace) -> Contest | None:
     """Compare the chains to the ends of two runs, which differ only from the last step of the first on."""
     early = Chains(harmful).to(len(harmful))
     late = Chains(mending).to(len(mending))
@@ -281,8 +282,8 @@ def _race(harmful: Trace, mending: Trace) -> Race | None:
         late = late[late.index(second) + 1 :]
     if not is_after_harm and _reads_later_fault(harmful, origin):
         return None  # the fault may as well come just before the expiry, however long that waits
-    race = Race(origin, early, late)
-    return race if total(late) and any(_is_decisive(one, race) for one in early) else None
+    contest = Contest(origin, early, late)
+    return contest if total(late) and any(_is_decisive(one, contest) for one in early) else None
 
 
 def _reads_later_fault(trace: Trace, origin: int) -> bool:
@@ -293,12 +294,12 @@ def _reads_later_fault(trace: Trace, origin: int) -> bool:
     return any(causes.behaves_differently(trace[-1], values) for values in undone)
 
 
-def _is_decisive(wait: Wait, race: Race) -> bool:
+def _is_decisive(wait: Wait, contest: Contest) -> bool:
     """Return whether a longer setting of a wait delays the harm more than the remedy."""
     if not wait.length or wait.name in (LATENCY, LATE_MESSAGE) or wait.name.startswith(DELAY):
         return False  # it can take no time with any setting
     early, late = (
-        sum(_is_same_duration(wait, one) for one in chain if one.length) for chain in (race.early, race.late)
+        sum(_is_same_duration(wait, one) for one in chain if one.length) for chain in (contest.early, contest.late)
     )
     return early > late
 

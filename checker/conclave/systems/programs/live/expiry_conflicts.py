@@ -13,12 +13,12 @@ from typing import NamedTuple
 from conclave.systems.programs.live.places import stacks_of
 from conclave.systems.programs.live.run import Choice, LiveRun
 
-_MAX_RACES = 24
+_MAX_CONFLICTS = 24
 _MAX_PREFIX = 1000
-"""The limits keep races a small part of a sweep."""
+"""The limits keep conflicts a small part of a sweep."""
 
 
-class Race(NamedTuple):
+class ExpiryConflict(NamedTuple):
     """After the steps of ``prefix``, both the timeout and the arrival of the request are pending."""
 
     place: Hashable
@@ -28,17 +28,17 @@ class Race(NamedTuple):
     client: int
 
 
-class Races:
-    """Races differ in the party, in the calls and the role of the client, and in whether a fault still lasts."""
+class ExpiryConflicts:
+    """Conflicts differ in the party, in the calls and the role of the client, and in whether a fault still lasts."""
 
     def __init__(self) -> None:
-        self.untried: deque[Race] = deque()
+        self.untried: deque[ExpiryConflict] = deque()
         self._seen: set[Hashable] = set()
 
     def look(self, run: LiveRun) -> None:
         model = run.rules.model
         pending = run.queue.pending()
-        if len(pending) < 2 or len(self._seen) >= _MAX_RACES or len(run.steps) > _MAX_PREFIX:
+        if len(pending) < 2 or len(self._seen) >= _MAX_CONFLICTS or len(run.steps) > _MAX_PREFIX:
             return
 
         timeouts = {values[0]: Choice(rule, values) for rule, values in pending if rule == "on_timeout"}
@@ -47,9 +47,9 @@ class Races:
                 place = party, stacks_of(run, client), client in run.leaders(), run.queue.system._does_fault_last()
                 if place not in self._seen:
                     self._seen.add(place)
-                    self.untried.append(Race(place, tuple(run.choices), timeouts[party], party, client))
+                    self.untried.append(ExpiryConflict(place, tuple(run.choices), timeouts[party], party, client))
 
     def forget_untried(self) -> None:
         """Their steps count in ticks, so they have to be found again if the tick changes."""
-        self._seen -= {race.place for race in self.untried}
+        self._seen -= {conflict.place for conflict in self.untried}
         self.untried.clear()
