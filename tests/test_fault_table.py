@@ -19,7 +19,7 @@ from conclave.checking.hints.idle_parameters import idle_parameters
 from conclave.checking.loading.find_model import find_model, name_of, shipped_models
 from conclave.command.show_scope import named_lines, phrases_by_subject
 from conclave.language.parameter_text import instantiate
-from conclave.language.timeouts.rivals import present_timing
+from conclave.language.timeouts.competition import present_timing
 from conclave.regression.suites.check_suites import SuiteOptions, check_one
 from conclave.regression.suites.suite import Configuration, read_suite, suite_files
 from conclave.semantics.requests.memory_limit import default_memory

@@ -8,7 +8,7 @@ from conclave.language.compatibility.stored_sizes import parse_stored_sizes, sto
 from conclave.language.data.sizes import size_overrides
 from conclave.language.data.variant import LeafCeiling, Variant, copy_model, variant_of
 from conclave.language.parameter_text import title_of
-from conclave.language.timeouts.rivals import rival_timing
+from conclave.language.timeouts.competition import competing_timing
 from conclave.models.raft import Raft
 
 
@@ -24,8 +24,8 @@ def test_a_copy_keeps_what_it_does_not_change():
 
 
 def test_only_fixed_parameters_rule_out_competing_candidates():
-    assert rival_timing(copy_model(Raft(), parameters={"n": 2}))
-    assert not rival_timing(copy_model(Raft(), fixes_parameters=True))
+    assert competing_timing(copy_model(Raft(), parameters={"n": 2}))
+    assert not competing_timing(copy_model(Raft(), fixes_parameters=True))
 
 
 def test_a_follow_up_takes_the_limits_of_a_search_but_not_its_question():

@@ -48,7 +48,7 @@ DRIFT_TICKS_STATES = 300_000
 """For the single ticks of a model with ``drift``, before its durations are widened."""
 NEAR_TIES_STATES = 500_000
 """The finer search may take this many, or four times as many as the first."""
-RIVALS_STATES = 500_000
+COMPETITION_STATES = 500_000
 """With more, a model with many nodes loses more time in every check: see Paxos in ``python -m benchmarks --brief``.
 
 The search is not skipped if it cannot end, since its first levels have violations that are too rare for the sample.

@@ -37,7 +37,7 @@ def run_cross_checks(result: Run, engines: Sequence[str], seconds: float, memory
         else:
             share = Deadline((deadline.remaining or 0.0) / (len(engines) - k))
         request = Request(result.model, result.name, supported, memory, share, known_depth=depth, is_bounded=True)
-        recheck = run_engine(request.with_question(tries_rivals=False), engine)
+        recheck = run_engine(request.with_question(tries_competition=False), engine)
         interrupted |= recheck.interrupted
         verdicts.extend(recheck.verdicts)
     return verdicts, interrupted

@@ -29,7 +29,7 @@ from conclave.checking.evidence import Evidence, RelatedAnswer
 from conclave.checking.further.remarks import remarks
 from conclave.checking.further.shared_counterexamples import shared_counterexamples
 from conclave.checking.knowledge.assumptions import watching_compiler
-from conclave.checking.questions import asks_about_rivals, has_default_stall, starves_as_given
+from conclave.checking.questions import asks_about_competition, has_default_stall, starves_as_given
 from conclave.checking.timing.urgency import has_clock
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.reuse import reusing_systems
@@ -88,11 +88,11 @@ def plan_of(check: Check) -> Iterator[PlannedQuestion]:
         # Does what holds without ties also hold if timers miss a tie by less than a tick?
         yield PlannedQuestion("near ties", _near_ties)
 
-    if asks_about_rivals(request):
-        from conclave.checking.further.rivals import competing_candidates, start_rivals
+    if asks_about_competition(request):
+        from conclave.checking.further.competing_candidates import competing_candidates, start_competing_candidates
 
         # Do the invariants of a synchronous model hold if several nodes become candidates at once?
-        yield PlannedQuestion("competing candidates", competing_candidates, start_rivals)
+        yield PlannedQuestion("competing candidates", competing_candidates, start_competing_candidates)
 
 
 def _missing_runs(check: Check) -> Iterator[Evidence]:

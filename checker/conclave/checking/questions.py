@@ -15,9 +15,9 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import parse_parameters
 from conclave.language.params import UNLIMITED
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, has_timeouts, has_unstated_budget, with_early_timeouts
+from conclave.language.timeouts.competition import competing_timing
 from conclave.language.timeouts.expansion import fairness_for_starvation
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION, SLOW_LINKS, has_durations
-from conclave.language.timeouts.rivals import rival_timing
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Run
@@ -89,16 +89,16 @@ def starves_as_given(request: Request) -> bool:
     return timing_of(model).has_timeouts and is_same and not fairness_for_starvation(model)
 
 
-def asks_about_rivals(request: Request) -> bool:
+def asks_about_competition(request: Request) -> bool:
     """Return whether the invariants are also checked with competing candidates."""
-    return request.question.tries_rivals and bool(rival_timing(request.model))
+    return request.question.tries_competition and bool(competing_timing(request.model))
 
 
 def is_settled_by_graph(request: Request, result: Run) -> bool:
     """Return whether the state graph of the first question determines these verdicts."""
     has_horizon = any(verdict.horizon or verdict.beyond for verdict in result.verdicts)
     has_more_runs = not request.policy.is_bounded and (has_horizon or further_questions(request.model))
-    return not has_more_runs and not asks_about_rivals(request)
+    return not has_more_runs and not asks_about_competition(request)
 
 
 def default_timing(cls: type[Model]) -> dict[str, Any]:

@@ -344,7 +344,7 @@ def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: A
     """
     from conclave.checking.sizes.sizing import fit_sizes
     from conclave.command.reports.standalone.standalone_page import standalone_page
-    from conclave.language.timeouts.rivals import rival_timing
+    from conclave.language.timeouts.competition import competing_timing
     from conclave.semantics.interpreter.subject import Traits
 
     name, cls = _resolve_model(model)
@@ -352,7 +352,7 @@ def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: A
     bound = _bind_model(model, name, cls, parameters)
 
     limits = {"seconds": _EXPLORE_SECONDS, **{key: value for key, value in asked.items() if key not in parameters}}
-    given = {key: bound.parameters[key] for key in cls.declared_parameters if key not in rival_timing(bound)}
+    given = {key: bound.parameters[key] for key in cls.declared_parameters if key not in competing_timing(bound)}
     if not Traits.of(bound).has_timeline:  # programs are bound anew, and get their sizes then
         bound = fit_sizes(bound)
     return standalone_page(name, bound, lambda: unwrap(check)(cls, **limits, **given))  # within this library call

@@ -96,7 +96,7 @@ class Modest(Raft):
 @pytest.mark.parametrize("max_states", [10**6, middle(0)])
 @pytest.mark.parametrize(("quorum", "outcome"), [(1, Outcome.VIOLATED), middle(2, Outcome.HOLDS)])
 def test_rivals_in_the_background_count_although_another_invariant_fails(quorum, outcome, max_states, monkeypatch):
-    monkeypatch.setattr("conclave.checking.budgets.RIVALS_STATES", max_states)
+    monkeypatch.setattr("conclave.checking.budgets.COMPETITION_STATES", max_states)
     request = Request(Modest(n=3, quorum=quorum), properties=["uniqueness", "nobody leads"], threads=2, may_fork=True)
     with recording() as log:
         result = run_engine(request, "auto")

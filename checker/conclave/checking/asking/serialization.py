@@ -19,8 +19,8 @@ from conclave.language.data.variant import Variant, copy_model, variant_of
 from conclave.language.model import Model
 from conclave.language.steps import Argument, Step
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, shown_budget
+from conclave.language.timeouts.competition import present_timing
 from conclave.language.timeouts.parameters import RESOLUTION
-from conclave.language.timeouts.rivals import present_timing
 from conclave.language.timeouts.waits import ticks_of, wait
 from conclave.semantics.traces.replay import replay, rule_signature
 from conclave.semantics.traces.trace import Trace

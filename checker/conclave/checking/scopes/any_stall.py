@@ -13,7 +13,7 @@ from conclave.checking.asking.search import FoldedSearch, search
 from conclave.checking.asking.search_sequence import SearchSequence, StandInSearch
 from conclave.checking.engine import engines
 from conclave.checking.evidence import CutShort, Evidence, Ran, Relation, StandIn, Widened
-from conclave.checking.questions import asks_about_rivals, starves_as_given
+from conclave.checking.questions import asks_about_competition, starves_as_given
 from conclave.checking.time_method import allows_zones
 from conclave.checking.timing.assumptions import assumptions_on_links
 from conclave.language.data.lifted_bounds import is_saturated
@@ -81,7 +81,7 @@ def _may_fold(request: Request, result: Run) -> bool:
         and not request.policy.is_bounded
         and not request.options
     )
-    has_one_question = starves_as_given(request) and not asks_about_rivals(request)
+    has_one_question = starves_as_given(request) and not asks_about_competition(request)
     has_numbers = is_saturated(model) or model.counting or result.counted is not None
     is_simple = model.parameters[SLOW_LINKS] == 1 and not timing.pauses and not timing.random_timeouts(model.rules)
     has_zones = Traits.of(model).has_editable_rules and allows_zones(request)

@@ -79,7 +79,7 @@ class Rerun:
         return due_steps(self.interpreter, self.state)
 
     def _awaited_by(self, step: TraceStep) -> Iterator[Step]:
-        halts = self.interpreter.timing
+        timing = self.interpreter.timing
         if step.rule.timing is Pace.TICK:
             yield from self.due_steps()
         elif step.rule.function is slow_link:
@@ -88,7 +88,7 @@ class Rerun:
         elif message := step.received:
             if message.content in value_at(self.state, link_of(self.interpreter.model, message)):
                 yield from self.deliveries(message) if not step.rule.is_delivery_optional else ()
-        elif halts and step.step in halts.running_timeouts(self.state):
+        elif timing and step.step in timing.running_timeouts(self.state):
             yield from self._steps(lambda rule: rule.delays_timeouts and rule.network is not None)
             yield from self._steps(lambda rule: rule.delays_timeouts)
 

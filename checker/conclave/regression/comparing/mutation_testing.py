@@ -39,7 +39,7 @@ from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.search.exploration import explore
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table
-from conclave.language.timeouts.rivals import rival_timing
+from conclave.language.timeouts.competition import competing_timing
 from conclave.language.timeouts.waits import has_short_timers
 from conclave.regression.comparing.by_rules import control_differences
 from conclave.regression.comparing.correspondence import scheduling
@@ -323,7 +323,7 @@ def _classify(
         caveats.append(left_out)
     if other_results:
         return MutantResult(mutant, status, *other_results[0])
-    if all(rival_timing(_bound(original, base.configuration.parameters)) for base in baselines):
+    if all(competing_timing(_bound(original, base.configuration.parameters)) for base in baselines):
         caveats.append("without competing candidates")
     return MutantResult(mutant, MutantStatus.EQUIVALENT, caveats=tuple(sorted(set(filter(None, caveats)))))
 

@@ -24,7 +24,7 @@ from conclave.base.stack import call_on_large_stack
 from conclave.checking.further.remarks import limits_duplicates
 from conclave.checking.questions import (
     FIRST_BUDGET,
-    asks_about_rivals,
+    asks_about_competition,
     further_questions,
     has_default_stall,
     longest_stall,
@@ -174,8 +174,8 @@ class _Comparison:
         self._attempt(RuleComparison.prove, _PROOF_SECONDS, share=1)
         rules = self._rules
         # The verdicts of a search also look beyond the horizon and at competing candidates, which the proof does not.
-        has_rivals = asks_about_rivals(self._old) or asks_about_rivals(self._new)
-        if rules and self._proof and not has_rivals and not (rules.horizon and rules.size < SMALL_SYSTEM):
+        has_competition = asks_about_competition(self._old) or asks_about_competition(self._new)
+        if rules and self._proof and not has_competition and not (rules.horizon and rules.size < SMALL_SYSTEM):
             change = self._proved()
             is_same = change.is_none and not any(changed_durations(self._old.model, self._new.model))
             return change if is_same else self._if_states_fit(FEW_STATES) or change
@@ -443,7 +443,9 @@ class _Comparison:
     def _has_larger_budgets(self) -> bool:
         """Whether the verdicts cover more early timeouts than the states and the compiled rules do."""
         sides = (self._old, self._new)
-        return any(further_questions(side.model, side.policy.is_bounded) or asks_about_rivals(side) for side in sides)
+        return any(
+            further_questions(side.model, side.policy.is_bounded) or asks_about_competition(side) for side in sides
+        )
 
     @property
     def _found(self) -> BehaviorDifference | None:

@@ -21,7 +21,7 @@ from conclave.checking.engine import engines
 from conclave.checking.faults.faults import Fault, has_timed_links, rules_of, switched_off
 from conclave.checking.hints.idle_parameters import idle_parameters
 from conclave.checking.loading.find_model import violated_by_mistake
-from conclave.checking.questions import asks_about_rivals
+from conclave.checking.questions import asks_about_competition
 from conclave.checking.run_engine import run_engine
 from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.language.faults.links import NoEffect
@@ -356,7 +356,7 @@ def _provisional(request: Request, result: Run) -> Run:
     """Withhold the proofs of the first search that a later question may refute or limit."""
     model = request.model
     has_ties = any(rule.is_clocked_tie for rule in model.rules)
-    is_open = asks_about_rivals(request) or has_unstated_budget(model) or has_ties or request.question.wider > 1
+    is_open = asks_about_competition(request) or has_unstated_budget(model) or has_ties or request.question.wider > 1
     return withheld(result, _UNFINISHED, lambda verdict: verdict.is_proof and (is_open or bool(verdict.horizon)))
 
 

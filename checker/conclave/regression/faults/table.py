@@ -11,7 +11,7 @@ from conclave.base.text import Summarized
 from conclave.checking.faults import faults
 from conclave.checking.faults.faults import NO_FURTHER_FAULT
 from conclave.language.diagnostics.warnings import sorted_warnings
-from conclave.language.timeouts.rivals import rival_timing
+from conclave.language.timeouts.competition import competing_timing
 from conclave.regression.faults.job import RECORD
 from conclave.regression.faults.plan import FaultPlan
 from conclave.regression.faults.rows import FaultRow, FaultTable, Violation, telling
@@ -77,7 +77,7 @@ def _notes_on_timing(plan: FaultPlan) -> Iterator[str]:
         if names := [trial.awaited[0].fault.name for trial in again if trial.row.outcome is outcome]:
             note = f"{words} with the faults of timing that conclave run adds: {', '.join(names)}"
             yield Summarized(note, f"with slow links or early timeouts added, {words} in {plural(len(names), 'row')}")
-    for name, value in rival_timing(plan.model).items():
+    for name, value in competing_timing(plan.model).items():
         setting = f"{name}={plan.model.declared_parameters[name].show(value)}"
         yield f"conclave run also lets candidates compete; for that in every row, add {setting}"
 

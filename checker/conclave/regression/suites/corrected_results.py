@@ -16,8 +16,8 @@ from conclave.language.coordination import Coordination
 from conclave.language.model import Model
 from conclave.language.params import PerNodeParameter
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
+from conclave.language.timeouts.competition import present_timing
 from conclave.language.timeouts.parameters import SLOW_LINKS
-from conclave.language.timeouts.rivals import present_timing
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_phases
 from conclave.regression.suites.ledger import Entry, Topic

@@ -34,7 +34,7 @@ class CheckQuestion:
     """The factor by which the artificial limits must be widened. A proof with narrower ones is *unknown*."""
     least_early_timeouts: int = 1
     """How many a proof must cover if their number is left open. ``wider`` implies it."""
-    tries_rivals: bool = True
+    tries_competition: bool = True
     """Whether a synchronous model is checked with competing candidates, too. Only a cross-check leaves them out."""
     asks_about_starvation: bool = False
     """Whether the explorer is to add ``Run.starvation``, which saves the plan a second search of the same states."""
@@ -54,7 +54,7 @@ class CheckQuestion:
 class QuestionFields(TypedDict, total=False):
     wider: int
     least_early_timeouts: int
-    tries_rivals: bool
+    tries_competition: bool
     asks_about_starvation: bool
     is_follow_up: bool
     is_beside_explorer: bool

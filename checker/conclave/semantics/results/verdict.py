@@ -29,7 +29,7 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import format_title
 from conclave.language.properties import Property, TemporalProperty
 from conclave.language.timeouts.budget import budget_of
-from conclave.language.timeouts.rivals import present_timing
+from conclave.language.timeouts.competition import present_timing
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind, describe_delays, timing_limits
 from conclave.semantics.results.coverage import UnreachedLines, coverage_note

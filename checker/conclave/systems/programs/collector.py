@@ -30,7 +30,7 @@ _call_finalizer = ctypes.PYFUNCTYPE(None, ctypes.py_object)(("PyObject_CallFinal
 
 def may_collect(machine: Machine) -> None:
     """Let a process whose threads all wait choose whether to finalize its garbage."""
-    if machine.is_halted or DISABLED in machine.traits or any(thread.is_preempted for thread in machine.threads):
+    if machine.is_shut_down or DISABLED in machine.traits or any(thread.is_preempted for thread in machine.threads):
         return
     garbage = _garbage(machine)
     if not garbage:
@@ -79,7 +79,7 @@ def finalize_garbage(garbage: list[Any]) -> None:
         if type(garbage[0]) is CoroutineType:
             _forget_task(garbage[0])
         _call_finalizer(garbage[0])
-        if Machine.current is None or Machine.current.is_halted:
+        if Machine.current is None or Machine.current.is_shut_down:
             return
         Machine.current.finalizable.pop(id(garbage.pop(0)), None)
 

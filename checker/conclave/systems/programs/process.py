@@ -367,9 +367,9 @@ class ProgramProcess(VirtualProcess):
 
         self._count_request(event, is_same_tick=machine.now == began)
         self.disk = self.files.contents()
-        if event.kind is EventKind.CRASH or (move.cut and machine.is_halted):
+        if event.kind is EventKind.CRASH or (move.cut and machine.is_shut_down):
             self.crash(self.remains())
-        elif machine.is_halted:
+        elif machine.is_shut_down:
             self._end(has_led)
         elif self._ending and event.kind is EventKind.TIMEOUT:
             self._complete_exit(self._ending)
@@ -551,7 +551,7 @@ class ProgramProcess(VirtualProcess):
 
     def _run_script(self, script: Any, arguments: list[str]) -> None:
         for mistake in script_mistakes(self.config.classes[self.me], script):
-            self.machine.halt(mistake)
+            self.machine.shut_down(mistake)
 
         file = os.path.join(self.files.home, script)
         module = self.modules.loaded["__main__"] = self.modules.new_module("__main__", file)
@@ -562,12 +562,12 @@ class ProgramProcess(VirtualProcess):
 
     def exit(self, status: int) -> NoReturn:
         self._ending = Ending(int(status) % 256)
-        self.machine.halt()
+        self.machine.shut_down()
 
     def _end(self, has_led: bool) -> None:
         """A process that has only just become leader ends in a step of its own, so that some state shows it leading."""
         self.machine.discard()
-        self.machine.is_halted = False
+        self.machine.is_shut_down = False
         ending = self._ending = Ending(self._ending.status if self._ending else 0, self._followed())
         if ending.leader == self.me:
             self.world.use(_LEADERS_EXIT)
@@ -652,7 +652,7 @@ class ProgramProcess(VirtualProcess):
         self._joinable = {}
         self.cuts.append(Cut(self.remains(), sorted(self.sent, key=lambda item: item[0]), len(self.chosen)))
         if len(self.cuts) == self._move.cut:
-            self.machine.halt()
+            self.machine.shut_down()
 
     def count_draw(self, site: Hashable) -> tuple[int, int]:
         if site not in self._draws:

@@ -22,7 +22,7 @@ from conclave.command.reports.text import trace_text
 from conclave.language.data.lifted_bounds import is_lifted
 from conclave.language.faults.skew import OFFSET_LABELS
 from conclave.language.model import InitialKind, Model, State
-from conclave.language.timeouts.rivals import present_timing
+from conclave.language.timeouts.competition import present_timing
 from conclave.language.timeouts.waits import has_waits, tick_of, wait
 from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
 from conclave.semantics.interpreter.lookahead import LookaheadResult, nearest_goal

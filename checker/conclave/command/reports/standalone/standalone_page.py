@@ -21,7 +21,7 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import title_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import budget_of
-from conclave.language.timeouts.rivals import present_timing
+from conclave.language.timeouts.competition import present_timing
 from conclave.language.timeouts.timing import TooManyTicks
 from conclave.language.timers import refuse_instants
 from conclave.semantics.compiler.compile import compile_model

@@ -14,7 +14,7 @@ from typing import NamedTuple
 from conclave.base.errors import Beyond, Position
 from conclave.base.work import portion
 from conclave.engines.counterexamples.continuation import is_scheduled
-from conclave.engines.counterexamples.questions.rules import halt_of
+from conclave.engines.counterexamples.questions.rules import why_stopped
 from conclave.engines.counterexamples.slicing.events import Branch, Recording
 from conclave.engines.counterexamples.slicing.history import Point
 from conclave.engines.counterexamples.slicing.obstacles import Obstacles, actor_of, instance_of, is_idle, is_own_rule
@@ -139,8 +139,8 @@ class RuleTable:
         if any(isinstance(recording.obstacle, Beyond) for recording in recordings.values()):
             return _Status("would pass a bound of the model")
         actor = actor_of(rule, step)
-        halt = "" if actor is None else halt_of(self._events, rule, actor, self._trace.states[-1])
-        return _Status(f"stopped: the node is {halt}" if halt else "cannot run")
+        cause = "" if actor is None else why_stopped(self._events, rule, actor, self._trace.states[-1])
+        return _Status(f"stopped: the node is {cause}" if cause else "cannot run")
 
     def _of_executions(self, numbers: Sequence[int]) -> _Status:
         times = {1: "once", 2: "twice"}.get(len(numbers), f"{len(numbers)} times")

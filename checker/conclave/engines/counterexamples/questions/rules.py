@@ -162,7 +162,7 @@ class RuleAnswers:
         """Say what disables a step if no guard of the author does: its node, its budget, or a guard of Conclave."""
         state = self._trace.states[at]
         actor = step.arguments[rule.actor].value if rule.actor is not None and rule.is_node_step else None
-        if actor is not None and (word := halt_of(self._events, rule, actor, state)):
+        if actor is not None and (word := why_stopped(self._events, rule, actor, state)):
             return f": {self._events.name(actor)} is {word}"
         if rule.counter is not None and cell_value(self._model, Cell(rule.counter), state) == 0:
             return f": {self._wording.cell(Cell(rule.counter), at)}"
@@ -197,7 +197,7 @@ class RuleAnswers:
             yield Finding(text, self._listing.of_effect(start.effect, number))
 
 
-def halt_of(events: FaultEvents, rule: Rule, actor: Plain, state: State) -> str:
+def why_stopped(events: FaultEvents, rule: Rule, actor: Plain, state: State) -> str:
     """Return the word for the fault that keeps a node from taking a step; it is empty if there is none."""
     conditions = {
         "down": events.is_down(state, actor),

@@ -72,7 +72,7 @@ class CompiledPackages:
             if name.startswith("gevent."):  # it would patch the checker, and libev aborts if a system call fails
                 problem = "the program imports gevent, whose event loop is compiled"
                 remedy = 'use threads or asyncio; if gevent is imported but never used, write harmless = ("gevent",)'
-                current().halt(ModelMistake(problem, remedy, caller()))
+                current().shut_down(ModelMistake(problem, remedy, caller()))
 
             # Compiled code imports the rest of its package from the checker's modules, so a package stays whole.
             # The user's own code is what is checked, and stays on the virtual machine.
@@ -115,7 +115,9 @@ class CompiledPackages:
             if not deeds or Machine.current is None:
                 raise
             remedy = f'use a library in Python; if that does no harm, write harmless = ("{top}",)'
-            Machine.current.halt(ModelMistake(f"the compiled package {top} {deeds[-1]} at import", remedy, caller()))
+            Machine.current.shut_down(
+                ModelMistake(f"the compiled package {top} {deeds[-1]} at import", remedy, caller())
+            )
         finally:
             sys.path[:] = own_path
             restart_watchdog()
@@ -157,11 +159,11 @@ class CompiledPackages:
             return True  # Conclave reads a file for the program, or a shared module reads source for a traceback
 
         machine = Machine.current
-        if machine is not None and not machine.is_halted:
+        if machine is not None and not machine.is_shut_down:
             package = package or self._named_by(frames[0])
             remedy = drivers.REMEDY if package in drivers.REFUSED else _REMEDY
             machine.error = ModelMistake(f"the compiled package {package} {deed}", remedy, caller())
-            machine.is_halted = True
+            machine.is_shut_down = True
         return False
 
     def _named_by(self, frame: FrameType) -> str:

@@ -385,7 +385,7 @@ REBOUND = {
 def _uncaught(error: BaseException | None) -> None:
     """An exception that ends a thread or a callback is a model error, unless the network may have caused it."""
     if isinstance(error, Exception) and not isinstance(error, OSError):
-        current().halt(error)
+        current().shut_down(error)
     if isinstance(error, OSError):
         print(f"a thread or task ends with {error!r}")
 

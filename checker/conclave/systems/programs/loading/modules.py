@@ -266,7 +266,7 @@ class Modules:
         except BaseException as error:
             self.journal.undo(self.journal.changes())
             if machine.error is not None:
-                current().halt(machine.error)
+                current().shut_down(machine.error)
             if isinstance(error, Retuned):  # it needs something of the world, such as the times of files
                 raise Impure from None
             if isinstance(error, Exception | SystemExit) and not isinstance(error, ImportError):

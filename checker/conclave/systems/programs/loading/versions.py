@@ -55,7 +55,7 @@ def adjust(name: str, module: ModuleType, adjustment: Callable[[ModuleType], Non
         adjustment(module)
     except (AttributeError, LookupError, TypeError) as error:
         problem = f"Conclave's adjustment of {name} does not fit {title} ({error})"
-        current().halt(ModelMistake(problem, f'install "{known}"', caller()))
+        current().shut_down(ModelMistake(problem, f'install "{known}"', caller()))
     if version is not None and known.has(version):
         return []
     return [f"Conclave's adjustments are written for {known}, and may change what {title} does"]

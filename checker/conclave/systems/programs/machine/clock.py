@@ -122,7 +122,7 @@ def _lead(one: object, other: object) -> int:
 def _refine(seconds: float) -> None:
     """Let a tick fall on the moment that is so far from now, if the program's own code asks for it."""
     machine = Machine.current
-    if machine is None or machine.process is None or machine.is_quiet or machine.is_halted:
+    if machine is None or machine.process is None or machine.is_quiet or machine.is_shut_down:
         return
     is_invariant = machine.running is None and not machine.process.shows_leader
     if abs(seconds) < _FAR and not is_invariant and is_own_code(sys._getframe()):

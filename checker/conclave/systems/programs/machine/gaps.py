@@ -164,20 +164,20 @@ def _failure(error: BaseException, last: TracebackType) -> str | None:
     return f"the virtual machine cannot do this {name} ({type(error).__name__}: {error})"
 
 
-def _halt_at_gap() -> None:
+def _shut_down_at_gap() -> None:
     error = sys.exception()
     if error is not None and Machine.current is not None and is_alive() and (refusal := refusal_for(error)):
-        Machine.current.halt(refusal)
+        Machine.current.shut_down(refusal)
 
 
 def _caught(held: list[Any], depth: int) -> None:
-    _halt_at_gap()
+    _shut_down_at_gap()
     caught(held, depth)
     note_swallowed(sys.exception(), sys._getframe(1))
 
 
 def _is_alive() -> bool:
-    _halt_at_gap()
+    _shut_down_at_gap()
     return is_alive()
 
 

@@ -139,7 +139,7 @@ class Machine:
         self.signal_handlers: dict[int, Any] = {}
         self.error: BaseException | None = None
         """What has ended the step: an exception of the program, or a refusal."""
-        self.is_halted = self.is_quiet = False
+        self.is_shut_down = self.is_quiet = False
         """While quiet, the machine formats output, on which nothing depends."""
         self.is_early = False
         """Whether a message has come in the tick of a deadline. Clocks then show a moment just before that."""
@@ -169,10 +169,10 @@ class Machine:
             except GreenletExit:
                 return
             except BaseException as error:
-                if not self.is_halted:
+                if not self.is_shut_down:
                     notice_exception()
                     self.error = error
-                    self.is_halted = True
+                    self.is_shut_down = True
             finally:
                 _unfinished.discard(getcurrent())
 
@@ -201,7 +201,7 @@ class Machine:
     def _switch_threads(self) -> None:
         for _ in range(_MAX_SWITCHES):
             ready = [*filter(_is_ready, self.threads)]
-            if self.is_halted or not (ready or self.caught):
+            if self.is_shut_down or not (ready or self.caught):
                 return
             if not ready and _BUSY_FINALIZERS in self.world.features:
                 self.spawn(self._drop_tracebacks, is_of_program=False)
@@ -324,7 +324,7 @@ class Machine:
 
     @property
     def is_preemptible(self) -> bool:
-        return self._preemption_points > 0 and self.running is not None and not self.is_halted
+        return self._preemption_points > 0 and self.running is not None and not self.is_shut_down
 
     def may_preempt(self) -> None:
         """Let the running thread lose the processor here, if the fault ``preemption`` has struck this process."""
@@ -356,15 +356,15 @@ class Machine:
         self._scheduler.switch()
         thread.is_ready = thread.deadline = None
 
-    def halt(self, error: BaseException | None = None) -> NoReturn:
+    def shut_down(self, error: BaseException | None = None) -> NoReturn:
         """End all threads at once, without running any more of their code."""
         self.error = self.error or error
-        self.is_halted = True
+        self.is_shut_down = True
         raise StepAborted(*filter(None, [error]))
 
     def discard(self) -> None:
         """Free the threads. Only the thread of the system that has run them can unwind them."""
-        self.is_halted = True
+        self.is_shut_down = True
         _discarded.setdefault(self._os_thread, []).extend(self.threads)
         self.threads = []
 
@@ -460,7 +460,7 @@ sys.unraisablehook = _report_unraisable
 
 def is_alive() -> bool:
     """Return whether code runs on behalf of a process, and not because one is thrown away."""
-    return Machine.current is not None and not Machine.current.is_halted
+    return Machine.current is not None and not Machine.current.is_shut_down
 
 
 def may_preempt() -> None:
@@ -516,7 +516,7 @@ def shown(was_quiet: bool, text: Any = None) -> Any:
 
 def current() -> Machine:
     """Return the machine whose code runs."""
-    if Machine.current is None or Machine.current.is_halted:
+    if Machine.current is None or Machine.current.is_shut_down:
         raise StepAborted
     return Machine.current
 
@@ -535,7 +535,7 @@ def assume(assumption: str) -> None:
 
 
 def refuse(problem: str, remedy: str) -> NoReturn:
-    of_process().halt(ModelMistake(problem, remedy, caller()))
+    of_process().shut_down(ModelMistake(problem, remedy, caller()))
 
 
 def caller() -> Position | None:

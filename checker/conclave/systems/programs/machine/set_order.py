@@ -60,7 +60,7 @@ def _in_order(members: Any) -> list[Any] | None:
     machine = Machine.current
     cls = type(members)
     is_set = issubclass(cls, set | frozenset) and cls.__iter__ in (set.__iter__, frozenset.__iter__)
-    if not is_set or len(members) < 2 or machine is None or machine.process is None or machine.is_halted:
+    if not is_set or len(members) < 2 or machine is None or machine.process is None or machine.is_shut_down:
         return None
     if machine.is_quiet or all(map(is_numeric, members)):
         return None

@@ -149,5 +149,5 @@ def raise_signal(number: int, /) -> None:
         problem = f"the program interrupts its main thread with signal {int(number)}, which is not virtual"
         remedy = "call the handler directly, set a threading.Event, or use os._exit"
         # A thread such as ``Timer(1, os.kill, ...)`` runs no line of the program.
-        of_process().halt(ModelMistake(problem, remedy, caller() or _position_of(handler)))
+        of_process().shut_down(ModelMistake(problem, remedy, caller() or _position_of(handler)))
     handler(int(number), sys._getframe(1))

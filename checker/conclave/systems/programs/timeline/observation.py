@@ -368,7 +368,7 @@ class _Watch:
 
     def _on_event(self, frame: FrameType, event: str, argument: Any) -> Callable[..., Any]:
         note = self._note
-        if self._process.machine.is_halted:
+        if self._process.machine.is_shut_down:
             return self._on_event
 
         note.woken = note.woken or self._waiting.get(frame)

@@ -27,7 +27,7 @@ from conclave.language.data.sizes import open_sizes
 from conclave.language.data.variant import copy_model
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Scope
-from conclave.language.timeouts.rivals import present_timing, rival_timing
+from conclave.language.timeouts.competition import competing_timing, present_timing
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EVERY_N, SIMULATE
 from conclave.semantics.results.notes import DetailNote
@@ -39,30 +39,30 @@ _FEW_NODES = 3
 """Beside a proof for every n, which ignores the given number."""
 
 
-def start_rivals(check: Check) -> None:
+def start_competing_candidates(check: Check) -> None:
     """Search beside the first question. Only open sizes would have to wait for its answer."""
-    rivals = _with_rivals(check)
-    if rivals is not None and not open_sizes(rivals.model) and check.engine != SIMULATE:
-        question = follow_up(check.request, rivals.model, _invariants(check.request), budgets.RIVALS_STATES)
+    variant = _with_competition(check)
+    if variant is not None and not open_sizes(variant.model) and check.engine != SIMULATE:
+        question = follow_up(check.request, variant.model, _invariants(check.request), budgets.COMPETITION_STATES)
         check.background.start_search(question, partial(search_or_sample, check.ask))
 
 
 def competing_candidates(check: Check) -> Iterator[Evidence]:
     request = check.request
-    rivals = _with_rivals(check)
+    variant = _with_competition(check)
     names = [proof.property for proof in check.proofs if proof.property in _invariants(request)]
-    if not names or rivals is None:
+    if not names or variant is None:
         return
 
-    competing = f"competing candidates ({_timing(rivals.model)})"
+    competing = f"competing candidates ({_timing(variant.model)})"
     try:
-        found = _search(check, rivals.model, names)
+        found = _search(check, variant.model, names)
     except GaveUp as problem:
         yield from _untried(check, names, competing, problem.cause)
         return
 
-    yield from rivals.answers(found)
-    if any(map(carries_over, rivals.answers(found))):
+    yield from variant.answers(found)
+    if any(map(carries_over, variant.answers(found))):
         effect = f"violate {join_with_and(found.violated)}" if found.violated else "lead to the model error"
         yield f"{competing} {effect}; {_timing(request.model)} stops checking such runs"
     elif found.holds:
@@ -84,7 +84,7 @@ def _search(check: Check, model: Model, names: list[str]) -> Run:
     request = check.request
     if check.result.interrupted:
         raise Interrupted("interrupted")
-    question = follow_up(request, with_limits_of(check.result.model, model), names, budgets.RIVALS_STATES)
+    question = follow_up(request, with_limits_of(check.result.model, model), names, budgets.COMPETITION_STATES)
     report = partial(report_finding, request)
     question = question.with_tactics(budget=request.tactics.budget)
     question = question.with_listener(on_verdict=report, on_progress=request.listener.on_progress)
@@ -99,12 +99,12 @@ def _untried(check: Check, names: list[str], competing: str, cause: Cause) -> It
     yield CutShort(cause is Cause.INTERRUPT)
 
 
-def _with_rivals(check: Check) -> RelatedModel | None:
+def _with_competition(check: Check) -> RelatedModel | None:
     model = check.request.model
     nodes = {"n": _FEW_NODES} if check.engine == EVERY_N else {}
     with suppress(UsageError):  # a subclass may rule these values out
-        rivals = copy_model(model, parameters=rival_timing(model) | nodes, fixes_parameters=True)
-        return RelatedModel(rivals, Carries.RUNS)
+        variant = copy_model(model, parameters=competing_timing(model) | nodes, fixes_parameters=True)
+        return RelatedModel(variant, Carries.RUNS)
     return None
 
 

@@ -5,7 +5,7 @@ from typing import Any
 _RIVALS = "__rivals__"
 
 
-def rival_timing(model: Any) -> dict[str, Any]:
+def competing_timing(model: Any) -> dict[str, Any]:
     """Return those parameters, unless the user has chosen one of them, by a value or in a subclass."""
     cls = type(model)
     values: dict[str, Any] = getattr(cls, _RIVALS, {})
