@@ -1,4 +1,4 @@
-"""An election by terms, with a timeout that has no duration. ARCHITECTURE.md follows its check."""
+"""An election by terms, with a timeout that has no duration."""
 
 from typing import Literal
 

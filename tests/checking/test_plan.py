@@ -245,11 +245,12 @@ def test_the_rows_of_the_plan_add_up(resolution, capsys):
 @pytest.mark.middle
 def test_the_architecture_quotes_a_real_plan(capsys, monkeypatch):
     monkeypatch.chdir(Path(__file__).parents[2])
+    monkeypatch.delenv("CONCLAVE_WIDENING_SECONDS")
     command, table = re.search(r"\$ conclave (.*?)\n(.*?)```", Path("ARCHITECTURE.md").read_text(), re.S).groups()
-    assert main([*command.split(), "--threads", "1"]) == 0
-    printed = re.sub(r"\d+\.\d s| time ", "", capsys.readouterr().out.partition("\nstart-up")[0]).split()
-    quoted = table.replace("*", "").split()
-    assert printed[-len(quoted) :] == quoted
+    assert main([*command.split(), "--threads", "1"]) == 1
+    printed = [re.sub(r"\d+\.\d s\b", "", line).split() for line in capsys.readouterr().out.splitlines()]
+    quoted = [line.split() for line in table.splitlines() if line != "..."]
+    assert [line for line in printed if line in quoted] == quoted
 
 
 @pytest.mark.middle

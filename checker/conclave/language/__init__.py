@@ -20,6 +20,17 @@ Start with ``model.py`` and ``rules.py``, then read ``election.py``, the base cl
 ``ModelFault`` is the exception for a model error in a reachable state, and ``ModelMistake`` that for an invalid model.
 Everywhere else, a *fault* is a failure in the modeled system, such as a crash.
 
+A verdict should not depend on how a model is spelled. Advice may guess from the text, and so may the steps that
+``--why`` lists for a missing write. These modules also read a model's code, and so fall short of that rule:
+
+* ``election.py``, ``network.py`` and ``faults/fault_bounds.py`` look for the names that it mentions.
+* So do ``classes/declarations.py``, ``timeouts/parameters.py`` and ``faults/skew.py``, to tell which clocks it uses,
+  and ``checking/time_method.py``, to choose between zones and ticks.
+* ``semantics/interpreter/timer_guards.py`` finds the last guard of a timeout.
+* ``timeouts/durations.py`` reads its numbers for a default limit, which the verdict states.
+* ``classes/time_inference.py`` follows its parameters, to tell which of them take a unit.
+* ``faults/ignored_defaults.py`` warns of an unread member that hides a fault.
+
 The guide of ``data/`` says how to declare a new type. The compiler needs its symbolic value, conversions and
 comparisons (``semantics/compiler/typed_values.py``, ``semantics/compiler/conversion.py``,
 ``semantics/compiler/comparison.py``). These modules distinguish types, too: ``engines/search/symmetry/renaming.py``,

@@ -2,7 +2,9 @@
 
 To add a search of a changed model, declare a ``StandIn`` (``evidence.py``) and yield a ``StandInSearch`` for it. The
 sequence ends at the deadline or on Ctrl-C, keeps partial results, and lets the caller hear only what is true of the
-model.
+model. Hulls take turns with the exact search instead, but ``carries_of`` applies to them, too.
+
+``tests/stand_ins/test_declarations.py`` lists all stand-ins, with their modules and what carries over from each.
 """
 
 from collections.abc import Callable, Collection, Iterable

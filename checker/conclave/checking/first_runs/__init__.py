@@ -3,4 +3,9 @@
 ``first_runs.py`` is the entry point. ``sample.py`` takes the runs, ``orderly.py`` chooses the steps of those that soon
 repeat themselves, and ``refuting.py`` turns them into confirmed counterexamples. The runs are seeded and limited by
 work, so they are the same on every machine. They can refute a property, but prove none.
+
+There are four: two without a fault, one with a fault after the election, and one that begins with random steps. Each
+goes on in rounds, in which every fair step has a turn and every message arrives at once, until its state repeats.
+They also give the first sizes of links, numbers and ``while`` loops. If the search finds its own counterexample, that
+one is shown.
 """

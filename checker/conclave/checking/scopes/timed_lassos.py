@@ -1,5 +1,6 @@
 """Turns the lassos of ``engines/zones/lassos.py`` into verdicts on LTL formulas.
 
+After its last fault, a run fixes its durations and the order of simultaneous steps, so that its state repeats.
 A loop in which a number grows closes only with saturated gaps, so such runs need a copy of their own.
 """
 

@@ -39,7 +39,7 @@ The files:
   Its ``FORMAT`` needs a new number whenever the layout of these changes.
 * ``Timer`` and ``Instant``: ``comparisons.py`` finds what a model asks of them, and ``phases.py`` makes clocks of that.
   Any other use raises an exception of ``undecided.py``, at the line that ``places.py`` finds.
-  ``ways_out.py`` proves that their loops are no dead ends.
+  ``ways_out.py`` proves that their loops are no dead ends, and ``instant_clocks.py`` says on which clock each one ages.
 * A stall of any length: ``folding.py`` says how links fold, and ``kernels_folding.py`` does it.
 * Random runs with a single valuation, which only refute: ``kernels_runs.py`` takes them, and ``runs.py`` shrinks them.
   ``kernels_lassos.py`` and ``lassos.py`` do so for runs with a loop, on which ``run_formulas.py`` evaluates LTL.
