@@ -4,15 +4,15 @@ import pytest
 
 from benchmarks import first_runs
 from benchmarks.process import ROOT, Failed
-from conclave.checking.asking.log import Entry
+from conclave.checking.asking.log import PlanEntry
 from conclave.command.show_plan import plan_table
 from conclave.language.data.variant import AS_WRITTEN
 
 
 def test_only_the_rows_without_an_engine_are_no_search():
     searches = [
-        Entry("as given", "explorer", {}, {}, AS_WRITTEN, states=1200, seconds=4.0, answer="3 ✓"),
-        Entry("without stalls", "explorer", {}, {}, AS_WRITTEN, seconds=9.0, is_in_background=True),
+        PlanEntry("as given", "explorer", {}, {}, AS_WRITTEN, states=1200, seconds=4.0, answer="3 ✓"),
+        PlanEntry("without stalls", "explorer", {}, {}, AS_WRITTEN, seconds=9.0, is_in_background=True),
     ]
     plan = plan_table(searches, {"start-up": 0.5, "proofs of reductions": 4.5}, 10.0)
     times, total = first_runs.times_outside_searches(f"latency  5 s\n\n{plan}")

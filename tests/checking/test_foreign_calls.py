@@ -9,7 +9,7 @@ from conclave.base.errors import ModelMistake
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.search import Check
 from conclave.checking.beyond.revision import start_first_walks
-from conclave.checking.beyond.sample import Sample, walks_key
+from conclave.checking.beyond.sample import WalksBeyond, walks_key
 from conclave.checking.run_engine import run_engine
 from conclave.semantics.requests.request import Request
 
@@ -53,7 +53,7 @@ def test_the_first_walks_do_not_execute_the_call(tmp_path: Path, place: str) -> 
     request = request_with_call(tmp_path, place)
     with Background.of(request) as background:
         start_first_walks(Check(request, "auto", None, background))
-        key = walks_key(request.model, Sample(("no model error", "claim"), {}, is_brief=False))
+        key = walks_key(request.model, WalksBeyond(("no model error", "claim"), {}, is_brief=False))
         background.answer(key)
         assert background.has_answered(key)
     assert not (tmp_path / "written").exists()

@@ -24,7 +24,7 @@ from conclave.checking.evidence import Tried
 from conclave.checking.loading.find_model import files_read, find_model
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes import beside
-from conclave.checking.scopes.answers import Answers
+from conclave.checking.scopes.answers import SideAnswers
 from conclave.checking.scopes.side_search import Need, SideSearch
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -119,16 +119,16 @@ def test_another_machine_binds_the_same_model(request_for, tmp_path):
 
 
 def test_the_runs_of_all_seeds_add_up():
-    answers = Answers()
+    answers = SideAnswers()
     for amount in (3, 4):
-        answers.include(Answers(tried=[Tried("ordered", Trial(TrialKind.RUNS_WITH_FAULT, amount))]))
+        answers.include(SideAnswers(tried=[Tried("ordered", Trial(TrialKind.RUNS_WITH_FAULT, amount))]))
     assert answers.tried == [Tried("ordered", Trial(TrialKind.RUNS_WITH_FAULT, 7))]
 
 
 def test_races_do_not_add_up_and_keep_their_bounds():
     tried = [Tried("ordered", Trial(TrialKind.RACES, races, "up to term 3")) for races in (1, 2)]
-    answers = Answers()
-    answers.include(Answers(tried=tried))
+    answers = SideAnswers()
+    answers.include(SideAnswers(tried=tried))
     assert answers.tried == tried[1:]
 
 

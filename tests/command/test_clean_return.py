@@ -52,7 +52,7 @@ def _nothing_is_left():
 
 
 OPERATIONS = {
-    "bdd": "conclave.engines.bdd.prover.Attempt",
+    "bdd": "conclave.engines.bdd.prover.ProofAttempt",
     "por": "conclave.engines.confluence.reduction.AbstractSystem",
 }
 

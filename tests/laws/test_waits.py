@@ -34,7 +34,7 @@ from conclave import (
 from conclave.checking.saved.judging import Undecided, judge
 from conclave.checking.timing.sums import Chains, format_sum
 from conclave.engines.counterexamples.counterfactual import Counterfactual, Intervention
-from conclave.engines.counterexamples.questions.answering import Answers
+from conclave.engines.counterexamples.questions.answering import WhyAnswerer
 from conclave.engines.counterexamples.questions.question import parse_question
 from conclave.language.data.variant import ClockSetting, with_clocks
 from conclave.language.timeouts.timer_clocks import SHARED_CLOCK
@@ -124,7 +124,7 @@ def windows(clock):
 
 def facts_of(trace: Trace) -> Iterator[str]:
     """Yield the answers of ``--why``, the entries of *Why*, and the sum of the waits."""
-    answers = Answers(trace)
+    answers = WhyAnswerer(trace)
     for question in ("hand_over", "resign", "take_over", "leads[0]", "leads[1]"):
         sections = answers.answer(parse_question(question, trace.model)).sections
         yield from (fact.text for section in sections for fact in section.facts)
@@ -167,7 +167,7 @@ def test_a_split_changes_no_fact_on_a_drifting_clock(rate) -> None:
     whole = run_of(model, int(90 / rate))
     opens, closes = (ceil((reading - Fraction(1, 2)) / rate) for reading in (60, 65))  # a clock shows the nearest tick
     for run in (whole, in_ticks(whole)):
-        now, _ = Answers(run).answer(parse_question("hand_over", model)).sections
+        now, _ = WhyAnswerer(run).answer(parse_question("hand_over", model)).sections
         assert now.facts[0].text.endswith(f"enabled from time {opens} to {closes - 1}")
 
 
@@ -183,7 +183,7 @@ def test_a_split_changes_no_fact_about_a_boundary() -> None:
             return False
 
     whole = run_of(Truncating(), 60)
-    answers = (Answers(run).answer(parse_question("hand_over", run.model)) for run in (whole, in_ticks(whole)))
+    answers = (WhyAnswerer(run).answer(parse_question("hand_over", run.model)) for run in (whole, in_ticks(whole)))
     window, split_window = (answer.sections[0].facts[0].text.partition("; ")[2] for answer in answers)
     first, last = map(int, re.findall(r"\d+", window))
     assert window == split_window and last - first == 9
@@ -195,7 +195,7 @@ def test_a_leadership_with_a_gap_is_not_said_to_last(clock) -> None:
     for run in (whole, in_ticks(whole)):
         shown = with_waits(run)
         (uniqueness,) = select_properties(shown.model, ["uniqueness"]).states
-        (section,) = Answers(shown, uniqueness).of_property("uniqueness").sections
+        (section,) = WhyAnswerer(shown, uniqueness).of_property("uniqueness").sections
         rows = " ".join(finding_rows(section.facts, 300))
         assert "not self.has_passed(17))  → true" in rows
         assert "leads since" not in rows and "leads from" not in rows

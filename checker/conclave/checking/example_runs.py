@@ -20,7 +20,7 @@ from conclave.base.work import Allowance, spending
 from conclave.checking import budgets
 from conclave.checking.sizes.sizing import fit_sizes
 from conclave.engines.counterexamples.continuation import eager_schedule
-from conclave.engines.counterexamples.rerun import Rerun, RunPoint
+from conclave.engines.counterexamples.rerun import RunExtension, RunPoint
 from conclave.language.election import Election, has_leaders, identities_of
 from conclave.language.model import Model, State
 from conclave.language.rules import RuleKind
@@ -244,7 +244,7 @@ class _Walk:
                 yield outcome.step, outcome.state
 
     def _eager_run(self, start: State) -> Iterator[tuple[Step, State]]:
-        run = Rerun(self._interpreter, [RunPoint(start)], lambda state: state)
+        run = RunExtension(self._interpreter, [RunPoint(start)], lambda state: state)
         take_round = eager_schedule(self._model)
         seen = set()
         with suppress(ReplayError):  # the run does not end

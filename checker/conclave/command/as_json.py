@@ -27,7 +27,7 @@ from conclave.semantics.traces.trace import Trace
 if TYPE_CHECKING:
     from conclave.semantics.results.answers import WhyAnswer
     from conclave.semantics.results.condition import Condition
-    from conclave.semantics.results.deciding_lines import DecidingLine, Finding, Reading
+    from conclave.semantics.results.deciding_lines import DecidingFact, DecidingLine, Reading
     from conclave.semantics.results.failed_proof import FailedProof
     from conclave.semantics.results.outage import IsolatedFailover
     from conclave.semantics.results.probabilistic_results import Chances, Value
@@ -251,7 +251,7 @@ def answer_as_dict(answer: WhyAnswer, property_name: str | None) -> dict[str, An
     }
 
 
-def _finding_as_dict(finding: Finding) -> dict[str, Any]:
+def _finding_as_dict(finding: DecidingFact) -> dict[str, Any]:
     return {"text": finding.text, "lines": list(map(_line_as_dict, finding.lines)), "is_detail": finding.is_detail}
 
 

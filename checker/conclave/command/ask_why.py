@@ -12,7 +12,7 @@ from conclave.base.deadline import GaveUp
 from conclave.base.errors import UsageError
 
 if TYPE_CHECKING:
-    from conclave.engines.counterexamples.questions.answering import Answers
+    from conclave.engines.counterexamples.questions.answering import WhyAnswerer
     from conclave.engines.counterexamples.questions.question import WhyQuestion
     from conclave.language.model import Model
     from conclave.semantics.results.answers import WhyAnswer
@@ -75,14 +75,14 @@ def answer_questions(
     return Replies(tuple(replies))
 
 
-def _run_of(verdict: Verdict) -> Answers:
+def _run_of(verdict: Verdict) -> WhyAnswerer:
     from conclave.checking.shrinking.deciding_lines import target_of
-    from conclave.engines.counterexamples.questions.answering import Answers
+    from conclave.engines.counterexamples.questions.answering import WhyAnswerer
     from conclave.semantics.results.verdict import Outcome
 
     assert verdict.trace is not None
     is_violated = verdict.outcome is Outcome.VIOLATED
-    return Answers(verdict.trace, target_of(verdict.trace.model, verdict.property) if is_violated else None)
+    return WhyAnswerer(verdict.trace, target_of(verdict.trace.model, verdict.property) if is_violated else None)
 
 
 def _about_property(question: WhyQuestion, name: str, shown: Verdict, others: Sequence[Verdict]) -> Reply:
@@ -100,7 +100,7 @@ def _about_property(question: WhyQuestion, name: str, shown: Verdict, others: Se
     return Reply(answer, name, is_about_property=True)
 
 
-def _limited_answer(run: Answers, question: WhyQuestion, name: str) -> WhyAnswer:
+def _limited_answer(run: WhyAnswerer, question: WhyQuestion, name: str) -> WhyAnswer:
     """Return as much of the answer as the limits allow."""
     from conclave.semantics.interpreter.expression_limits import OUT_OF_TIME, evaluate_limited
     from conclave.semantics.results.answers import WhyAnswer
@@ -115,7 +115,7 @@ def _limited_answer(run: Answers, question: WhyQuestion, name: str) -> WhyAnswer
     return replace(answers[-1], text=f"{answers[-1].text} (without the lines behind it: {ending})")
 
 
-def _growing_answers(run: Answers, question: WhyQuestion, name: str) -> Iterator[WhyAnswer]:
+def _growing_answers(run: WhyAnswerer, question: WhyQuestion, name: str) -> Iterator[WhyAnswer]:
     from conclave.checking.shrinking import effort
     from conclave.semantics.results.answers import WhyAnswer
 

@@ -3,14 +3,14 @@
 from collections.abc import Mapping, Sequence
 
 from conclave.base.numerals import plural
-from conclave.checking.asking.log import Entry
+from conclave.checking.asking.log import PlanEntry
 
 _HEADINGS = ("question", "engine", "searched", "time", "", "answer", "with")
 _ALIGNMENTS = "<<>><<<"
 _BACKGROUND = "*"
 
 
-def plan_table(entries: Sequence[Entry], activities: Mapping[str, float], total: float) -> str:
+def plan_table(entries: Sequence[PlanEntry], activities: Mapping[str, float], total: float) -> str:
     searches = sum(entry.seconds for entry in entries if not entry.is_in_background)
     times = {**activities, "the rest": max(0.0, total - searches - sum(activities.values())), "in all": total}
     rows = [_HEADINGS, *(_row(entry, entries[0]) for entry in entries)]
@@ -23,14 +23,14 @@ def plan_table(entries: Sequence[Entry], activities: Mapping[str, float], total:
     return "\n".join(lines)
 
 
-def _row(entry: Entry, first: Entry) -> tuple[str, ...]:
+def _row(entry: PlanEntry, first: PlanEntry) -> tuple[str, ...]:
     states = "" if entry.states is None else plural(entry.states, entry.unit)
     mark = _BACKGROUND if entry.is_in_background else ""
     answer = entry.answer or "no answer"
     return entry.question, entry.engine, states, f"{entry.seconds:.1f} s", mark, answer, _variant(entry, first)
 
 
-def _variant(entry: Entry, first: Entry) -> str:
+def _variant(entry: PlanEntry, first: PlanEntry) -> str:
     """Name the parameters that differ from the user's, the sizes, and the limits of growing numbers."""
     parts = [f"{name}={value}" for name, value in entry.parameters.items() if value != first.parameters.get(name)]
     variant = entry.variant

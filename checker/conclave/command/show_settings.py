@@ -5,7 +5,7 @@ from typing import Any
 
 from conclave.base.text import brief_of
 from conclave.checking.settings.result import Bug, Faces, SafeSettings
-from conclave.checking.settings.sampled import Sample, SampledSettings, Side
+from conclave.checking.settings.sampled import SampledSetting, SampledSettings, Side
 from conclave.command.as_json import cutoffs_as_list
 from conclave.command.show_scope import assumed_block, join_lines, run_together
 from conclave.command.show_verdicts import warning_text
@@ -86,7 +86,7 @@ def _samples_as_dict(result: SampledSettings) -> dict[str, Any]:
     }
 
 
-def _sample_as_dict(sample: Sample) -> dict[str, Any]:
+def _sample_as_dict(sample: SampledSetting) -> dict[str, Any]:
     return {
         "setting": sample.setting,
         "verdict": sample.verdict,

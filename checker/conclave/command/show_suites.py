@@ -27,7 +27,7 @@ from conclave.language.parameter_text import title_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.regression.suites.comparison_files import ComparisonResult
 from conclave.regression.suites.evidence import is_unrefuted
-from conclave.regression.suites.ledger import Entry, Status, Topic
+from conclave.regression.suites.ledger import LedgerEntry, Status, Topic
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import NO_VIOLATION_FOUND, Configuration, suite_files
 from conclave.semantics.results.covering import shared_cutoffs
@@ -165,7 +165,7 @@ def _difference_lines(checked: SuiteResult) -> list[str]:
     return [*lines, f"{states}{others}"]
 
 
-def _counts_steps(checked: SuiteResult, size: Entry) -> bool:
+def _counts_steps(checked: SuiteResult, size: LedgerEntry) -> bool:
     """The recorded length of a counterexample with waits counts ticks, so any other duration may change it."""
     if size.subject in ("transitions", "depth"):
         return True
@@ -432,7 +432,7 @@ def _cross_check_as_dict(verdict: Verdict) -> dict[str, Any]:
     return extra | verdict_as_dict(verdict)
 
 
-def _entry_as_dict(entry: Entry) -> dict[str, str]:
+def _entry_as_dict(entry: LedgerEntry) -> dict[str, str]:
     return {"subject": entry.subject, "expected": entry.expected, "found": entry.actual, "status": entry.status.value}
 
 

@@ -83,7 +83,7 @@ def test_no_walks_begin_if_the_counters_stay_close(tmp_path):
 @pytest.mark.parametrize(("condition", "is_near"), [("self.term[i] < 3", True), ("self.term[i] >= 0", False)])
 def test_the_first_walks_end_early_if_no_bound_is_near(tmp_path, condition, is_near):
     request = Request(draft(tmp_path, CLIMB, condition=condition, claim="self.term[0] >= 0"), properties=["claim"])
-    assert (revision._first_walks(request, look.Sample(("claim",), {}, is_brief=False)) is not None) == is_near
+    assert (revision._first_walks(request, look.WalksBeyond(("claim",), {}, is_brief=False)) is not None) == is_near
 
 
 class Modest(Raft):

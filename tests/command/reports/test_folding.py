@@ -17,7 +17,7 @@ from conclave.language.params import UNLIMITED
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.replay import replay
-from conclave.semantics.traces.timeline import Entry, Timeline
+from conclave.semantics.traces.timeline import Timeline, TimelineEntry
 from tests.command.reports.examples import Hasty, random_run
 
 
@@ -183,7 +183,9 @@ def test_a_fold_is_not_marked_with_a_partition_that_holds_in_a_part_of_it():
 
 
 def test_a_long_timeline_folds_its_beginning_and_does_not_call_that_a_repetition():
-    entries = [Entry(1000 * k, [k], 0, f"call {k}.", is_fault=k == 7, is_folded=k in (55, 56)) for k in range(60)]
+    entries = [
+        TimelineEntry(1000 * k, [k], 0, f"call {k}.", is_fault=k == 7, is_folded=k in (55, 56)) for k in range(60)
+    ]
     timeline = Timeline(["node 0"], entries)
     text = format_timeline(timeline, everything=False, diagram=False)
     shown = [int(number) for number in re.findall(r"call (\d+)\.", text)]

@@ -15,7 +15,7 @@ from conclave.command.reports.notebook import run_html
 from conclave.command.reports.run_page import run_report
 from conclave.command.reports.why_text import SliceLayout
 from conclave.command.show import show_run, violations_text
-from conclave.semantics.results.deciding_lines import DecidingLine, Finding, Reading
+from conclave.semantics.results.deciding_lines import DecidingFact, DecidingLine, Reading
 from conclave.semantics.results.verdict import Run
 from tests.command.reports.browser import Browser
 from tests.command.reports.examples import made_run, two_leaders
@@ -24,10 +24,10 @@ CODE = "if term < mine and not self.is_leased"
 LEASED = Reading("is_leased", "False", "since step 2, expire", 2, Position(__file__, 4, 1))
 BRANCH = DecidingLine(Position(__file__, 3, 1), CODE, True, (LEASED, Reading("term", "1")), step=1)
 MINOR = DecidingLine(Position(__file__, 5, 1), "when(minor)", False, is_detail=True)
-FINDINGS = (Finding("node 1 leads since step 3", (BRANCH, MINOR)), Finding("a remote fact", is_detail=True))
+FINDINGS = (DecidingFact("node 1 leads since step 3", (BRANCH, MINOR)), DecidingFact("a remote fact", is_detail=True))
 
 
-def run_with(*findings: Finding) -> Run:
+def run_with(*findings: DecidingFact) -> Run:
     run = made_run(two_leaders())
     return replace(run, verdicts=(replace(run.verdict("uniqueness"), deciding_lines=findings),))
 
@@ -80,7 +80,7 @@ def test_json_has_the_details() -> None:
 
 def test_source_and_values_are_data() -> None:
     odd = "<u>\x1b[2J"
-    run = run_with(Finding(odd, (replace(BRANCH, source=odd, note=odd),)))
+    run = run_with(DecidingFact(odd, (replace(BRANCH, source=odd, note=odd),)))
     assert violations_text(run.verdicts).count(r"<u>\x1b[2J") == 3
     assert run_html(run).count("&lt;u&gt;") == 3
     assert "<u>" not in run_report(run)

@@ -18,7 +18,7 @@ from conclave.engines.bdd import confirm, prover
 from conclave.engines.bdd.diagrams import TransitionRelation
 from conclave.engines.bdd.discharge import Confirmation
 from conclave.engines.bdd.encoding import Encoding
-from conclave.engines.bdd.prover import Abstraction, Attempt
+from conclave.engines.bdd.prover import Abstraction, ProofAttempt
 from conclave.models.bully import Bully
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.request import Request
@@ -35,7 +35,7 @@ def run_of(model: Model, *names: str):
 )
 def test_the_exact_encoding_has_the_states_of_the_explorer(name, parameters) -> None:
     model = find_model(name)(**parameters)
-    attempt = Attempt(Encoding(compile_model(model), False), Abstraction.EXACT, 1 << 24, lambda: None)
+    attempt = ProofAttempt(Encoding(compile_model(model), False), Abstraction.EXACT, 1 << 24, lambda: None)
     list(attempt.search.search())
     bits = attempt.search.diagrams.manager.num_vars()
     count = attempt.search.states.sat_count(bits) >> bits - sum(one.width for one in attempt.encoding.state)

@@ -12,7 +12,7 @@ from conclave.checking.verify_certificate import check_certificate
 from conclave.engines.bdd.confirm import ConfirmationScript
 from conclave.engines.bdd.encoding import Encoding
 from conclave.engines.bdd.proof import Diagram, Proof
-from conclave.engines.bdd.prover import Abstraction, Attempt
+from conclave.engines.bdd.prover import Abstraction, ProofAttempt
 from conclave.engines.bdd.simulation import _contains
 from conclave.engines.bdd.subject import proof_subject
 from conclave.engines.bdd.variables import Unsupported
@@ -25,9 +25,9 @@ from tests.generation.examples import batches, map_examples
 from tests.random_models import RandomModel
 
 
-def views_of(model) -> tuple[Attempt, Proof, object]:
+def views_of(model) -> tuple[ProofAttempt, Proof, object]:
     subject = proof_subject(model, [], {}, True, None)
-    attempt = Attempt(Encoding(subject.system, True), Abstraction.VIEWS, 1 << 20, lambda: None)
+    attempt = ProofAttempt(Encoding(subject.system, True), Abstraction.VIEWS, 1 << 20, lambda: None)
     list(attempt.search.search())
     subject.require_capacity_independence(attempt.encoding)
     return attempt, attempt.proof({}), subject

@@ -10,7 +10,7 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.regression.faults.job import Report
 from conclave.regression.faults.rows import FaultRow, Violation, caveat_of
-from conclave.regression.faults.trial import SWEEP_SHARE, Job, RowState, Trial
+from conclave.regression.faults.trial import SWEEP_SHARE, Job, RowState, RowTrial
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.engine_names import SIMULATE
 from conclave.semantics.results.verdict import Outcome, Run, VerdictBuilder
@@ -20,7 +20,7 @@ from conclave.semantics.results.verdict import Outcome, Run, VerdictBuilder
 def test_live_runs_come_first_only_for_the_last_turn_of_their_row(outcome, comes_first):
     unknown = FaultRow("pause", {}, {}, Outcome.UNKNOWN, "", undecided=("recovery",))
     runs = Job("runs", SWEEP_SHARE, seconds=3.0, engine=SIMULATE)
-    trial = Trial(NO_FAULT, [runs, Job("search")], unknown)
+    trial = RowTrial(NO_FAULT, [runs, Job("search")], unknown)
 
     refuted = replace(unknown, outcome=outcome, violations=(Violation("uniqueness", outcome, 9, "9 steps", "", ""),))
     trial.take(runs, Report(row=refuted, swept="a pause at 1 place"))
@@ -29,7 +29,9 @@ def test_live_runs_come_first_only_for_the_last_turn_of_their_row(outcome, comes
 
 def test_a_row_that_holds_has_its_answer_while_it_waits_for_its_sweep():
     search = Job("search")
-    trial = Trial(NO_FAULT, [Job("runs", engine=SIMULATE), search], FaultRow("no fault", {}, {}, Outcome.UNKNOWN, ""))
+    trial = RowTrial(
+        NO_FAULT, [Job("runs", engine=SIMULATE), search], FaultRow("no fault", {}, {}, Outcome.UNKNOWN, "")
+    )
     assert trial.state is RowState.OPEN
 
     trial.take(search, Report(row=replace(trial.row, outcome=Outcome.HOLDS), is_last=True))
@@ -38,7 +40,7 @@ def test_a_row_that_holds_has_its_answer_while_it_waits_for_its_sweep():
 
 def test_live_runs_are_urgent_until_they_have_their_sweep():
     runs = Job("runs", engine=SIMULATE)
-    trial = Trial(NO_FAULT, [runs, Job("search")], FaultRow("no fault", {}, {}, Outcome.UNKNOWN, ""))
+    trial = RowTrial(NO_FAULT, [runs, Job("search")], FaultRow("no fault", {}, {}, Outcome.UNKNOWN, ""))
     reports = [Report("300 runs"), Report("301 runs", swept="a pause")]
     for report, is_urgent in zip(reports, [True, False], strict=True):
         trial.take(runs, report)
@@ -53,7 +55,7 @@ def test_a_row_that_is_not_fully_decided_names_what_is(violations):
 
 
 def test_a_row_names_what_grows_unless_its_search_gets_through():
-    trial = Trial(NO_FAULT, [Job("search")], FaultRow("no fault", {}, {}, Outcome.UNKNOWN, ""))
+    trial = RowTrial(NO_FAULT, [Job("search")], FaultRow("no fault", {}, {}, Outcome.UNKNOWN, ""))
     trial.take(trial.search, Report("9 states", growth="term keeps growing"))
     assert trial.why_unknown("out of time").endswith("No proof: term keeps growing")
     trial.take(trial.search, Report(row=replace(trial.row, undecided=("recovery",))))

@@ -16,7 +16,7 @@ from conclave import check
 from conclave.base.errors import ModelMistake, Position
 from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
-from conclave.semantics.traces.timeline import Entry
+from conclave.semantics.traces.timeline import TimelineEntry
 from conclave.systems.actors.growth import describe_growth
 from conclave.systems.actors.import_draws import is_stdlib
 from conclave.systems.actors.sandbox import StepAborted
@@ -183,7 +183,7 @@ def test_a_pickle_is_shown_by_its_value(protocol):
 @pytest.mark.parametrize("lines", [1, 2, 3])
 def test_a_loop_is_folded_whatever_it_sends(lines):
     random = Random(lines)
-    entries = [Entry(k, [k], 0, f"sends {''.join(random.choices('ghijklm', k=5))}") for k in range(60)]
+    entries = [TimelineEntry(k, [k], 0, f"sends {''.join(random.choices('ghijklm', k=5))}") for k in range(60)]
     for k, entry in enumerate(entries):
         entry.position = Position("node.py", k % lines, 1)
     fold(entries, 2, ())
@@ -216,7 +216,7 @@ def test_pid_exists_of_psutil_asks_the_virtual_machine(jobs):
 @pytest.mark.quick
 def test_different_requests_of_one_call_are_not_folded():
     texts = ["exists /a", "create /a", "get_children /a", "get /a", "set /a", "delete /a", *["ping"] * 10]
-    entries = [Entry(k, [k], 0, text) for k, text in enumerate(texts)]
+    entries = [TimelineEntry(k, [k], 0, text) for k, text in enumerate(texts)]
     fold(entries, 2, ())
     assert {entry.text for entry in entries if entry.is_folded} == {"ping"}
 

@@ -9,7 +9,7 @@ from conclave.base.work import Allowance, spending
 from conclave.checking import budgets
 from conclave.checking.advice import settings, terms, timing
 from conclave.checking.advice.suggestion import Suggestion
-from conclave.checking.advice.trials import Trial, TrialBug, run_trials
+from conclave.checking.advice.trials import AdviceTrial, TrialBug, run_trials
 from conclave.checking.asking.supervisor import Supervisor
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.timeouts.timing import timing_of
@@ -53,7 +53,7 @@ def _failures(result: Run) -> list[Verdict]:
     return failed
 
 
-def _trials(request: Request, result: Run) -> Iterator[Trial]:
+def _trials(request: Request, result: Run) -> Iterator[AdviceTrial]:
     """Yield the first suggestion of each kind, for all the verdicts that call for one."""
     sized = request.about(result.model)
     is_editable = Traits.of(result.model).has_editable_rules and is_user_class(type(result.model))
@@ -67,4 +67,4 @@ def _trials(request: Request, result: Run) -> Iterator[Trial]:
             with suppress(ConclaveError, OutOfTime), spending(allowance) as deadline, deadline_scope(deadline):
                 made += [(suggestion, verdict) for suggestion in suggest(result, verdict, verdict.trace)]
         if made:
-            yield Trial(sized, made[0][0], [*{verdict.property: verdict for _, verdict in made}.values()])
+            yield AdviceTrial(sized, made[0][0], [*{verdict.property: verdict for _, verdict in made}.values()])

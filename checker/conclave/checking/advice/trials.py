@@ -40,7 +40,7 @@ class TrialBug:
 
 
 @dataclass
-class Trial:
+class AdviceTrial:
     """A suggestion for the verdicts ``failed`` of a request. It was made for the first of them."""
 
     request: Request
@@ -117,7 +117,9 @@ def _differences(model: Model, other: Model) -> dict[str, int]:
     return {name: other.parameters[name] for name in shared if other.parameters[name] != model.parameters[name]}
 
 
-def run_trials(trials: Sequence[Trial], deadline: Deadline, supervisor: Supervisor) -> list[TrialResult | TrialBug]:
+def run_trials(
+    trials: Sequence[AdviceTrial], deadline: Deadline, supervisor: Supervisor
+) -> list[TrialResult | TrialBug]:
     """Return the results that arrive by the deadline. The cores go to the trials in turn."""
     tasks = [supervisor.task(trial.run, trial.request.model) for trial in trials]
     results: list[TrialResult | TrialBug] = []

@@ -10,7 +10,7 @@ from conclave.base.coroutine import Send
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
 from conclave.base.ray_streams import Jobs, RayStreams
-from conclave.checking.asking.log import Entry, record, recording
+from conclave.checking.asking.log import PlanEntry, record, recording
 from conclave.checking.asking.sent_request import SentRequest
 from conclave.checking.loading.find_model import files_read
 from conclave.semantics.compiler.reuse import reusing_systems
@@ -53,7 +53,7 @@ class ClusterTasks:
             self._problem = self._streams.problem
         return self._values.copy()
 
-    def _keep(self, key: Hashable, message: tuple[list[Entry], object]) -> None:
+    def _keep(self, key: Hashable, message: tuple[list[PlanEntry], object]) -> None:
         entries, value = message
         self._values.setdefault(key, []).append(value)
         for entry in entries:

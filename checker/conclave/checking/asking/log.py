@@ -17,7 +17,7 @@ from conclave.semantics.results.verdict import Run
 
 
 @dataclass
-class Entry:
+class PlanEntry:
     """question: its name in the plan. sizes: those that were enlarged."""
 
     question: str
@@ -32,14 +32,14 @@ class Entry:
     unit: str = "state"
 
 
-_LOG: ContextVar[list[Entry]] = ContextVar("log")
+_LOG: ContextVar[list[PlanEntry]] = ContextVar("log")
 _QUESTION = ContextVar("question", default="advice")
-_CURRENT = ContextVar[Entry | None]("current", default=None)
+_CURRENT = ContextVar[PlanEntry | None]("current", default=None)
 
 
 @contextmanager
-def recording() -> Iterator[list[Entry]]:
-    entries: list[Entry] = []
+def recording() -> Iterator[list[PlanEntry]]:
+    entries: list[PlanEntry] = []
     token = _LOG.set(entries)
     try:
         yield entries
@@ -68,17 +68,17 @@ def asking_all(question: str) -> Iterator[None]:
             entry.question = question
 
 
-def new_entry(engine: str, model: Model) -> Entry:
+def new_entry(engine: str, model: Model) -> PlanEntry:
     parameters = {name: declared.show(model.parameters[name]) for name, declared in model.declared_parameters.items()}
-    return Entry(_QUESTION.get(), engine, parameters, dict(size_overrides(model)), variant_of(model))
+    return PlanEntry(_QUESTION.get(), engine, parameters, dict(size_overrides(model)), variant_of(model))
 
 
-def record(entry: Entry) -> None:
+def record(entry: PlanEntry) -> None:
     _LOG.get([]).append(entry)
 
 
 @contextmanager
-def logged(engine: str, model: Model) -> Iterator[Entry]:
+def logged(engine: str, model: Model) -> Iterator[PlanEntry]:
     """Record the time of the block, which fills in the answer. A question or an activity within it has its own."""
     entry = new_entry(engine, model)
     record(entry)
@@ -111,7 +111,7 @@ def logged_search(engine: str, search: Callable[[Request], Run], request: Reques
     return result
 
 
-def _enter(result: Run, entry: Entry) -> None:
+def _enter(result: Run, entry: PlanEntry) -> None:
     if entry.answer:  # it was abandoned, and the result is that of a later entry
         return
     if result.figures is not None:

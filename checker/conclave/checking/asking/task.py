@@ -15,7 +15,7 @@ from conclave.base.deadline import GaveUp, uninterrupted
 from conclave.base.errors import ConclaveError
 from conclave.base.stack import call_on_large_stack
 from conclave.base.worker import Worker, wait_for_message
-from conclave.checking.asking.log import Entry, asking, record, recording
+from conclave.checking.asking.log import PlanEntry, asking, record, recording
 from conclave.checking.asking.serialization import from_bytes, to_bytes
 from conclave.language.data.variant import copy_model
 from conclave.language.model import Model
@@ -29,7 +29,7 @@ class Task:
     model: a copy of it replays the runs in the values.
     """
 
-    def __init__(self, entry: Entry, work: Callable[[], Iterator[object]], model: Model) -> None:
+    def __init__(self, entry: PlanEntry, work: Callable[[], Iterator[object]], model: Model) -> None:
         self._entry = entry
         self._work = work
         self._model = model

@@ -27,7 +27,7 @@ from conclave.semantics.traces.replay import ReplayError, replay, replay_in
 from conclave.semantics.traces.trace_text import describe_round, join_with_and
 
 
-class Findings:
+class FindingsBeyond:
     """Revises one verdict about ``model``. It stands if a run turns out to be none of the algorithm."""
 
     def __init__(self, model: Model, stepper: Stepper, verdict: Verdict) -> None:

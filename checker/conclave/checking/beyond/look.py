@@ -23,9 +23,9 @@ from conclave.checking.asking.background import Background
 from conclave.checking.asking.log import logged
 from conclave.checking.beyond.bad_prefixes import BadPrefixSearch
 from conclave.checking.beyond.bad_states import BadStateSearch, ViolationSearch
-from conclave.checking.beyond.findings import Findings
+from conclave.checking.beyond.findings import FindingsBeyond
 from conclave.checking.beyond.loops import LoopSearch
-from conclave.checking.beyond.sample import RANDOM_RUNS, Sample, WalkReport, walks_key
+from conclave.checking.beyond.sample import RANDOM_RUNS, WalkReport, WalksBeyond, walks_key
 from conclave.checking.beyond.unbounded_search import Unbounded
 from conclave.checking.beyond.wider_bounds import is_spurious
 from conclave.checking.decision import decide
@@ -95,7 +95,7 @@ class _Obstacle(Exception):
     """No walk can be taken. The message says why."""
 
 
-def look_beyond(result: Run, sample: Sample, unbounded: Unbounded, background: Background) -> Iterator[Evidence]:
+def look_beyond(result: Run, sample: WalksBeyond, unbounded: Unbounded, background: Background) -> Iterator[Evidence]:
     """Yield the runs beyond the horizon in which properties of the sample fail."""
     try:
         search = _searched(result.model, sample, unbounded, background)
@@ -114,11 +114,11 @@ def look_beyond(result: Run, sample: Sample, unbounded: Unbounded, background: B
 
 def walk_beyond(result: Run, names: Collection[str]) -> Run:
     """Like ``look_beyond``, for verdicts that come from no plan, and so from no unbounded copy."""
-    sample = Sample(tuple(names), {}, is_brief=not has_bound(result.model))
+    sample = WalksBeyond(tuple(names), {}, is_brief=not has_bound(result.model))
     return decide(result, look_beyond(result, sample, Unbounded(), Background()))
 
 
-def report_on_walks(model: Model, sample: Sample) -> WalkReport | None:
+def report_on_walks(model: Model, sample: WalksBeyond) -> WalkReport | None:
     """Take the walks in the interpreter. Return None if they meet a counterexample or an obstacle."""
     with suppress(_Obstacle):
         search = _walked(model, sample, Unbounded())
@@ -127,7 +127,7 @@ def report_on_walks(model: Model, sample: Sample) -> WalkReport | None:
     return None
 
 
-def has_near_bound(model: Model, sample: Sample) -> bool:
+def has_near_bound(model: Model, sample: WalksBeyond) -> bool:
     """Guess whether the model reaches its horizon. Some bounds are only a precaution."""
     with suppress(_Obstacle, OutOfWork):
         _Search(model, Stepper(_lifted(model, sample), Work(budgets.GUESSING_STEPS), ()), sample).walk_to_bound()
@@ -140,7 +140,7 @@ def _has_compiled_runs(model: Model) -> bool:
     return has_bound(model) and not has_fine_ticks(model)
 
 
-def start_compiled_runs(model: Model, sample: Sample, background: Background) -> None:
+def start_compiled_runs(model: Model, sample: WalksBeyond, background: Background) -> None:
     names = [prop.name for prop in _state_properties(model, sample)]
     if names and _has_compiled_runs(model):
         from conclave.checking.beyond.compiled_runs import compiled_runs
@@ -148,7 +148,7 @@ def start_compiled_runs(model: Model, sample: Sample, background: Background) ->
         background.start(compiled_runs(model, sample.ranges, names))
 
 
-def _searched(model: Model, sample: Sample, unbounded: Unbounded, background: Background) -> "_Search":
+def _searched(model: Model, sample: WalksBeyond, unbounded: Unbounded, background: Background) -> "_Search":
     report: WalkReport | None = None
     if background.is_available:
         walks = walks_key(model, sample)
@@ -170,20 +170,20 @@ def _searched(model: Model, sample: Sample, unbounded: Unbounded, background: Ba
     return search
 
 
-def _state_properties(model: Model, sample: Sample) -> list[Property]:
+def _state_properties(model: Model, sample: WalksBeyond) -> list[Property]:
     """The abstract model of a refinement keeps its own bounds."""
     states = select_properties(model, list(sample.names)).states
     return [prop for prop in states if not prop.is_witness and not isinstance(prop.function, Refinement)]
 
 
-def _walked(model: Model, sample: Sample, unbounded: Unbounded) -> "_Search":
+def _walked(model: Model, sample: WalksBeyond, unbounded: Unbounded) -> "_Search":
     with logged(RANDOM_RUNS, model) as entry:
         search = _walked_with_room(model, sample, unbounded)
     entry.answer = "a violation" if search.refuted else "no violation"
     return search
 
 
-def _walked_with_room(model: Model, sample: Sample, unbounded: Unbounded) -> "_Search":
+def _walked_with_room(model: Model, sample: WalksBeyond, unbounded: Unbounded) -> "_Search":
     """Return a search that has taken the walks in the interpreter. It begins again whenever a type is extended."""
     work = Work(_affordable(model, budgets.BRIEF_WALK_STEPS if sample.is_brief else budgets.WALK_STEPS))
     lifted = _lifted(model, sample)
@@ -213,7 +213,7 @@ def _affordable(model: Model, steps: int) -> int:
     return steps // _COST_OF_INSTANTS if has_instants(model) else steps
 
 
-def _lifted(model: Model, sample: Sample) -> Model:
+def _lifted(model: Model, sample: WalksBeyond) -> Model:
     lifted = lift(model, sample.ranges)
     if lifted is None:
         raise _Obstacle("its types have no room for larger numbers")
@@ -223,7 +223,7 @@ def _lifted(model: Model, sample: Sample) -> Model:
 class _Search:
     """Shares the work among random walks and the searches for loops. State properties are checked on all walks."""
 
-    def __init__(self, model: Model, stepper: Stepper, sample: Sample) -> None:
+    def __init__(self, model: Model, stepper: Stepper, sample: WalksBeyond) -> None:
         self._model = model
         self.ranges = sample.ranges
         self._stepper = stepper
@@ -409,7 +409,7 @@ class _Search:
         """Return the verdict that the search has found for the same property, or else ``verdict``."""
         work = self._stepper.work
         work.steps = budgets.SHORTENING_STEPS
-        findings = Findings(self._model, self._stepper, verdict)
+        findings = FindingsBeyond(self._model, self._stepper, verdict)
         safety = self._safety.get(verdict.property)
         if safety is not None and safety.found is not None:
             safety.shorten()

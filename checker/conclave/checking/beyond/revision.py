@@ -26,7 +26,7 @@ from conclave.semantics.results.limits import LimitKind, chosen_among
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 if TYPE_CHECKING:
-    from conclave.checking.beyond.sample import Sample, WalkReport
+    from conclave.checking.beyond.sample import WalkReport, WalksBeyond
     from conclave.checking.beyond.unbounded_search import Unbounded
 
 
@@ -60,13 +60,13 @@ def start_first_walks(check: Check) -> None:
     # For LTL the unbounded copy comes first, and may leave nothing to sample.
     if has_bound(model) and all(is_ctl(formula) for _, formula in request.selection.temporal):
         # The guess is that every property will hold up to the horizon.
-        from conclave.checking.beyond.sample import Sample, walks_key
+        from conclave.checking.beyond.sample import WalksBeyond, walks_key
 
-        sample = Sample(_testable(request), {}, is_brief=False)
+        sample = WalksBeyond(_testable(request), {}, is_brief=False)
         check.background.start(Job(walks_key(model, sample), model, partial(_first_walks, request, sample)))
 
 
-def _first_walks(request: Request, sample: Sample) -> WalkReport | None:
+def _first_walks(request: Request, sample: WalksBeyond) -> WalkReport | None:
     """These walks may be ahead of the compiler, so they must not execute a call that it may refuse."""
     from conclave.checking.beyond.look import has_near_bound, report_on_walks
     from conclave.engines.liveness.resolve import resolve_atoms
@@ -125,15 +125,17 @@ def _look_beyond(request: Request, result: Run, background: Background, is_brief
     yield from unbounded_evidence(decide(result, walked), names, unbounded)
 
 
-def _sample(request: Request, result: Run, names: Collection[str], unbounded: Unbounded, is_covered: bool) -> Sample:
+def _sample(
+    request: Request, result: Run, names: Collection[str], unbounded: Unbounded, is_covered: bool
+) -> WalksBeyond:
     """The properties that the compiler has left out stay in, since the first walks begin before that is known."""
-    from conclave.checking.beyond.sample import Sample
+    from conclave.checking.beyond.sample import WalksBeyond
 
     tested = tuple(name for name in _testable(request) if name in names or name in result.left_out)
     from conclave.semantics.traces.widened_model import has_bound
 
     is_bounded = has_bound(result.model) or any(chosen_among(verdict.limits) for verdict in result.verdicts)
-    return Sample(tested, unbounded.ranges, is_brief=is_covered or result.is_unbounded or not is_bounded)
+    return WalksBeyond(tested, unbounded.ranges, is_brief=is_covered or result.is_unbounded or not is_bounded)
 
 
 def _ends_at_horizon(verdict: Verdict) -> bool:

@@ -11,7 +11,7 @@ RANDOM_RUNS = "random runs"
 """The name of that engine in ``--plan``."""
 
 
-class Sample(NamedTuple):
+class WalksBeyond(NamedTuple):
     """The walks that test the named properties.
 
     ranges: the sizes that extend ranges from the start.
@@ -34,7 +34,7 @@ class WalkReport(NamedTuple):
     ranges: Mapping[str, int]
 
 
-def walks_key(model: Model, sample: Sample) -> Key:
+def walks_key(model: Model, sample: WalksBeyond) -> Key:
     """Walks that began before the search had found the sizes count only if they were taken in the same lifted model."""
     from conclave.checking.lifted.lifting import lift
 

@@ -10,7 +10,7 @@ from typing import Any
 from conclave.base.errors import ModelFault, UsageError
 from conclave.checking import budgets
 from conclave.checking.beyond.bad_states import BadStateSearch
-from conclave.checking.beyond.findings import Findings
+from conclave.checking.beyond.findings import FindingsBeyond
 from conclave.checking.beyond.loops import Loop, LoopSearch
 from conclave.checking.beyond.wider_bounds import is_spurious
 from conclave.checking.lifted.choices import rules_that_choose_collections
@@ -125,7 +125,7 @@ class Refuter:
             limit = Limit(LimitKind.WITHIN, "of the model" if has_bound(model) else ANY_SIZE)
             undecided = self._verdict(name, Extent(Method.RANDOM_RUNS, limits=(limit,)))
             with self._stepper.work.separately(budgets.SHORTENING_STEPS):
-                found = Findings(model, self._stepper, undecided).of_loop(loop)
+                found = FindingsBeyond(model, self._stepper, undecided).of_loop(loop)
         else:
             found = with_real_runs(judge(loop.walk.trace(lifted, loop.start), name))
         return None if is_due_to_rounding(found) else found

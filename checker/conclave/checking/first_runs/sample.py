@@ -31,18 +31,18 @@ _GROWING_LOOPS = 2
 """So many of a run are examined. Such a loop may end in a later round, as when a count reaches its limit."""
 
 
-def sample_of(request: Request) -> "Sample | None":
+def sample_of(request: Request) -> "FirstRunsSample | None":
     """Return None if the model is too large for runs, or has code that only the compiler may judge."""
     model = request.model
     if has_many_cells(model) or too_many_initial(model) or not may_interpret_first(model, predicates_in(request)):
         return None
     lifted = lift(model, {})
     with suppress(OutOfWork):
-        return None if lifted is None else Sample(request, Stepper(lifted, Work(budgets.FIRST_RUN_STEPS), ()))
+        return None if lifted is None else FirstRunsSample(request, Stepper(lifted, Work(budgets.FIRST_RUN_STEPS), ()))
     return None
 
 
-class Sample:
+class FirstRunsSample:
     """The runs for one request. ``stepper`` has a lifted copy of its model, in which no size ends a run."""
 
     def __init__(self, request: Request, stepper: Stepper) -> None:

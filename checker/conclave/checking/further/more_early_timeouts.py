@@ -17,7 +17,7 @@ from conclave.checking.asking.follow_up import as_search, follow_up, with_limits
 from conclave.checking.asking.search import Check, obstacle_of, sample, search
 from conclave.checking.asking.unknown import memory_note, ran_out_of_memory
 from conclave.checking.beyond.revision import revise_beyond_horizon
-from conclave.checking.beyond.sample import Sample
+from conclave.checking.beyond.sample import WalksBeyond
 from conclave.checking.decision import carries_over, has_run
 from conclave.checking.evidence import (
     Carries,
@@ -66,7 +66,7 @@ def start_any_timing(check: Check, of_states: Run) -> None:
     if any(verdict.horizon for verdict in of_states.verdicts) and not _has_few_states(of_states):
         from conclave.checking.beyond.look import start_compiled_runs
 
-        start_compiled_runs(model, Sample(tuple(names), {}, is_brief=False), check.background)
+        start_compiled_runs(model, WalksBeyond(tuple(names), {}, is_brief=False), check.background)
 
 
 def more_early_timeouts(check: Check) -> Iterator[Evidence]:

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from conclave.base.errors import ConclaveError, Position, UsageError
 from conclave.base.text import Summarized, brief_of
-from conclave.checking.knowledge.findings import LINK_STATE, OBSERVERS, Finding, Use, findings_in
+from conclave.checking.knowledge.findings import LINK_STATE, OBSERVERS, ForeignAccess, Use, findings_in
 from conclave.language.compatibility.additions import is_shadowed
 from conclave.language.data.lifted_bounds import is_lifted, replaces_bounds
 from conclave.language.data.variant import copy_model, variant_of
@@ -61,7 +61,7 @@ def assumed_knowledge(model: Model, compiled: Sequence[CompiledSteps] = ()) -> l
         return [Assumption(AssumptionKind.READS, text=text, brief="steps read only what their node knows")]
 
     # One line for each meaning, and else for each step.
-    lines: defaultdict[tuple[str, str], list[Finding]] = defaultdict(list)
+    lines: defaultdict[tuple[str, str], list[ForeignAccess]] = defaultdict(list)
     for finding in findings_in(compiled[0]):
         meaning = _meaning(model, finding)
         lines[meaning, "" if meaning else finding.step].append(finding)
@@ -131,7 +131,7 @@ def _is_users(position: Position | None) -> bool:
     return position is not None and not position.file.startswith(SHIPPED_DIRS) and not is_conclave_file(position.file)
 
 
-def _meaning(model: Model, finding: Finding) -> str:
+def _meaning(model: Model, finding: ForeignAccess) -> str:
     """Return the words of the innermost shipped method that has any. They never cover a line of the user's."""
     if finding.use is Use.SUSPECT:
         if model.parameters["wrong_suspicions"]:
@@ -148,7 +148,7 @@ def _meaning(model: Model, finding: Finding) -> str:
     return ""
 
 
-def _with_callers(meaning: str, findings: Sequence[Finding]) -> str:
+def _with_callers(meaning: str, findings: Sequence[ForeignAccess]) -> str:
     callers: dict[str, Position | None] = {}
     for finding in findings:
         for position in filter(_is_users, reversed(finding.positions)):
@@ -165,7 +165,7 @@ def _with_callers(meaning: str, findings: Sequence[Finding]) -> str:
     return text
 
 
-def _describe_step(model: Model, findings: Sequence[Finding]) -> str:
+def _describe_step(model: Model, findings: Sequence[ForeignAccess]) -> str:
     places: dict[str, Position | None] = {}
     for finding in findings:
         places.setdefault(_describe(model, finding), finding.position)
@@ -188,7 +188,7 @@ def _merged(accesses: Iterable[str]) -> str:
     return join_with_and([f"{verb} {join_with_and(names)}{owner}" for (verb, owner), names in objects.items()])
 
 
-def _describe(model: Model, finding: Finding) -> str:
+def _describe(model: Model, finding: ForeignAccess) -> str:
     name = finding.variable
     is_read = finding.use is Use.READ
     if finding.use is Use.SEND:

@@ -36,7 +36,7 @@ class Use(Enum):
     SUSPECT = auto()
 
 
-class Finding(NamedTuple):
+class ForeignAccess(NamedTuple):
     """``functions``: the step's method and the helpers on the way. ``positions``: the line within each of them."""
 
     step: str
@@ -55,7 +55,7 @@ _Site = tuple[Use, str, Position | None, tuple[Call, ...]]
 """A use of a variable, with its line and the calls that lead there."""
 
 
-def findings_in(compiled: CompiledSteps) -> list[Finding]:
+def findings_in(compiled: CompiledSteps) -> list[ForeignAccess]:
     variables = _Variables(compiled)
     parties = compiled.model.party_type or ()
     by_node: defaultdict[tuple[str, Plain], list[StepLog]] = defaultdict(list)
@@ -119,7 +119,7 @@ class _NodeSteps:
         self._mentions: dict[str, tuple[Node, tuple[Call, ...]]] = {}
         self._visited: set[tuple[object, ...]] = set()
 
-    def findings(self) -> Iterator[Finding]:
+    def findings(self) -> Iterator[ForeignAccess]:
         for step in self._steps:
             parts = [(step.rule.method, step.rule.function, step.log)]
             if not step.rule.is_node_step:
@@ -128,7 +128,7 @@ class _NodeSteps:
             for name, function, log in parts:
                 for use, variable, position, calls in self._walk(log, ()):
                     functions = (function, *(call.function for call in calls))
-                    yield Finding(name, use, variable, functions, (*(call.position for call in calls), position))
+                    yield ForeignAccess(name, use, variable, functions, (*(call.position for call in calls), position))
 
     def _walk(self, log: AccessLog, calls: tuple[Call, ...]) -> Iterator[_Site]:
         for entry in log:

@@ -16,7 +16,7 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
-from conclave.checking.beyond.findings import Findings
+from conclave.checking.beyond.findings import FindingsBeyond
 from conclave.checking.beyond.loops import LoopSearch
 from conclave.checking.beyond.wider_bounds import is_spurious
 from conclave.checking.lifted.lifting import extensible_capacities, extensible_ranges, lift
@@ -211,7 +211,7 @@ def _judge_beyond(saved: SavedRun, model: Model, extensible: dict[str, int], tra
 
     with suppress(OutOfWork, ModelFault):
         stepper = Stepper(trace.model, Work(_PROOF_WORK), extensible)
-        findings = Findings(model, stepper, verdict)
+        findings = FindingsBeyond(model, stepper, verdict)
         walk = _as_walk(stepper, found.trace)
         if is_spurious(trace.model, found.property, walk, found.trace.loop_start):
             raise Undecided("they pass a bound, and may violate it only because the model's numbers end")

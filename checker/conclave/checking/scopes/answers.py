@@ -33,7 +33,7 @@ from conclave.semantics.traces.trace_text import join_with_and
 
 
 @dataclass
-class Answers:
+class SideAnswers:
     """runs, proofs: by property. widest: the last result with such a proof, which says what the proofs cover."""
 
     runs: dict[str, Verdict] = field(default_factory=dict)
@@ -75,7 +75,7 @@ class Answers:
         if found is not None and found.outcome is Outcome.VIOLATED:
             self.add_run(found)
 
-    def include(self, other: "Answers") -> None:
+    def include(self, other: "SideAnswers") -> None:
         self.runs |= {name: run for name, run in other.runs.items() if supersedes(run, self.runs.get(name))}
         self.proofs |= other.proofs
         self.tried = _added_up([*self.tried, *other.tried])

@@ -33,7 +33,7 @@ from conclave.checking.asking.unknown import (
 from conclave.checking.decision import decide
 from conclave.checking.evidence import Carries, RelatedAnswer, SimplerRun
 from conclave.checking.questions import longest_stall
-from conclave.checking.scopes.answers import Answers, describe_random_violation
+from conclave.checking.scopes.answers import SideAnswers, describe_random_violation
 from conclave.checking.scopes.easier import FEWER_NODES, SHORTER_STALLS, SMALLER_SCOPES
 from conclave.checking.scopes.side_search import Need, Report, SideSearch, Situation
 from conclave.checking.time_method import time_method
@@ -97,7 +97,7 @@ class SideSearches:
         self._result: Run | None = None
         self._tasks: dict[SideSearch, Task] = {}
         self._cluster: ClusterTasks | None = None
-        self._found = Answers()
+        self._found = SideAnswers()
         self._sampled: Sequence[Verdict] = ()
         self._prepared = Prepared()
         self._shown_lines: set[str] = set()

@@ -13,7 +13,7 @@ from conclave.checking.asking.follow_up import as_search
 from conclave.checking.asking.log import asking_all
 from conclave.checking.asking.search import FoldedSearch
 from conclave.checking.decision import decide
-from conclave.checking.scopes.answers import Answers, describe_answers
+from conclave.checking.scopes.answers import SideAnswers, describe_answers
 from conclave.checking.scopes.sequence import EasierScope, fewer_nodes, is_within, shorter_stalls, smaller_scopes
 from conclave.checking.scopes.side_search import CheckScope, Need, Report, SideSearch, Situation
 from conclave.semantics.requests.progress import Progress
@@ -88,7 +88,7 @@ def _answer(request: Request, scopes: list[EasierScope], check: CheckScope) -> I
     from conclave.checking.asking.serialization import to_bytes
     from conclave.checking.scopes.any_stall import any_stall
 
-    answers = Answers()
+    answers = SideAnswers()
     folded = FoldedSearch()
     too_large: list[EasierScope] = []
 

@@ -18,7 +18,7 @@ from conclave.checking.decision import carried
 from conclave.checking.engine import engines
 from conclave.checking.evidence import Tried
 from conclave.checking.race_limit import FEW_RACES, can_stall, trials_of
-from conclave.checking.scopes.answers import Answers
+from conclave.checking.scopes.answers import SideAnswers
 from conclave.checking.scopes.easier import SHORTER_STALLS
 from conclave.checking.scopes.sequence import EasierScope
 from conclave.checking.scopes.side_search import CheckScope, Need, Report, SideSearch, Situation
@@ -72,7 +72,7 @@ class _RaceSearch:
         self._drops_stalls = can_stall(request.model)
         model = _WITHOUT_STALLS.model(request.model) if self._drops_stalls else request.model
         self._question = request.about(model).with_policy(prefers_zones=True)
-        self._answers = Answers()
+        self._answers = SideAnswers()
         self._trials: dict[str, Trial] = {}
 
     def work(self, check: CheckScope) -> Iterator[Report | Verdict]:
@@ -120,7 +120,7 @@ class _RaceSearch:
 
         kind = TrialKind.RACES_WITHOUT_STALL if self._drops_stalls else TrialKind.RACES
         tried = [Tried(name, trial._replace(kind=kind)) for name, trial in self._trials.items()]
-        kept = Answers(proofs=self._answers.proofs, tried=tried)
+        kept = SideAnswers(proofs=self._answers.proofs, tried=tried)
         return Report(line, set(), set(), to_bytes(kept), to_bytes(None), self._answers.refuted)
 
 

@@ -8,7 +8,7 @@ from conclave.base.deadline import interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking import budgets
 from conclave.checking.evidence import Tried
-from conclave.checking.scopes.answers import Answers, describe_answers, describe_random_violation
+from conclave.checking.scopes.answers import SideAnswers, describe_answers, describe_random_violation
 from conclave.checking.scopes.sequence import fewer_nodes
 from conclave.checking.scopes.side_search import CheckScope, Need, Report, SideSearch, Situation
 from conclave.checking.time_method import time_method
@@ -94,7 +94,7 @@ class _Rounds:
         from conclave.checking.asking.serialization import to_bytes
 
         tried = [Tried(name, trial) for name, trial in self._runs.trials().items()]
-        answers = Answers(weaker=self._weaker, tried=tried)
+        answers = SideAnswers(weaker=self._weaker, tried=tried)
         return Report(line, set(), set(), to_bytes(answers), to_bytes(None), frozenset(self._refuted))
 
 

@@ -17,7 +17,7 @@ from conclave.checking.asking.search import Check, FoldedSearch
 from conclave.checking.claims import evidence_of
 from conclave.checking.decision import carried, decide
 from conclave.checking.evidence import Carries, Evidence, Relation, StandIn, Unasked, Widened
-from conclave.checking.scopes.answers import Answers
+from conclave.checking.scopes.answers import SideAnswers
 from conclave.checking.scopes.side_search import CheckScope, Need, Report, SideSearch, Situation
 from conclave.checking.time_method import time_method
 from conclave.language.properties import NO_MODEL_ERROR
@@ -72,7 +72,7 @@ def _need_for_some(situation: Situation) -> Need:
 def _work(request: Request, check: CheckScope) -> Iterator[Report | Verdict]:
     from conclave.checking.asking.serialization import to_bytes
 
-    answers = Answers()
+    answers = SideAnswers()
     settled: set[str] = set()
 
     def report(line: str) -> Report:

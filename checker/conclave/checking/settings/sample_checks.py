@@ -33,7 +33,7 @@ _MIN_WORKER_BYTES = 512 << 20
 
 
 @dataclass(frozen=True)
-class Finding:
+class SettingResult:
     """The result at one setting, as plain data.
 
     reason: why it is unknown or vacuous.
@@ -61,7 +61,7 @@ class SampleChecks:
 
     def __init__(self, request: Request, model_at: Callable[[Setting], Model]) -> None:
         self.capacity = max(1, min(usable_cores(), request.memory // _MIN_WORKER_BYTES))
-        self.findings: dict[Setting, Finding] = {}
+        self.findings: dict[Setting, SettingResult] = {}
         share = request.with_resources(memory=request.memory // self.capacity, threads=1, has_company=True)
         self._request = share.with_policy(may_use_hulls=True).silent()
         self._model_at = model_at
@@ -95,19 +95,19 @@ class SampleChecks:
             if finding is None and patience is not None and clock.elapsed > patience:
                 worker.stop()
                 reason = f"out of time after {clock.elapsed:.0f} s; give more --seconds, or a narrower range"
-                finding = Finding(Outcome.UNKNOWN, reason, Cause.TIME)
+                finding = SettingResult(Outcome.UNKNOWN, reason, Cause.TIME)
             if finding is not None:
                 self.findings[setting] = replace(finding, seconds=clock.elapsed)
                 del self._busy[setting]
                 self._idle += [] if worker.is_finished else [worker]
 
-    def _messages(self, worker: Worker) -> Iterator[Finding]:
+    def _messages(self, worker: Worker) -> Iterator[SettingResult]:
         try:
             yield from worker.messages()
         except GaveUp as loss:
-            yield Finding(Outcome.UNKNOWN, str(loss), loss.cause)
+            yield SettingResult(Outcome.UNKNOWN, str(loss), loss.cause)
         except (UsageError, ModelMistake) as refusal:
-            yield Finding(Outcome.UNKNOWN, " ".join(str(refusal).split()), Cause.UNSUPPORTED, refusal=refusal)
+            yield SettingResult(Outcome.UNKNOWN, " ".join(str(refusal).split()), Cause.UNSUPPORTED, refusal=refusal)
 
     def _serve(self, channel: Channel) -> None:
         with without_deadlines():
@@ -116,8 +116,8 @@ class SampleChecks:
                 channel.send(_finding_of(with_idle_parameters(run_engine(request, AUTO))))
 
 
-def _finding_of(result: Run) -> Finding:
-    finding = partial(Finding, warnings=result.warnings)
+def _finding_of(result: Run) -> SettingResult:
+    finding = partial(SettingResult, warnings=result.warnings)
     verdicts = {verdict.outcome: verdict for verdict in reversed(result.verdicts)}
     if (failure := verdicts.get(Outcome.VIOLATED, verdicts.get(Outcome.MODEL_ERROR))) is not None:
         return finding(failure.outcome, failure=to_bytes(failure))

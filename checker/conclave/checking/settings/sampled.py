@@ -22,7 +22,7 @@ REJECTED = "rejected"
 
 
 @dataclass(frozen=True)
-class Sample:
+class SampledSetting:
     """The result of ``command``, which checks one setting.
 
     label: what differs from the user's own setting, such as "lease=11999"; of that setting, all that varies.
@@ -82,7 +82,7 @@ class Side:
 
     parameter: str
     is_upward: bool
-    samples: tuple[Sample, ...]
+    samples: tuple[SampledSetting, ...]
     has_border: bool
     is_finished: bool
 
@@ -91,7 +91,7 @@ class Side:
         return "up" if self.is_upward else "down"
 
     @property
-    def shown(self) -> list[Sample]:
+    def shown(self) -> list[SampledSetting]:
         """The samples beside each change of the sign, and the last one that the model accepts."""
         shown = []
         last = next(sample for sample in reversed(self.samples) if sample.outcome is not None)
@@ -110,7 +110,7 @@ class SampledSettings(SafeSettings):
     sides: for each parameter, the way down and the way up, unless its range ends at its own value.
     """
 
-    samples: tuple[Sample, ...] = ()
+    samples: tuple[SampledSetting, ...] = ()
     sides: tuple[Side, ...] = ()
     why_no_formula: str = ""
     own_failover: str = ""
@@ -172,11 +172,11 @@ class SampledSettings(SafeSettings):
         remarks = super().remarks()
         return remarks | {"note": [*remarks["note"], f"no formula: {self.why_no_formula}"]}
 
-    def _why_unknown(self, sample: Sample) -> str:
+    def _why_unknown(self, sample: SampledSetting) -> str:
         return sample.reason if sample.outcome is Outcome.UNKNOWN and sample.reason != self.reason else ""
 
     @property
-    def _shown(self) -> list[Sample]:
+    def _shown(self) -> list[SampledSetting]:
         return [sample for side in self.sides for sample in side.shown if sample is not side.samples[0]]
 
     def _assignments(self, setting: Mapping[str, float]) -> list[str]:
@@ -211,7 +211,7 @@ def value_text(parameter: Parameter, value: float) -> str:
     return parameter.show(value) if parameter.is_rate else exact_text(exact(value))
 
 
-def _grouped(samples: Sequence[Sample], remark_on: Callable[[Sample], str]) -> Iterator[str]:
+def _grouped(samples: Sequence[SampledSetting], remark_on: Callable[[SampledSetting], str]) -> Iterator[str]:
     """Yield each remark once, after the samples that it is about."""
     labels: dict[str, list[str]] = {}
     for sample in samples:

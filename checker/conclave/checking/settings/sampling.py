@@ -19,8 +19,8 @@ from conclave.checking.settings.bisection import Bisection, Mark
 from conclave.checking.settings.question import Unopened, fixed_parameters
 from conclave.checking.settings.ranges import Commands
 from conclave.checking.settings.result import Bug, Faces
-from conclave.checking.settings.sample_checks import Finding, SampleChecks, Setting
-from conclave.checking.settings.sampled import Sample, SampledBug, SampledSettings, Side, value_text
+from conclave.checking.settings.sample_checks import SampleChecks, Setting, SettingResult
+from conclave.checking.settings.sampled import SampledBug, SampledSetting, SampledSettings, Side, value_text
 from conclave.engines.settings.polytope import Face, Polytope
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.model import Model
@@ -163,7 +163,7 @@ class Sampling:
         self, bisections: Sequence[tuple[int, Bisection]], cause: Cause | None = None, reason: str = ""
     ) -> SampledSettings:
         request = self._request
-        own = self._checks.findings.get(self._own, Finding(Outcome.UNKNOWN, reason, cause))
+        own = self._checks.findings.get(self._own, SettingResult(Outcome.UNKNOWN, reason, cause))
         samples = {self._own: self._sample(self._own, own)}
         sides = [self._side(k, bisection, samples) for k, bisection in bisections]
         shown = [samples[self._own], *(sample for side in sides for sample in side.shown)]
@@ -202,7 +202,7 @@ class Sampling:
         widest = tuple(axis.own or axis.high for axis in self._axes)
         return untried_faults(self._model_at(self._own if self._rejection_at(widest) else widest))
 
-    def _side(self, k: int, bisection: Bisection, samples: dict[Setting, Sample]) -> Side:
+    def _side(self, k: int, bisection: Bisection, samples: dict[Setting, SampledSetting]) -> Side:
         """Return what a bisection has found, and add its samples."""
         walk = bisection.walk(partial(self._mark, k))
         for setting in (self._setting(k, steps) for steps in walk.marks):
@@ -217,16 +217,16 @@ class Sampling:
             is_finished=walk.wanted is None and all(walk.marks[steps] is not Mark.TOO_LARGE for steps in values),
         )
 
-    def _sample(self, setting: Setting, finding: Finding | None) -> Sample:
+    def _sample(self, setting: Setting, finding: SettingResult | None) -> SampledSetting:
         """Only a setting that the model rejects has no finding."""
         values = dict(zip(self._names, map(exact, setting), strict=True))
         command = Commands(self._request.name, self._fixed | self._texts(setting)).at({}, self._request.properties)
-        sample = partial(Sample, values, self._label(setting), command)
+        sample = partial(SampledSetting, values, self._label(setting), command)
         if finding is None:
             return sample(None, self._rejection_at(setting))
         return sample(finding.outcome, finding.reason, finding.cause, finding.bounded_by, finding.is_vacuous)
 
-    def _bug(self, setting: Setting, sample: Sample) -> Bug:
+    def _bug(self, setting: Setting, sample: SampledSetting) -> Bug:
         verdict = from_bytes(self._checks.findings[setting].failure, partial(self._model_at, setting))
         condition = " and ".join(f"{name} = {text}" for name, text in self._texts(setting).items())
         return SampledBug(condition, sample.setting, sample.command, verdict, _faces_around(setting), sample.label)

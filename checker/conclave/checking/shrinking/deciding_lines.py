@@ -13,7 +13,7 @@ from conclave.language.properties import Property
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.answers import WhyAnswer
-from conclave.semantics.results.deciding_lines import Finding
+from conclave.semantics.results.deciding_lines import DecidingFact
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.trace import Trace
 
@@ -39,9 +39,9 @@ def with_deciding_lines(verdict: Verdict, target: Property | Formula | None, tri
 
 def find_deciding_lines(name: str, trace: Trace, target: Property | Formula | None) -> WhyAnswer:
     """Ask a run about a state property, a formula with resolved atoms, or the error that ends it."""
-    from conclave.engines.counterexamples.questions.answering import Answers
+    from conclave.engines.counterexamples.questions.answering import WhyAnswerer
 
-    return Answers(trace, target).of_property(name)
+    return WhyAnswerer(trace, target).of_property(name)
 
 
 def target_of(model: Model, name: str) -> Property | Formula | None:
@@ -51,7 +51,7 @@ def target_of(model: Model, name: str) -> Property | Formula | None:
     return next((prop for prop in selection.states if prop.name == name), None) or next(formulas, None)
 
 
-def _needed_choice(trace: Trace, trials: _Trials) -> list[Finding]:
+def _needed_choice(trace: Trace, trials: _Trials) -> list[DecidingFact]:
     from conclave.engines.counterexamples.slicing.initial_choice import chosen_variables, needed_choice
 
     counterfactual = trials() if chosen_variables(trace.model) else None

@@ -30,7 +30,7 @@ from conclave.language.timeouts.rates import drift_rate_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.advisor import Advisor
-from conclave.semantics.results.deciding_lines import Finding
+from conclave.semantics.results.deciding_lines import DecidingFact
 from conclave.semantics.results.engine_names import REPLAY
 from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.refutation import describe_violation as why_refuted
@@ -102,7 +102,7 @@ def sliced(result: Run, verdict: Verdict) -> Verdict:
     alone = replace(result, model=model, verdicts=(verdict,))
     effort = Effort(model, verdict.property)
     verdict = _Presentation(alone, {}, None, None).sliced(verdict, effort)
-    verdict = replace(verdict, deciding_lines=(*verdict.deciding_lines, *map(Finding, effort.failures)))
+    verdict = replace(verdict, deciding_lines=(*verdict.deciding_lines, *map(DecidingFact, effort.failures)))
 
     from conclave.checking.shrinking.run_facts import with_run_facts
 

@@ -19,7 +19,7 @@ from conclave.command.reports.markup import Markup, compressed_markup, element, 
 from conclave.command.reports.page import paragraph
 from conclave.command.reports.state_table import StateTable
 from conclave.command.reports.why_markup import findings_markup
-from conclave.engines.counterexamples.questions.answering import Answers
+from conclave.engines.counterexamples.questions.answering import WhyAnswerer
 from conclave.engines.counterexamples.questions.question import WhyQuestion, parse_question
 from conclave.engines.counterexamples.slicing.events import Cell
 from conclave.semantics.interpreter.expression_limits import evaluate_limited, expression_limits
@@ -99,7 +99,7 @@ def _question(path: str, trace: Trace) -> WhyQuestion | None:
 def _answers(trace: Trace, questions: list[WhyQuestion], effort: Effort) -> Iterator[Markup]:
     is_spent = effort.portion(_SHARE)
     is_all_spent = effort.portion(_SHARE_WITH_WRITES)
-    answers = Answers(trace)
+    answers = WhyAnswerer(trace)
     inner = []
     since = dict.fromkeys((question.topic for question in questions), len(trace.states))
     for at, question in product(reversed(range(len(trace.states))), questions):

@@ -12,7 +12,7 @@ from conclave.regression.faults.rows import FaultRow, FaultTable
 from conclave.semantics.results.verdict import Outcome, Run
 
 EVIDENCE = "evidence"
-"""The key of a row's ``Evidence`` in ``FaultRow.rendered``."""
+"""The key of a row's ``RowMarkup`` in ``FaultRow.rendered``."""
 
 _STYLE = """
 .faults { width: 100%; max-width: 75em; margin: 10px 0; }
@@ -29,14 +29,14 @@ _STYLE = """
 """
 
 
-class Evidence(NamedTuple):
+class RowMarkup(NamedTuple):
     """The markup of one row: a counterexample for each violated property, and what was checked."""
 
     violations: dict[str, str]
     overview: str
 
 
-def render_evidence(run: Run) -> Evidence:
+def render_evidence(run: Run) -> RowMarkup:
     failed = [v for v in run.verdicts if v.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR)]
     badges = (element("span", outcome_badge(verdict), f" {verdict.property}") for verdict in run.verdicts)
     overview = join(
@@ -47,7 +47,7 @@ def render_evidence(run: Run) -> Evidence:
             statistics_section(run),
         ]
     )
-    return Evidence({verdict.property: str(evidence_body(verdict, UNKNOWN_ID)) for verdict in failed}, str(overview))
+    return RowMarkup({verdict.property: str(evidence_body(verdict, UNKNOWN_ID)) for verdict in failed}, str(overview))
 
 
 def fault_report(table: FaultTable) -> str:
@@ -104,7 +104,7 @@ def _sections(row: FaultRow, row_id: str, first_id: str) -> Markup:
 
 def _contents(row: FaultRow) -> Iterator[tuple[Markup, Markup]]:
     """Yield the heading and the body of each section of a row."""
-    evidence: Evidence | None = row.rendered.get(EVIDENCE)
+    evidence: RowMarkup | None = row.rendered.get(EVIDENCE)
     for violation in row.violations:
         heading = element("h2", f"{row.fault}: {violation.property} ", outcome_badge(violation.outcome))
         counterexample = Markup(evidence.violations[violation.property]) if evidence else EMPTY

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from conclave.command.reports.excerpts import source_excerpts
 from conclave.command.reports.markup import EMPTY, Markup, element, join
 from conclave.command.reports.why_text import sentences_of
-from conclave.semantics.results.deciding_lines import DecidingLine, Finding
+from conclave.semantics.results.deciding_lines import DecidingFact, DecidingLine
 from conclave.semantics.results.finding_rows import facts_of, result_text, without_details
 from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.trace_text import short_place
@@ -43,7 +43,7 @@ def deciding_source(verdict: Verdict) -> Markup:
     return join([element("h3", "The deciding lines and their last writers, in the source"), excerpts])
 
 
-def findings_markup(findings: Sequence[Finding], player_id: str) -> Markup:
+def findings_markup(findings: Sequence[DecidingFact], player_id: str) -> Markup:
     items = []
     for finding in findings:
         lines = (_line(line, player_id) for line in finding.lines)

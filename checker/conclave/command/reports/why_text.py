@@ -1,6 +1,6 @@
 """Lays out the *Why* of a verdict as text: its sentences, then the deciding lines with their values."""
 
-from conclave.semantics.results.deciding_lines import Finding
+from conclave.semantics.results.deciding_lines import DecidingFact
 from conclave.semantics.results.finding_rows import finding_rows, without_details, wrapped
 from conclave.semantics.results.statements import in_words
 from conclave.semantics.results.verdict import Verdict
@@ -17,7 +17,7 @@ class SliceLayout:
     def __init__(self, width: int, verbose: bool = False) -> None:
         self._width = width
         self._verbose = verbose
-        self._shown_for: dict[tuple[str, tuple[Finding, ...]], str] = {}
+        self._shown_for: dict[tuple[str, tuple[DecidingFact, ...]], str] = {}
 
     def rows(self, verdict: Verdict, run_name: str = "") -> list[str]:
         """Return the rows for a verdict. Verdicts that share a trace have the same ``run_name``."""

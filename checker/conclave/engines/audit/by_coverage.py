@@ -25,7 +25,7 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.native.compiled import NativeSystem
 from conclave.semantics.native.kernels.structs import PER_CHECK
 from conclave.semantics.native.predicates import ERROR_BIT
-from conclave.semantics.native.probes import Sample
+from conclave.semantics.native.probes import BranchSample
 from conclave.semantics.native.successors import successors
 from conclave.semantics.results.coverage import UnreachedLines
 from conclave.semantics.transitions.execution_log import RuleExecution
@@ -118,7 +118,7 @@ class _SearchAudit:
         self._has_bounds = bool(self._system.horizon) or "within" in reachable_names(model, model.rule_names)
         self._later_predicates = {predicate.python: predicate for predicate in self._system.later_predicates}
 
-    def check_sample(self, sample: Sample) -> None:
+    def check_sample(self, sample: BranchSample) -> None:
         """Compare the subject of a sample: some instances of a rule, or one predicate."""
         subject = sample.subjects[0]
         cells = self._native.layout.unpack(sample.state)
@@ -130,7 +130,7 @@ class _SearchAudit:
         else:
             self._check_instances(sample, subject.rule, cells, state)
 
-    def _check_instances(self, sample: Sample, rule_index: int, cells: CellState, state: State) -> None:
+    def _check_instances(self, sample: BranchSample, rule_index: int, cells: CellState, state: State) -> None:
         rule = self._system.rules[rule_index]
         wanted = {instance.arguments for instance in sample.subjects if not isinstance(instance, Predicate)}
 

@@ -89,7 +89,7 @@ _TITLES = {
 }
 
 
-class Attempt:
+class ProofAttempt:
     """A proof attempt with at most ``max_nodes`` BDD nodes. It calls ``on_progress`` regularly."""
 
     def __init__(self, encoding: Encoding, kind: Abstraction, max_nodes: int, on_progress: Callable[[], None]) -> None:
@@ -235,7 +235,7 @@ class _ScheduledAttempt:
     subject: ProofSubject
     kind: Abstraction
     delay: int = 0
-    attempt: Attempt | None = None
+    attempt: ProofAttempt | None = None
     search: Iterator[None] | None = None
     accepted_steps: list[EncodedStep] | None = None
     next_check: int = FIRST_CHECK_WORK
@@ -324,7 +324,7 @@ class BddProver:
         attempts = [task.attempt for task in self._tasks if task.attempt is not None]
         return sum(attempt.search.diagrams.node_count for attempt in attempts)
 
-    def attempt_of(self, proved: Proved) -> Attempt:
+    def attempt_of(self, proved: Proved) -> ProofAttempt:
         """Return the attempt behind the latest finding. Its diagrams are freed when the next finding is asked for."""
         tasks = (task for task in self._tasks if task.subject is proved.subject and task.kind is proved.kind)
         return next(task.attempt for task in tasks if task.attempt is not None)
@@ -395,7 +395,7 @@ class BddProver:
 
         if task.attempt is None or task.search is None:
             encoding = Encoding(task.subject.system, task.has_sets)
-            task.attempt = Attempt(encoding, task.kind, self._max_nodes(task), report)
+            task.attempt = ProofAttempt(encoding, task.kind, self._max_nodes(task), report)
             task.search = task.attempt.search.search()
         if task.attempt.encoding.steps is not task.accepted_steps:  # one that counts messages may take minutes
             task.subject.require_capacity_independence(task.attempt.encoding)
@@ -417,7 +417,7 @@ class BddProver:
             yield from self._conclude(task, task.attempt)
 
     def _check_obstacles(
-        self, task: _ScheduledAttempt, attempt: Attempt, on_progress: Callable[[], None]
+        self, task: _ScheduledAttempt, attempt: ProofAttempt, on_progress: Callable[[], None]
     ) -> Iterator[Refuted]:
         """Rule out the properties that the states found so far prevent, and refute them if the encoding is exact."""
         subject = task.subject
@@ -440,7 +440,7 @@ class BddProver:
                     yield shortest_refutation(attempt.search, name, bad, on_progress)
                 self._rule_out(task, [name], f"with {task.title}, {obstacle}")
 
-    def _conclude(self, task: _ScheduledAttempt, attempt: Attempt) -> Iterator[Proved]:
+    def _conclude(self, task: _ScheduledAttempt, attempt: ProofAttempt) -> Iterator[Proved]:
         """Prove the remaining properties from the complete set of reachable states."""
         props = task.subject.properties
         arguments = dict[str, list[Argument]]()

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator
 from functools import partial
 
 from conclave.engines.counterexamples.confirm import Observer, reachability_goal
-from conclave.engines.counterexamples.rerun import Rerun
+from conclave.engines.counterexamples.rerun import RunExtension
 from conclave.language.formulas.formula import (
     Always,
     And,
@@ -69,7 +69,7 @@ def goals_of(formula: Formula) -> Iterator[tuple[Formula, bool]]:
             yield reachable, False
 
 
-Schedule = Callable[[Rerun], Iterator[None]]
+Schedule = Callable[[RunExtension], Iterator[None]]
 """Extends a run by one round, and yields after each step."""
 
 
@@ -84,7 +84,7 @@ def eager_schedule(model: Model) -> Schedule:
     rules = [rule for rule in model.rules if rule.timing is not Pace.TICK and is_scheduled(rule)]
     rules.sort(key=lambda rule: (rule.network is None, rule.expiry is not None))
 
-    def take_round(run: Rerun) -> Iterator[None]:
+    def take_round(run: RunExtension) -> Iterator[None]:
         interpreter = run.interpreter
         taken: set[Step | None] = set()
         while run.take(step for step in interpreter.steps(run.state, rules) if step not in taken):
@@ -97,7 +97,7 @@ def eager_schedule(model: Model) -> Schedule:
 
 
 def loop_schedule(trace: Trace) -> Schedule:
-    def take_round(run: Rerun) -> Iterator[None]:
+    def take_round(run: RunExtension) -> Iterator[None]:
         for step in trace.steps[trace.loop_start :]:
             run.repeat(step, ())
             yield
@@ -105,7 +105,7 @@ def loop_schedule(trace: Trace) -> Schedule:
     return take_round
 
 
-def attains(goal: Goal, run: Rerun, schedule: Schedule, normalize: Callable[[State], State]) -> bool:
+def attains(goal: Goal, run: RunExtension, schedule: Schedule, normalize: Callable[[State], State]) -> bool:
     """Extend a run until it attains the goal, or closes a loop without it."""
     settled_steps = max(2 * len(goal.loop), _MIN_SETTLED_STEPS)
     met = [goal.met_in(run.state)]

@@ -17,7 +17,7 @@ from conclave.base.errors import ConclaveError
 from conclave.base.work import TRIAL_STEP, spend
 from conclave.engines.counterexamples.causality import StatePath, link_of
 from conclave.engines.counterexamples.continuation import Goal, Schedule, attains, eager_schedule, loop_schedule
-from conclave.engines.counterexamples.rerun import Rerun, RunPoint
+from conclave.engines.counterexamples.rerun import RunExtension, RunPoint
 from conclave.language.data.counters import normal_form, reset_dead_counters
 from conclave.language.data.types import Plain
 from conclave.language.formulas.formula import Always, Formula, is_ctl, is_propositional
@@ -125,10 +125,10 @@ class Counterfactual:
         is_eager = self.trace.loop_start is None or self.is_eagerly_stuck
         return eager_schedule(self.trace.model) if is_eager else loop_schedule(self.trace)
 
-    def rerun_from(self, state: State) -> Rerun:
-        return Rerun(self._interpreter, [RunPoint(state)], self._stored_form)
+    def rerun_from(self, state: State) -> RunExtension:
+        return RunExtension(self._interpreter, [RunPoint(state)], self._stored_form)
 
-    def attains_goal(self, run: Rerun, schedule: Schedule) -> bool:
+    def attains_goal(self, run: RunExtension, schedule: Schedule) -> bool:
         return attains(self.goal, run, schedule, self._normalize)
 
     def can_be_lucky(self) -> bool:
@@ -185,7 +185,7 @@ class Counterfactual:
     def _replay(self, intervention: Intervention) -> list[RunPoint] | None:
         known = intervention.unchanged_steps(len(self.trace.states) - 1)
         start = self._points(known) if intervention.initial is None else [RunPoint(intervention.initial)]
-        run = Rerun(self._interpreter, start, self._stored_form)
+        run = RunExtension(self._interpreter, start, self._stored_form)
         with suppress(ReplayError):
             for step in self.trace[known:]:
                 if early := intervention.deliver_before.get(step.number):

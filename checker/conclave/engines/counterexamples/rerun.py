@@ -31,7 +31,7 @@ class RunPoint:
     number: int | None = None
 
 
-class Rerun:
+class RunExtension:
     """Extends ``points``, with states in the given ``form``. Raises ``ReplayError`` if the run cannot go on."""
 
     def __init__(self, interpreter: Interpreter, points: list[RunPoint], form: Callable[[State], State]) -> None:

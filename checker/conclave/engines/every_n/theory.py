@@ -6,7 +6,7 @@ from typing import Any
 
 from conclave.engines.every_n.guessing.atoms import is_budget
 from conclave.engines.every_n.guessing.invariant_search import sample_runs
-from conclave.engines.every_n.guessing.simulation import Sample, Simulation
+from conclave.engines.every_n.guessing.simulation import SampledState, Simulation
 from conclave.engines.every_n.invariants.goals import history_lemma, translate_goal, translate_lemmas
 from conclave.engines.every_n.invariants.lemmas import Lemma
 from conclave.engines.every_n.translation.detailed import with_tallies
@@ -62,7 +62,7 @@ class Theory:
         return [leaf for leaf in budgets if leaf.name not in stated]
 
     @cached_property
-    def samples(self) -> list[Sample]:
+    def samples(self) -> list[SampledState]:
         return sample_runs(self.simulation, self.rules.vocabulary)
 
     def refutes(self, goal: Lemma) -> bool:

@@ -25,7 +25,7 @@ from conclave.engines.settings.confirmation import Region, existing_point
 from conclave.engines.settings.formula import Condition, Cube, complexity, separate, split
 from conclave.engines.settings.oracle import Kind, Oracle, Part
 from conclave.engines.settings.polytope import Face, Point, Polytope, Setting, dot, point_of, reduced, satisfies
-from conclave.engines.settings.shares import Sample, as_floats, spread
+from conclave.engines.settings.shares import RandomPoints, as_floats, spread
 
 NOT_SAFE = (Kind.UNSAFE, Kind.MODEL_ERROR, Kind.UNKNOWN)
 
@@ -86,8 +86,8 @@ class Cover:
         return [self.cubes[part] for part in self.of_kind(kind)]
 
     @cached_property
-    def sample(self) -> Sample:
-        return Sample(self.domain, self.lattice)
+    def sample(self) -> RandomPoints:
+        return RandomPoints(self.domain, self.lattice)
 
     def region(self, *formulas: str) -> Region:
         """Return the settings of the domain that satisfy the formulas, for Z3."""

@@ -30,7 +30,7 @@ def spread(polytope: Polytope) -> float:
     return float(np.linalg.det(offsets.T @ offsets / len(corners)))
 
 
-class Sample:
+class RandomPoints:
     """Uniform random points of a domain, the same each time. A set of them is an integer with a bit for each."""
 
     def __init__(self, domain: Polytope, lattice: Lattice) -> None:

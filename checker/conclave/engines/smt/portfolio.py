@@ -50,7 +50,7 @@ Method = Callable[[int], SymbolicResult | None]
 Attempts = Iterator[SymbolicResult | None]
 
 
-class Portfolio:
+class SolverPortfolio:
     """Proves or refutes one property. ``lemmas`` returns the model's candidate lemmas."""
 
     def __init__(

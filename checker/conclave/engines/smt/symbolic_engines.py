@@ -19,7 +19,7 @@ from conclave.engines.smt.encoding import Encoding
 from conclave.engines.smt.goal import SafetyGoal, SymbolicResult
 from conclave.engines.smt.lasso_search import LassoSearch, StepMatcher
 from conclave.engines.smt.limits import Limits
-from conclave.engines.smt.portfolio import Portfolio
+from conclave.engines.smt.portfolio import SolverPortfolio
 from conclave.engines.smt.rounds import RoundUnrolling
 from conclave.engines.smt.solvers import memory_limit
 from conclave.language.formulas.formula import Formula
@@ -109,7 +109,9 @@ class SymbolicEngines:
             goal = self.goal(predicate, scope)
             if engine == BOUNDED:
                 return BoundedSearch(goal, self.rounds(limits), limits, effort).search(effort.depth)
-            return Portfolio(goal, effort, limits, self.rounds, lambda: self.lemmas(predicate.name)).decide(engine)
+            return SolverPortfolio(goal, effort, limits, self.rounds, lambda: self.lemmas(predicate.name)).decide(
+                engine
+            )
 
         return _run_limited(effort, decide)
 

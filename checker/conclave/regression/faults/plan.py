@@ -19,7 +19,7 @@ from conclave.language.parameter_text import format_title, instantiate
 from conclave.language.timeouts.timing import timing_of
 from conclave.regression.faults.job import FaultTableQuestion
 from conclave.regression.faults.rows import FaultRow
-from conclave.regression.faults.trial import SWEEP_SHARE, TICKS_SHARE, Job, Trial
+from conclave.regression.faults.trial import SWEEP_SHARE, TICKS_SHARE, Job, RowTrial
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.request import Request
@@ -83,7 +83,7 @@ class FaultPlan:
         """The rows that the table may get."""
         return [trial.row for trial in self.trials if not trial.no_effect and not trial.awaited]
 
-    def _new_trial(self, fault: Fault, *parts: Trial) -> Trial:
+    def _new_trial(self, fault: Fault, *parts: RowTrial) -> RowTrial:
         if self._traits.has_live_runs:
             jobs = [Job(f"{fault.name} (live runs)", SWEEP_SHARE, engine=SIMULATE), Job(f"{fault.name} (search)")]
         else:
@@ -95,7 +95,7 @@ class FaultPlan:
                     and not time_method(Request(instantiate(self.question.cls, values))).is_by_zones
                 ):
                     jobs[0].share = TICKS_SHARE
-        return Trial(fault, jobs, self.question.row(fault, Outcome.UNKNOWN), parts)
+        return RowTrial(fault, jobs, self.question.row(fault, Outcome.UNKNOWN), parts)
 
     def _first_fault(self) -> Fault:
         if self.given_faults() or faults.permanent_faults(self.model):
@@ -122,7 +122,7 @@ class FaultPlan:
         declared = self.question.cls.declared_parameters
         return all(faults.accepts(declared[name], value) for name, value in fault.values.items())
 
-    def _pairs(self, singles: list[Trial]) -> list[Trial]:
+    def _pairs(self, singles: list[RowTrial]) -> list[RowTrial]:
         possible = {trial.fault.name: trial for trial in singles if not trial.no_effect}
         pairs = faults.pairs_of([trial.fault for trial in possible.values()])
         return [
@@ -131,7 +131,7 @@ class FaultPlan:
             if self._is_accepted(pair)
         ]
 
-    def _add_default_timing(self, singles: list[Trial]) -> None:
+    def _add_default_timing(self, singles: list[RowTrial]) -> None:
         """Repeat each row with the faults of timing that ``conclave run`` has, once those alone are survived."""
         question = self.question
         names = {name for name, value in default_timing(question.cls).items() if value}
@@ -154,7 +154,7 @@ class FaultPlan:
         """A fault stays idle only while every job reports it as unnoticed."""
         self.idle = {name: reason for name, reason in self.idle.items() if name in unnoticed}
 
-    def why_skipped(self, trial: Trial) -> str:
+    def why_skipped(self, trial: RowTrial) -> str:
         """Return why a row is not checked, as far as is known. Any job may yet show that its fault matters."""
         if any(other.is_refuted or self.why_skipped(other) for other in trial.awaited):
             return "it would add nothing"
@@ -162,10 +162,10 @@ class FaultPlan:
         of_parts = (part.no_effect for part in trial.parts if part.fault.is_variant and part.no_effect)
         return trial.no_effect or next(reasons, "") or next(of_parts, "")
 
-    def wanted_trials(self) -> list[Trial]:
+    def wanted_trials(self) -> list[RowTrial]:
         return [trial for trial in self.trials if not self.why_skipped(trial)]
 
-    def open_trials(self) -> list[Trial]:
+    def open_trials(self) -> list[RowTrial]:
         """Return the trials that can work now."""
         unfinished = (trial for trial in self.wanted_trials() if not trial.is_over)
         return [trial for trial in unfinished if all(other.is_final for other in trial.awaited)]

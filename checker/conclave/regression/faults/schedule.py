@@ -29,7 +29,7 @@ from conclave.regression.faults.job import FaultTableQuestion, Report, RowCheck,
 from conclave.regression.faults.plan import FaultPlan
 from conclave.regression.faults.rows import FaultRow, FaultTable
 from conclave.regression.faults.table import build_table, final_row
-from conclave.regression.faults.trial import Job, RowState, Trial
+from conclave.regression.faults.trial import Job, RowState, RowTrial
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
@@ -105,7 +105,7 @@ class FaultSchedule:
                 self._measure_isolation(trial, deadline)
         return build_table(self.plan, deadline)
 
-    def _measure_isolation(self, trial: Trial, deadline: Deadline) -> None:
+    def _measure_isolation(self, trial: RowTrial, deadline: Deadline) -> None:
         """This comes after all verdicts, so that it takes no time from them."""
         question = self._question
         try:
@@ -128,7 +128,7 @@ class FaultSchedule:
             if job.worker is None:
                 self._start(ready[job], job, rows=len(trials))
 
-    def _competing_jobs(self, ready: dict[Job, Trial], deadline: Deadline) -> list[Job]:
+    def _competing_jobs(self, ready: dict[Job, RowTrial], deadline: Deadline) -> list[Job]:
         """If a program's time is getting short, return only the urgent jobs, and others for the cores that are left."""
         seconds = deadline.seconds
         if not self._has_live_runs or not seconds or deadline.elapsed <= _PROVING_PART * seconds:
@@ -141,12 +141,12 @@ class FaultSchedule:
         others = sorted((job for job in ready if job not in urgent), key=lambda job: job.rank)
         return urgent + others[: max(self._cores - len(urgent), 0)]
 
-    def _ready_jobs(self, trial: Trial) -> list[Job]:
+    def _ready_jobs(self, trial: RowTrial) -> list[Job]:
         """A fault only adds states. So while a program has no proof without faults, live runs get the time."""
         jobs = [job for job in trial.jobs if not job.is_over]
         return jobs if trial is self._first or self._first.search.is_over else jobs[:1]
 
-    def _start(self, trial: Trial, job: Job, rows: int) -> None:
+    def _start(self, trial: RowTrial, job: Job, rows: int) -> None:
         started = [other for one in self.plan.trials for other in one.jobs if other.worker is not None]
         if len(started) >= self._max_processes:  # the job whose turn comes last makes room
             paused = [other for other in reversed(started) if not other.is_running]
@@ -162,7 +162,7 @@ class FaultSchedule:
 
         job.start(Worker(f"the row {job.name}", work, is_scheduled=True, is_quiet=False))
 
-    def _shares_plain_run(self, trial: Trial) -> bool:
+    def _shares_plain_run(self, trial: RowTrial) -> bool:
         """Return whether a row may skip the long run without faults that tests a proof beyond the last tick.
 
         If the first row holds, it has passed that run. But a parameter of the user's own may change the run.
@@ -181,7 +181,7 @@ class FaultSchedule:
             if (trial.is_due or trial.is_over) and not trial.no_effect:
                 self._conclude(trial)
 
-    def _listen_to(self, trial: Trial, job: Job) -> None:
+    def _listen_to(self, trial: RowTrial, job: Job) -> None:
         if job.worker is None:
             return
         try:
@@ -201,7 +201,7 @@ class FaultSchedule:
             if not trial.is_refuted:
                 trial.row = self._question.row(trial.fault, Outcome.MODEL_ERROR, " ".join(str(mistake).split()))
 
-    def _receive(self, trial: Trial, job: Job, report: Report) -> None:
+    def _receive(self, trial: RowTrial, job: Job, report: Report) -> None:
         trial.take(job, report)
         if report.idle is not None:
             self.plan.keep_idle(report.idle)
@@ -214,14 +214,14 @@ class FaultSchedule:
             for other in self.plan.trials:
                 other.search.end()
 
-    def _conclude(self, trial: Trial) -> None:
+    def _conclude(self, trial: RowTrial) -> None:
         """Make the row final. Only a search that a suite needs goes on."""
         self._finalize(trial)
         for job in trial.jobs:
             if job is not trial.search or not self._question.records:
                 job.end()
 
-    def _finalize(self, trial: Trial, stop: str = "") -> None:
+    def _finalize(self, trial: RowTrial, stop: str = "") -> None:
         """Make a row final. ``stop`` says why its jobs end early."""
         if trial.is_final:
             return

@@ -15,14 +15,14 @@ from conclave.language.timeouts.competition import competing_timing
 from conclave.regression.faults.job import RECORD
 from conclave.regression.faults.plan import FaultPlan
 from conclave.regression.faults.rows import FaultRow, FaultTable, Violation, telling
-from conclave.regression.faults.trial import Trial
+from conclave.regression.faults.trial import RowTrial
 from conclave.semantics.results.verdict import Outcome
 from conclave.systems.programs.program import SHARED_PARTY
 
 _NO_SWITCH = "it is never enabled with these parameters; give those that allow it"
 
 
-def final_row(plan: FaultPlan, trial: Trial, stop: str) -> FaultRow:
+def final_row(plan: FaultPlan, trial: RowTrial, stop: str) -> FaultRow:
     """Return the row as the user sees it. ``stop`` says why its jobs end early, if they do."""
     row = replace(trial.row, swept=trial.swept, outage=trial.outage or trial.row.outage)
     if row.outcome is Outcome.UNKNOWN:
@@ -34,7 +34,7 @@ def final_row(plan: FaultPlan, trial: Trial, stop: str) -> FaultRow:
     return row
 
 
-def _by_relevance(plan: FaultPlan, trial: Trial) -> tuple[Violation, ...]:
+def _by_relevance(plan: FaultPlan, trial: RowTrial) -> tuple[Violation, ...]:
     """Order the violations of a row. One that the first row has, too, says nothing about this fault."""
     violated = trial.row.violated
     known = plan.first.row.violated if trial is not plan.first else {}

@@ -1,7 +1,7 @@
 """What is known of one row of the table of faults, and when that is enough. It runs nothing itself.
 
-A ``Trial`` takes the reports of the row's jobs, and keeps the one with the most violations. After a counterexample, the
-row gets a *grace period* in which other properties may fail, too. Ending at once would often name only a minor
+A ``RowTrial`` takes the reports of the row's jobs, and keeps the one with the most violations. After a counterexample,
+the row gets a *grace period* in which other properties may fail, too. Ending at once would often name only a minor
 property, and searching to the end would take the time of rows that have no answer yet.
 
 The live runs of a program begin with a *sweep*, which injects the fault at each place in turn. Then they go on at
@@ -103,7 +103,7 @@ class RowState(Enum):
 
 
 @dataclass(eq=False)
-class Trial:
+class RowTrial:
     """The work on one row.
 
     jobs: the search, preceded by live runs if the model is a program.
@@ -122,8 +122,8 @@ class Trial:
     fault: Fault
     jobs: list[Job]
     row: FaultRow
-    parts: tuple[Trial, ...] = ()
-    awaited: tuple[Trial, ...] = ()
+    parts: tuple[RowTrial, ...] = ()
+    awaited: tuple[RowTrial, ...] = ()
     state: RowState = RowState.OPEN
     no_effect: str = ""
     enabled: frozenset[str] | None = None

@@ -26,7 +26,7 @@ from conclave.regression.suites.evidence import (
     is_unrefuted,
     skipped_properties,
 )
-from conclave.regression.suites.ledger import WITHOUT_LEADER, Entry, Ledger, Status, Topic, compared, unchecked
+from conclave.regression.suites.ledger import WITHOUT_LEADER, Ledger, LedgerEntry, Status, Topic, compared, unchecked
 from conclave.regression.suites.limits import count_zones
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import NO_VIOLATION_FOUND, SIZES, UNTIL, Configuration
@@ -78,7 +78,7 @@ class _PropertyEntries:
         self._named = [*configuration.properties, *configuration.only, *configuration.expect]
         self._claimed = select_properties(result.model, configuration.only).names
 
-    def __iter__(self) -> Iterator[Entry]:
+    def __iter__(self) -> Iterator[LedgerEntry]:
         self._require_known_names()
         asked = [name for name in self._selected if name in self._config.only or not self._config.only]
         for name in dict.fromkeys([*self._verdicts, *self._named, *asked, *sorted(self._claimed)]):
@@ -98,10 +98,10 @@ class _PropertyEntries:
             named &= {*config.only}
         _require_known(config, "property", named, self._verdicts, result.left_out)
 
-    def _without_verdict(self, name: str) -> Iterator[Entry]:
+    def _without_verdict(self, name: str) -> Iterator[LedgerEntry]:
         config = self._config
         reason = self._result.left_out.get(name)
-        lacking = Entry(Topic.COVERAGE, name, _CHECKED, f"that it is not: {reason}", Status.DIFFERS, name)
+        lacking = LedgerEntry(Topic.COVERAGE, name, _CHECKED, f"that it is not: {reason}", Status.DIFFERS, name)
 
         if self._selected and name not in self._selected:
             yield replace(lacking, actual="that --property leaves it out", status=Status.SKIPPED)
@@ -120,7 +120,7 @@ class _PropertyEntries:
             actual = f"that {config.engine} cannot decide it; check it with another engine, and use --record"
             yield replace(lacking, actual=actual, status=Status.SKIPPED if is_accepted else Status.DIFFERS)
 
-    def _with_verdict(self, verdict: Verdict) -> Iterator[Entry]:
+    def _with_verdict(self, verdict: Verdict) -> Iterator[LedgerEntry]:
         name = verdict.property
         outcome = _outcome_entry(self._config, verdict)
         if self._is_new(name):
@@ -143,14 +143,14 @@ class _PropertyEntries:
 
 def verdict_entries(
     configuration: Configuration, result: Run, verdict: Verdict, is_selected: bool = False
-) -> Iterator[Entry]:
+) -> Iterator[LedgerEntry]:
     outcome = _outcome_entry(configuration, verdict)
     yield outcome
     if outcome.status is Status.MET:
         yield from _detail_entries(configuration, result, verdict, is_selected)
 
 
-def _required_proofs(configuration: Configuration, result: Run) -> Iterator[Entry]:
+def _required_proofs(configuration: Configuration, result: Run) -> Iterator[LedgerEntry]:
     """A ✓ that only the time for widening has reached does not count, since a slower machine would miss it."""
     if not configuration.require_proof:
         return
@@ -158,10 +158,12 @@ def _required_proofs(configuration: Configuration, result: Run) -> Iterator[Entr
         actual = f"that it holds {describe_cutoffs(first.bounded_by)}"
         if name not in result.bounded:
             actual += f"; for the proof, write wider = {result.verdict(name).widening}"
-        yield Entry(Topic.COVERAGE, name, "a proof without limits", actual, Status.DIFFERS, name, is_permanent=True)
+        yield LedgerEntry(
+            Topic.COVERAGE, name, "a proof without limits", actual, Status.DIFFERS, name, is_permanent=True
+        )
 
 
-def _outcome_entry(configuration: Configuration, verdict: Verdict) -> Entry:
+def _outcome_entry(configuration: Configuration, verdict: Verdict) -> LedgerEntry:
     name = verdict.property
     expected = configuration.expected(name)
     wanted = NO_VIOLATION_FOUND if name in configuration.unrefuted else expected.value
@@ -177,7 +179,9 @@ def _outcome_entry(configuration: Configuration, verdict: Verdict) -> Entry:
     return entry
 
 
-def _detail_entries(configuration: Configuration, result: Run, verdict: Verdict, is_selected: bool) -> Iterator[Entry]:
+def _detail_entries(
+    configuration: Configuration, result: Run, verdict: Verdict, is_selected: bool
+) -> Iterator[LedgerEntry]:
     """Compare all else that is expected of a verdict whose outcome is as expected."""
     name = verdict.property
     yield from assumption_entries(configuration, result, verdict)
@@ -245,7 +249,9 @@ def add_cross_checks(checked: SuiteResult, verdicts: Sequence[Verdict], interrup
     entries = []
     for name, first, second in contradictions(checked.run, verdicts):
         actual = f"{_summarize(first)}, and {_summarize(second)}"
-        entries.append(Entry(Topic.COVERAGE, name, "engines that agree", actual, Status.DIFFERS, is_permanent=True))
+        entries.append(
+            LedgerEntry(Topic.COVERAGE, name, "engines that agree", actual, Status.DIFFERS, is_permanent=True)
+        )
     if interrupted:
         entries.append(unchecked(Topic.COVERAGE, "further engines", "to be asked", "they were interrupted"))
     ledger = checked.ledger.extended(entries)
@@ -259,7 +265,7 @@ def _summarize(verdict: Verdict) -> str:
     return text
 
 
-def _default_entries(configuration: Configuration, result: Run) -> Iterator[Entry]:
+def _default_entries(configuration: Configuration, result: Run) -> Iterator[LedgerEntry]:
     """A proof covers less if the model lowers a default, such as its number of crashes."""
     declared = result.model.declared_parameters
     values = declared_faults(result.model) | {
@@ -276,7 +282,9 @@ def _default_entries(configuration: Configuration, result: Run) -> Iterator[Entr
         yield from _renamed_default_entries(configuration, result, gone)
 
 
-def _renamed_default_entries(configuration: Configuration, result: Run, gone: Mapping[str, str]) -> Iterator[Entry]:
+def _renamed_default_entries(
+    configuration: Configuration, result: Run, gone: Mapping[str, str]
+) -> Iterator[LedgerEntry]:
     """Match the parameters that are ``gone`` with new ones that have the same values, in the same order."""
     present = defaults_of(configuration, result.model, has_sizes=True)
     recorded = result.model.declared_parameters.without_former_name(configuration.defaults)
@@ -303,15 +311,15 @@ def _renamed_default_entries(configuration: Configuration, result: Run, gone: Ma
             yield entry
 
 
-def _skipped_runs(configuration: Configuration, result: Run) -> Iterator[Entry]:
+def _skipped_runs(configuration: Configuration, result: Run) -> Iterator[LedgerEntry]:
     checked = {NO_MODEL_ERROR.name, *(verdict.property for verdict in result.verdicts)}
     for file in configuration.replay:
         name = read_saved_run(configuration.suite.parent / file).property
         if name not in checked:
-            yield Entry(Topic.REPLAY, file, "to be replayed", f"that {name} is not checked", Status.SKIPPED)
+            yield LedgerEntry(Topic.REPLAY, file, "to be replayed", f"that {name} is not checked", Status.SKIPPED)
 
 
-def _size_entries(configuration: Configuration, result: Run) -> Iterator[Entry]:
+def _size_entries(configuration: Configuration, result: Run) -> Iterator[LedgerEntry]:
     for size, expected in configuration.sizes.items():
         if result.figures is not None and result.figures.complete:
             yield compared(Topic.SIZE, size, str(expected), str(getattr(result.figures, size)))
@@ -319,7 +327,7 @@ def _size_entries(configuration: Configuration, result: Run) -> Iterator[Entry]:
             yield unchecked(Topic.SIZE, size, str(expected), _INCOMPLETE)
 
 
-def _rule_entries(configuration: Configuration, result: Run) -> Iterator[Entry]:
+def _rule_entries(configuration: Configuration, result: Run) -> Iterator[LedgerEntry]:
     existing = [rule.name for rule in result.rules or result.model.rules]
     dead = dead_rules(configuration, result) if expects_live_rules(configuration) else None
     never = {*configuration.never}
@@ -346,7 +354,7 @@ def _rule_entries(configuration: Configuration, result: Run) -> Iterator[Entry]:
         yield compared(Topic.SIZE, f"rule {name}", "to be enabled", "never enabled")
 
 
-def _cost_entries(configuration: Configuration, result: Run) -> Iterator[Entry]:
+def _cost_entries(configuration: Configuration, result: Run) -> Iterator[LedgerEntry]:
     expected = {key: _range(ends) for key, ends in (configuration.bounds or {}).items()}
     actual = {key: _range(ends) for key, ends in bounds_entry(result).items()}
     yield from _figure_entries(expected, actual, result, "nothing counted")
@@ -355,16 +363,18 @@ def _cost_entries(configuration: Configuration, result: Run) -> Iterator[Entry]:
     )
 
 
-def _duration_entries(configuration: Configuration, result: Run) -> Iterator[Entry]:
+def _duration_entries(configuration: Configuration, result: Run) -> Iterator[LedgerEntry]:
     is_program = Traits.of(result.model).machine_version is not None
     if is_program and configuration.may_predate("0.10.0") and not configuration.durations:
-        yield Entry(Topic.LIMITS, "durations", "nothing", "the program's durations", Status.UNRECORDED)
+        yield LedgerEntry(Topic.LIMITS, "durations", "nothing", "the program's durations", Status.UNRECORDED)
     if not result.interrupted:
         for name, expected in configuration.durations.items():
             yield compared(Topic.COST, f"durations.{name}", expected, result.durations.get(name, "none"))
 
 
-def _figure_entries(expected: dict[str, str], actual: dict[str, str], result: Run, nothing: str) -> Iterator[Entry]:
+def _figure_entries(
+    expected: dict[str, str], actual: dict[str, str], result: Run, nothing: str
+) -> Iterator[LedgerEntry]:
     for key, text in expected.items():
         if key in actual or result.figures is not None:
             yield compared(Topic.COST, key, text, actual.get(key, nothing))

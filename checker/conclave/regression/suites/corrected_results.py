@@ -20,7 +20,7 @@ from conclave.language.timeouts.competition import present_timing
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_phases
-from conclave.regression.suites.ledger import Entry, Topic
+from conclave.regression.suites.ledger import LedgerEntry, Topic
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.model_properties import temporal_properties
@@ -35,7 +35,7 @@ def later_corrections(configuration: Configuration, model: type[Model]) -> list[
     return [fix for fix in corrections_of(model) if configuration.may_predate(fix.version)]
 
 
-def explain_difference(configuration: Configuration, run: Run, entry: Entry) -> str | None:
+def explain_difference(configuration: Configuration, run: Run, entry: LedgerEntry) -> str | None:
     """Return a sentence with the corrections that may have caused a difference, if there are any."""
     is_of_0_10 = not configuration.may_predate("0.10.0")
     is_refuted = any(
@@ -53,7 +53,7 @@ def explain_difference(configuration: Configuration, run: Run, entry: Entry) -> 
     return None
 
 
-def _before_0_10(configuration: Configuration, run: Run, entry: Entry) -> Iterator[str]:
+def _before_0_10(configuration: Configuration, run: Run, entry: LedgerEntry) -> Iterator[str]:
     yield from _of_verdicts(run, entry)
     if timing_of(run.model).has_durations:
         yield from _of_outages(run.model, entry)
@@ -65,7 +65,7 @@ def _before_0_10(configuration: Configuration, run: Run, entry: Entry) -> Iterat
         yield "the default last tick could come before the end of a count, or of several waits in a row"
 
 
-def _before_0_11(configuration: Configuration, run: Run, entry: Entry) -> Iterator[str]:
+def _before_0_11(configuration: Configuration, run: Run, entry: LedgerEntry) -> Iterator[str]:
     model = run.model
     timing = timing_of(model)
     if any(links.stall_ends for links in timing.links.values()):
@@ -80,7 +80,7 @@ def _before_0_11(configuration: Configuration, run: Run, entry: Entry) -> Iterat
         yield "fairness delivered a message that is replaced before it is due"
 
 
-def _before_0_14(configuration: Configuration, run: Run, entry: Entry) -> Iterator[str]:
+def _before_0_14(configuration: Configuration, run: Run, entry: LedgerEntry) -> Iterator[str]:
     model = run.model
     if configuration.races is not None and has_phases(model):
         yield "a Timer or an Instant that ran out during a delivery counted as a race"
@@ -103,7 +103,7 @@ def _has_mentioned_faults(model: Any) -> bool:
     return any(getattr(links, name) for links in model.networks.values() for name in mentioned)
 
 
-def _of_verdicts(run: Run, entry: Entry) -> Iterator[str]:
+def _of_verdicts(run: Run, entry: LedgerEntry) -> Iterator[str]:
     verdict = next((one for one in run.verdicts if one.property == entry.about), None)
     if verdict is None or entry.topic is not Topic.OUTCOME:
         return
@@ -121,7 +121,7 @@ def _of_verdicts(run: Run, entry: Entry) -> Iterator[str]:
         yield "a run beyond a bound counted even if it relied on the bound's constant"
 
 
-def _of_outages(model: Any, entry: Entry) -> Iterator[str]:
+def _of_outages(model: Any, entry: LedgerEntry) -> Iterator[str]:
     """With ``leader_within``, the time without a leader is a part of the state."""
     timing = timing_of(model)
     is_figure = entry.topic is Topic.COST and entry.about == "recovery"

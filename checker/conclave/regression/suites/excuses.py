@@ -18,7 +18,7 @@ from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.regression.suites.compare import NEEDS_WIDER_LIMITS, verdict_entries
 from conclave.regression.suites.corrected_results import explain_difference
 from conclave.regression.suites.evidence import is_unrefuted
-from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic
+from conclave.regression.suites.ledger import Ledger, LedgerEntry, Status, Topic
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import Configuration
 from conclave.regression.suites.weaker_proofs import assumption_entries
@@ -35,7 +35,7 @@ _OTHER_QUESTION = "the question that an earlier version asked still has the reco
 
 @dataclass(frozen=True)
 class _Difference:
-    entry: Entry
+    entry: LedgerEntry
     configuration: Configuration
     run: Run
 
@@ -68,7 +68,7 @@ def with_excuses(checked: SuiteResult) -> SuiteResult:
     return replace(checked, ledger=Ledger(tuple(entries)))
 
 
-def _by_earlier_answer(present: list[Entry], earlier: Ledger) -> list[Entry]:
+def _by_earlier_answer(present: list[LedgerEntry], earlier: Ledger) -> list[LedgerEntry]:
     """Return the entries of one property, which fail if and only if those of the earlier question do."""
     if earlier.passes:
         excuse = next((entry.excuse for entry in earlier.having(Status.EXCUSED)), _OTHER_QUESTION)
@@ -77,7 +77,7 @@ def _by_earlier_answer(present: list[Entry], earlier: Ledger) -> list[Entry]:
     return [*present, *(replace(e, actual=f"{e.actual}, as the suite's version defines it") for e in changed)]
 
 
-def _excused(difference: _Difference, verdict: Verdict | None) -> Entry:
+def _excused(difference: _Difference, verdict: Verdict | None) -> LedgerEntry:
     if difference.entry.status is not Status.DIFFERS:
         return difference.entry
     corrections = (_later_doubt, _lack_of_ballots, _liveness_at_horizon, _missed_vacuity, _false_alarm, _guess)
@@ -86,7 +86,7 @@ def _excused(difference: _Difference, verdict: Verdict | None) -> Entry:
     return _with_excuse(difference.entry, next(filter(None, chain(excuses, of_figures)), None))
 
 
-def _with_excuse(entry: Entry, excuse: str | None) -> Entry:
+def _with_excuse(entry: LedgerEntry, excuse: str | None) -> LedgerEntry:
     if excuse is None or entry.status is not Status.DIFFERS:
         return entry
     return replace(entry, status=Status.EXCUSED, excuse=excuse)

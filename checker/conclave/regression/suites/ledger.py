@@ -43,7 +43,7 @@ class Status(Enum):
 
 
 @dataclass(frozen=True)
-class Entry:
+class LedgerEntry:
     """One expectation, and what was found.
 
     about: the property that it belongs to, if any.
@@ -77,19 +77,19 @@ class Entry:
 
 @dataclass(frozen=True)
 class Ledger:
-    entries: tuple[Entry, ...] = ()
+    entries: tuple[LedgerEntry, ...] = ()
 
-    def __iter__(self) -> Iterator[Entry]:
+    def __iter__(self) -> Iterator[LedgerEntry]:
         return iter(self.entries)
 
-    def extended(self, entries: Iterable[Entry]) -> "Ledger":
+    def extended(self, entries: Iterable[LedgerEntry]) -> "Ledger":
         return Ledger((*self.entries, *entries))
 
-    def having(self, status: Status) -> tuple[Entry, ...]:
+    def having(self, status: Status) -> tuple[LedgerEntry, ...]:
         return tuple(entry for entry in self.entries if entry.status is status)
 
     @property
-    def failures(self) -> tuple[Entry, ...]:
+    def failures(self) -> tuple[LedgerEntry, ...]:
         """The differences. Without any, what is unchecked: a difference often ends a check before it is complete.
 
         New violations come first, since the other differences tend to follow from them.
@@ -103,10 +103,10 @@ class Ledger:
         return bool(self.entries) and not self.failures
 
 
-def compared(topic: Topic, subject: str, expected: str, actual: str, about: str = "") -> Entry:
+def compared(topic: Topic, subject: str, expected: str, actual: str, about: str = "") -> LedgerEntry:
     status = Status.MET if actual == expected else Status.DIFFERS
-    return Entry(topic, subject, expected, actual, status, about)
+    return LedgerEntry(topic, subject, expected, actual, status, about)
 
 
-def unchecked(topic: Topic, subject: str, expected: str, reason: str, about: str = "") -> Entry:
-    return Entry(topic, subject, expected, f"nothing, since {reason}", Status.UNCHECKED, about, is_permanent=True)
+def unchecked(topic: Topic, subject: str, expected: str, reason: str, about: str = "") -> LedgerEntry:
+    return LedgerEntry(topic, subject, expected, f"nothing, since {reason}", Status.UNCHECKED, about, is_permanent=True)

@@ -7,7 +7,7 @@ from conclave.base.errors import Position
 from conclave.checking.loading.corrections import Correction
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.regression.suites.corrected_results import explain_difference, later_corrections
-from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic
+from conclave.regression.suites.ledger import Ledger, LedgerEntry, Status, Topic
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
@@ -38,7 +38,7 @@ class SuiteResult:
     """The corrections to a shipped model since which it refuses the recorded parameters."""
 
     @property
-    def differences(self) -> tuple[Entry, ...]:
+    def differences(self) -> tuple[LedgerEntry, ...]:
         return self.ledger.failures
 
     @property

@@ -10,7 +10,7 @@ from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.regression.suites.earlier_limits import in_present_form, was_compared
 from conclave.regression.suites.evidence import is_unrefuted, uses_int
-from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic, compared
+from conclave.regression.suites.ledger import Ledger, LedgerEntry, Status, Topic, compared
 from conclave.regression.suites.limits import assumptions_of, count_zones
 from conclave.regression.suites.renaming import Renaming
 from conclave.regression.suites.suite import Configuration
@@ -54,7 +54,7 @@ def _bounds_on_numbers(verdict: Verdict) -> list[Cutoff]:
     return [cutoff for cutoff in verdict.bounded_by if cutoff.kind in HORIZON_KINDS]
 
 
-def assumption_entries(configuration: Configuration, result: Run, verdict: Verdict) -> Iterator[Entry]:
+def assumption_entries(configuration: Configuration, result: Run, verdict: Verdict) -> Iterator[LedgerEntry]:
     """A new assumption is a difference, unless the version that recorded the suite did not store its kind."""
     name = verdict.property
     if configuration.sizes and name not in (NO_MODEL_ERROR.name, *configuration.properties):
@@ -63,7 +63,7 @@ def assumption_entries(configuration: Configuration, result: Run, verdict: Verdi
     limit = result.model.parameters.get(LEADER_WITHIN)
     may_lack_limit = configuration.may_predate("0.10.0") and not configuration.is_shipped
     if name == "leader within" and limit is not None and may_lack_limit and not is_guarded:
-        yield Entry(Topic.LIMITS, name, "nothing", f"{LEADER_WITHIN}={limit}", Status.UNRECORDED, name)
+        yield LedgerEntry(Topic.LIMITS, name, "nothing", f"{LEADER_WITHIN}={limit}", Status.UNRECORDED, name)
 
     if name in configuration.unbounded and (bounds := _bounds_on_numbers(verdict)):
         yield compared(Topic.LIMITS, name, "a proof for all numbers", f"that it holds {describe_cutoffs(bounds)}", name)
@@ -83,14 +83,16 @@ def assumption_entries(configuration: Configuration, result: Run, verdict: Verdi
         for old, present in changes.items():
             if not renaming.is_recorded(old) and present in result.model.variables:
                 excuse = f"{present} is taken for {old}, renamed"
-                yield Entry(Topic.LIMITS, "a variable in limits", old, present, Status.EXCUSED, name, excuse=excuse)
+                yield LedgerEntry(
+                    Topic.LIMITS, "a variable in limits", old, present, Status.EXCUSED, name, excuse=excuse
+                )
     if weakening := [one for one in new if was_compared(one, configuration, recorded)]:
         actual = f"a weaker one, which is limited to: {'; '.join(sorted({*map(str, weakening)}))}"
         yield compared(Topic.LIMITS, name, "the recorded proof", actual, name)
     elif configuration.may_predate("0.11.0") and not configuration.is_shipped:  # later ones store the same kinds
         for one in new:
             if one.kind is not AssumptionKind.EARLY_TIMEOUTS:  # the sizes or the parameters show these
-                yield Entry(Topic.LIMITS, name, "nothing", str(one), Status.UNRECORDED, name)
+                yield LedgerEntry(Topic.LIMITS, name, "nothing", str(one), Status.UNRECORDED, name)
 
 
 def _renamed(

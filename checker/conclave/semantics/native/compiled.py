@@ -26,7 +26,7 @@ from conclave.semantics.native.executable import ExecutableSystem
 from conclave.semantics.native.jit import JitModule, SubprocessJitModule
 from conclave.semantics.native.layout import StateLayout
 from conclave.semantics.native.predicates import add_check
-from conclave.semantics.native.probes import Probes, Sample, read_records
+from conclave.semantics.native.probes import BranchSample, Probes, read_records
 from conclave.semantics.native.step import add_step
 from conclave.semantics.requests.memory_limit import default_memory
 from conclave.semantics.transitions.expr import Expr, Terms, cells_in
@@ -228,7 +228,7 @@ class NativeSystem(ExecutableSystem):
         self._weights = JitModule(module.text(), optimized=False)  # keeps the address valid until the next call
         return self._weights.address(function)
 
-    def samples(self, remote_records: Sequence[bytes] = (), only_later: bool = False) -> Iterator[Sample]:
+    def samples(self, remote_records: Sequence[bytes] = (), only_later: bool = False) -> Iterator[BranchSample]:
         """Yield the samples that the probes recorded here and in other processes that ran the same ``assembly``.
 
         only_later: yield only those of the predicates that were compiled after the search.

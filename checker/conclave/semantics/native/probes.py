@@ -68,7 +68,7 @@ Subject = Instance | RuleExecution | Predicate
 """The owner of a branch: a transition, a disabled step or a predicate."""
 
 
-class Sample(NamedTuple):
+class BranchSample(NamedTuple):
     """The first packed state in which one of the ``subjects`` took the ``branches``."""
 
     state: NDArray[np.uint64]
@@ -170,14 +170,14 @@ class Probes:
         record = _RECORD.format(groups=len(pending), pending=masks, size=size, width=width, bytes=state_bytes)
         self._module.define(record)
 
-    def samples(self, records: bytes) -> Iterator[Sample]:
+    def samples(self, records: bytes) -> Iterator[BranchSample]:
         import numpy as np
 
         for record in np.frombuffer(records, np.uint64).reshape(-1, _HEADER_WORDS + self._layout.words):
             group, subjects = self._probes[int(record[0])]
             mask = int(record[1])
             taken = [branch for bit, branches in enumerate(group.branches) if mask >> bit & 1 for branch in branches]
-            yield Sample(record[_HEADER_WORDS:], subjects, taken)
+            yield BranchSample(record[_HEADER_WORDS:], subjects, taken)
 
     @contextmanager
     def suspended(self, awaited: int) -> Iterator[None]:

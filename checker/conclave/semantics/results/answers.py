@@ -2,13 +2,13 @@
 
 from dataclasses import dataclass
 
-from conclave.semantics.results.deciding_lines import Finding
+from conclave.semantics.results.deciding_lines import DecidingFact
 
 
 @dataclass(frozen=True)
 class Section:
     title: str
-    facts: tuple[Finding, ...]
+    facts: tuple[DecidingFact, ...]
 
     @property
     def heading(self) -> str:

@@ -50,7 +50,7 @@ class DecidingLine:
 
 
 @dataclass(frozen=True)
-class Finding:
+class DecidingFact:
     """A fact of the run, such as "is_leader(1) = True", with the lines that decide it.
 
     text: has no final punctuation.

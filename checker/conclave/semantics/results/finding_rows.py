@@ -5,7 +5,7 @@ from dataclasses import replace
 from itertools import groupby
 from textwrap import wrap
 
-from conclave.semantics.results.deciding_lines import DecidingLine, Finding
+from conclave.semantics.results.deciding_lines import DecidingFact, DecidingLine
 from conclave.semantics.traces.trace_text import printable, short_place
 
 _MIN_CODE_WIDTH = 50
@@ -16,11 +16,11 @@ _MAX_COLUMN_WIDTH = 20
 _GAP = "   "
 
 
-def without_details(findings: Sequence[Finding]) -> tuple[Finding, ...]:
+def without_details(findings: Sequence[DecidingFact]) -> tuple[DecidingFact, ...]:
     return tuple(replace(one, lines=tuple(_brief_lines(one))) for one in findings if not one.is_detail)
 
 
-def _brief_lines(finding: Finding) -> Iterator[DecidingLine]:
+def _brief_lines(finding: DecidingFact) -> Iterator[DecidingLine]:
     for line in finding.lines:
         if not line.is_detail:
             yield replace(line, readings=tuple(reading for reading in line.readings if not reading.is_detail))
@@ -34,7 +34,7 @@ def facts_of(line: DecidingLine) -> list[str]:
     return [*map(str, line.readings), *filter(None, [line.note])]
 
 
-def finding_rows(findings: Sequence[Finding], width: int, verbose: bool = False) -> list[str]:
+def finding_rows(findings: Sequence[DecidingFact], width: int, verbose: bool = False) -> list[str]:
     """With ``verbose``, the rows in the table of rules get their lines and values."""
     rows = []
     for (is_labeled, is_table), group in groupby(findings, lambda one: (one.label is not None, bool(one.columns))):
@@ -45,7 +45,7 @@ def finding_rows(findings: Sequence[Finding], width: int, verbose: bool = False)
     return rows
 
 
-def _value_rows(findings: Sequence[Finding], width: int) -> list[str]:
+def _value_rows(findings: Sequence[DecidingFact], width: int) -> list[str]:
     """Print each line once, and below it what it has read for each label. Labels with equal values share a row."""
     labels: dict[str, dict[tuple[str, ...], list[str]]] = {}
     for finding in findings:
@@ -77,7 +77,7 @@ def join_labels(labels: Sequence[str]) -> str:
     return ", ".join(distinct) if len(nodes) < 2 else f"{noun}s " + ", ".join([*nodes, *others])
 
 
-def _table_rows(findings: Sequence[Finding], width: int, verbose: bool) -> list[str]:
+def _table_rows(findings: Sequence[DecidingFact], width: int, verbose: bool) -> list[str]:
     table = [finding.columns for finding in findings if finding.columns]
     rule_width = max((len(rule) for rule, _, _ in table if len(rule) <= _MAX_COLUMN_WIDTH), default=0)
     nodes_width = max((len(nodes) for _, nodes, _ in table if len(nodes) <= _MAX_COLUMN_WIDTH), default=0)
@@ -92,7 +92,7 @@ def _table_rows(findings: Sequence[Finding], width: int, verbose: bool) -> list[
     return rows
 
 
-def _fact_rows(findings: Sequence[Finding], width: int) -> list[str]:
+def _fact_rows(findings: Sequence[DecidingFact], width: int) -> list[str]:
     place_width = max((len(short_place(line.position)) for one in findings for line in one.lines), default=0)
     rows = []
     for finding in findings:

@@ -50,7 +50,7 @@ from conclave.semantics.traces.trace import Trace, with_waits
 
 if TYPE_CHECKING:
     from conclave.semantics.results.condition import Condition
-    from conclave.semantics.results.deciding_lines import Finding
+    from conclave.semantics.results.deciding_lines import DecidingFact
     from conclave.semantics.results.example import Example
     from conclave.semantics.results.failed_proof import FailedProof
     from conclave.semantics.results.outage import Failover, IsolatedFailover, Outage
@@ -210,7 +210,7 @@ class Verdict:
 
     # Programs for version 0.10.0 may read these. There, too, None says that nothing has looked.
     outrun = stall_test = variety = None
-    deciding_lines: tuple[Finding, ...] = ()
+    deciding_lines: tuple[DecidingFact, ...] = ()
     """The lines of the source that decide the violation, grouped by the fact of the run that they explain."""
     brief_why: str | None = None
     """``why`` without what the deciding lines say. The texts that Python callers get have no other wordings."""

@@ -34,7 +34,7 @@ class Standing(NamedTuple):
 
 
 @dataclass(eq=False)
-class Entry:
+class TimelineEntry:
     """One line of a timeline.
 
     steps: the numbers of the steps that it stands for.
@@ -85,7 +85,7 @@ class Entry:
 class Fold(NamedTuple):
     """Consecutive entries that are left out. ``is_repetition`` says whether they repeat entries that are shown."""
 
-    entries: Sequence[Entry]
+    entries: Sequence[TimelineEntry]
     is_repetition: bool = True
 
     @property
@@ -101,16 +101,16 @@ class Timeline:
     """``names`` has the nodes, then the parties. ``ending`` says how a lasso goes on."""
 
     names: Sequence[str]
-    entries: Sequence[Entry]
+    entries: Sequence[TimelineEntry]
     ending: str = ""
     folds_only_repetitions: bool = True
 
-    def name_of(self, entry: Entry) -> str:
+    def name_of(self, entry: TimelineEntry) -> str:
         if entry.is_clock:
             return "clock"
         return "network" if entry.process is None else self.names[entry.process]
 
-    def rows(self) -> Iterator[Entry | Fold]:
+    def rows(self) -> Iterator[TimelineEntry | Fold]:
         for is_folded, entries in groupby(self.entries, key=lambda entry: entry.is_folded):
             if is_folded:
                 yield Fold(list(entries), self.folds_only_repetitions)
@@ -118,7 +118,7 @@ class Timeline:
                 yield from entries
 
     @property
-    def loop_entry(self) -> Entry | None:
+    def loop_entry(self) -> TimelineEntry | None:
         """The first entry of a lasso's loop."""
         return next((entry for entry in self.entries if entry.is_in_loop), None)
 

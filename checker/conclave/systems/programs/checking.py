@@ -66,7 +66,7 @@ from conclave.systems.programs.live.beside import SEED as DEFAULT_SEED
 from conclave.systems.programs.live.beside import RunsBeside
 from conclave.systems.programs.live.binding import LiveSystem
 from conclave.systems.programs.live.driving import Driving
-from conclave.systems.programs.live.replay import Finding, Leaderless, Replayer, run_details
+from conclave.systems.programs.live.replay import Leaderless, LiveViolation, Replayer, run_details
 from conclave.systems.programs.live.simulation import MAX_LENGTH, LiveSimulation, Tally
 from conclave.systems.programs.remarks import with_tiny_tick
 
@@ -104,7 +104,7 @@ def simulate(request: Request, model: LiveSystem) -> Run:
     simulation = LiveSimulation(model, request.selection.states, seed, max_length)
     simulation.brief_until = request.option(BRIEF_RUNS)
     findings = simulation.findings()
-    found: list[Finding] = []
+    found: list[LiveViolation] = []
     simulation.on_violation = found.append
     interrupted = False
     try:
@@ -446,7 +446,7 @@ class _Verdicts:
             return NO_MODEL_ERROR.name in self.found and tally.is_sample
         return bool(self.found)
 
-    def confirm(self, finding: Finding) -> None:
+    def confirm(self, finding: LiveViolation) -> None:
         if finding.name in self._tried:
             return
 

@@ -6,7 +6,7 @@ import pytest
 import z3
 
 from conclave import measure
-from conclave.engines.every_n.invariants.lemma_selection import EASY_RLIMIT, Attempt, try_unsat_core
+from conclave.engines.every_n.invariants.lemma_selection import EASY_RLIMIT, LemmaQuery, try_unsat_core
 from conclave.engines.every_n.prover import InvariantProver
 from conclave.models.plain.chang_roberts import PlainChangRoberts, Status
 from conclave.specs.election import uniqueness
@@ -46,7 +46,9 @@ def test_patterns_alone_show_that_no_step_raises_a_measure_about_identifiers(see
     assert len(raised) == 6
     for condition in raised:
         query = z3.And(*prover._rules.axioms, *condition.formulas)
-        assert try_unsat_core(query, Attempt((), use_mbqi=False, rlimit=EASY_RLIMIT, seed=seed)) == [], condition.name
+        assert try_unsat_core(query, LemmaQuery((), use_mbqi=False, rlimit=EASY_RLIMIT, seed=seed)) == [], (
+            condition.name
+        )
 
 
 @pytest.mark.parametrize("seed", [middle(0), *map(large, range(1, 6))])

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from conclave.checking.adapters.auto.worker import SerializedVerdict
 
 
-class Answers:
+class PortfolioAnswers:
     """An answer counts for the scheduler on arrival. It becomes one of the ``verdicts`` when its run is replayed.
 
     The two are separate because an answer may arrive whenever the explorer polls its deadline, even in the middle of a

@@ -21,7 +21,7 @@ from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, GaveUp, OutOfT
 from conclave.base.errors import InternalError, ModelMistake, UsageError
 from conclave.base.scheduler import Scheduler, Task
 from conclave.base.thresholds import has_low_thresholds, threshold
-from conclave.checking.adapters.auto.answers import Answers
+from conclave.checking.adapters.auto.answers import PortfolioAnswers
 from conclave.checking.adapters.auto.policy import Entrant, PortfolioPolicy, SearchState
 from conclave.checking.adapters.auto.stopping import StopPolicy
 from conclave.checking.asking.log import new_entry, record
@@ -81,7 +81,7 @@ class Portfolio:
         self._has_workers = False
         self._activity = ""
         self._left_out: set[str] = set()
-        self._answers = Answers(request)
+        self._answers = PortfolioAnswers(request)
         self._stop_policy = StopPolicy(request, self._policy, self._answers)
         self._stop: Stop | None = None
         self._bug: InternalError | None = None

@@ -9,7 +9,7 @@ other engines have answered. The constants are judgments of what a user will wai
 from __future__ import annotations
 
 from conclave.base.deadline import Cause
-from conclave.checking.adapters.auto.answers import Answers
+from conclave.checking.adapters.auto.answers import PortfolioAnswers
 from conclave.checking.adapters.auto.policy import PATIENCE_SECONDS, PortfolioPolicy, SearchState
 from conclave.checking.asking.unknown import STOPPED_AT_VIOLATION, WILL_NOT_FIT, out_of_time
 from conclave.language.timeouts.budget import has_unstated_budget
@@ -41,7 +41,7 @@ With less, those tests are cut off and the proof is lost. With more, a search th
 class StopPolicy:
     """Reads the ``policy`` and the ``answers`` of one check, and changes neither."""
 
-    def __init__(self, request: Request, policy: PortfolioPolicy, answers: Answers) -> None:
+    def __init__(self, request: Request, policy: PortfolioPolicy, answers: PortfolioAnswers) -> None:
         self._request = request
         self._deadline = request.deadline
         self._policy = policy

@@ -4,7 +4,7 @@ from typing import NamedTuple
 
 from conclave.base.errors import ModelMistake
 from conclave.checking.verdicts.temporal import formula_errors
-from conclave.engines.bdd.prover import Attempt, Proved
+from conclave.engines.bdd.prover import ProofAttempt, Proved
 from conclave.engines.bdd.subject import ProofSubject
 from conclave.engines.bdd.variables import Unsupported
 from conclave.engines.liveness.decide import find_vacuity
@@ -41,7 +41,7 @@ def state_vacuity(proved: Proved, prop: Property | TemporalProperty) -> str | No
 class VacuityCheck:
     """Asks the states of a complete attempt. It misses a premise that is temporal, or true in abstract states alone."""
 
-    def __init__(self, model: Model, subject: ProofSubject, attempt: Attempt) -> None:
+    def __init__(self, model: Model, subject: ProofSubject, attempt: ProofAttempt) -> None:
         self._model = model
         self._subject = subject
         self._attempt = attempt

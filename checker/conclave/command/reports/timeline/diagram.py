@@ -5,14 +5,14 @@ from collections.abc import Iterator, Sequence
 
 from conclave.command.reports.markup import Markup, element, svg_image
 from conclave.command.reports.sequence.labels import CHAR_WIDTH
-from conclave.semantics.traces.timeline import LOOP_HEADING, Direction, Entry, Fold, Timeline
+from conclave.semantics.traces.timeline import LOOP_HEADING, Direction, Fold, Timeline, TimelineEntry
 
 _MIN_WORDS_WIDTH = 30
 _PICTURE_COLUMNS = 130
 _LINE_HEIGHT = 17.0
 
 
-def lane_kind(entry: Entry, lane: int) -> str:
+def lane_kind(entry: TimelineEntry, lane: int) -> str:
     if lane in entry.down:
         return "down"
     if lane in entry.leaders:
@@ -20,7 +20,7 @@ def lane_kind(entry: Entry, lane: int) -> str:
     return "paused" if lane in entry.paused else "up"
 
 
-def arrows_of(entry: Entry) -> Iterator[tuple[int, int]]:
+def arrows_of(entry: TimelineEntry) -> Iterator[tuple[int, int]]:
     """Yield the lanes of the tail and the head of each arrow. A request with its reply has two."""
     for peer in entry.peers:
         if entry.process is not None and peer != entry.process:
@@ -43,7 +43,7 @@ class _Grid:
     def column(self, lane: int) -> int:
         return self.gutter + self.spacing * lane + self.spacing // 2
 
-    def lines(self) -> Iterator[tuple[Entry, bool, str]]:
+    def lines(self) -> Iterator[tuple[TimelineEntry, bool, str]]:
         """Yield each line: the entry whose lanes it has, whether it is that entry's first, and its words."""
         loop_entry = self.timeline.loop_entry
         for row in self.timeline.rows():
@@ -110,7 +110,7 @@ def _lane_shape(kind: str, x: float, y: float) -> Markup:
     return element("line", class_=style, x1=x, x2=x, y1=top, y2=top + _LINE_HEIGHT)
 
 
-def _arrow_shape(entry: Entry, tail: float, head: float, y: float) -> Markup:
+def _arrow_shape(entry: TimelineEntry, tail: float, head: float, y: float) -> Markup:
     back = -6 if head > tail else 6
     tip = head + back * (3 if entry.direction is Direction.LOST else 0.7)
     path = element("path", class_="shaft", d=f"M{tail:.1f},{y:g} H{tip:.1f} m{back},-3 l{-back},3 l{back},3")

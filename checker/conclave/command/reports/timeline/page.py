@@ -7,7 +7,7 @@ from typing import Any
 from conclave.command.reports.markup import Markup, element, embedded_json
 from conclave.command.reports.page import paragraph
 from conclave.command.reports.timeline.diagram import arrows_of, lane_kind
-from conclave.semantics.traces.timeline import LOOP_HEADING, Direction, Entry, Fold, Timeline
+from conclave.semantics.traces.timeline import LOOP_HEADING, Direction, Fold, Timeline, TimelineEntry
 from conclave.semantics.traces.trace_text import printable
 
 
@@ -36,7 +36,7 @@ def timeline_table(timeline: Timeline, caption: str) -> Markup:
     return element("div", *rows, class_="entries", tabindex=0, style=f"--lanes: {len(timeline.names)}")
 
 
-def _entry(timeline: Timeline, entry: Entry, number: int) -> Markup:
+def _entry(timeline: Timeline, entry: TimelineEntry, number: int) -> Markup:
     count = len(timeline.names)
     lanes = [
         element("span", class_=f"{lane_kind(entry, lane)}{' acts' * (lane == entry.process)}") for lane in range(count)

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from rich.cells import cell_len
 
-from conclave.semantics.traces.timeline import LOOP_HEADING, Entry, Fold, Timeline
+from conclave.semantics.traces.timeline import LOOP_HEADING, Fold, Timeline, TimelineEntry
 
 _MIN_TEXT_WIDTH = 24
 _GAP = "  "
@@ -56,11 +56,11 @@ class _Table:
         room = max((len(entry.outcome) for entry in shown), default=0)
         self._outcome_column = max((end for end in ends if width is None or end + room <= width), default=0)
 
-    def _cells(self, entry: Entry) -> list[str]:
+    def _cells(self, entry: TimelineEntry) -> list[str]:
         steps = [f"[{max(entry.steps)}]"] * self._has_steps
         return [entry.time, *steps, self._timeline.name_of(entry), entry.place]
 
-    def _start(self, entry: Entry) -> str:
+    def _start(self, entry: TimelineEntry) -> str:
         """Return the columns before the text. An entry without a line of the source begins in that column."""
         time, *rest, place = self._cells(entry)
         cells = [time.rjust(self._widths[0])]
@@ -81,7 +81,7 @@ class _Table:
         if self._timeline.ending:
             yield from self._wrapped(self._timeline.ending, 0, 2)
 
-    def _entry_lines(self, entry: Entry) -> Iterator[str]:
+    def _entry_lines(self, entry: TimelineEntry) -> Iterator[str]:
         start = self._start(entry)
         indent = cell_len(start)
         lines = [start + entry.text]

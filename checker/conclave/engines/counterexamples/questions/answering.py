@@ -35,7 +35,7 @@ from conclave.semantics.interpreter.expression_names import SELF, outer_names
 from conclave.semantics.interpreter.shortening import shortened, with_magnitudes
 from conclave.semantics.interpreter.user_expressions import UserExpression
 from conclave.semantics.results.answers import Section, WhyAnswer
-from conclave.semantics.results.deciding_lines import DecidingLine, Finding, Reading
+from conclave.semantics.results.deciding_lines import DecidingFact, DecidingLine, Reading
 from conclave.semantics.results.finding_rows import without_details
 from conclave.semantics.traces.shown_values import ShownValue, value_in
 from conclave.semantics.traces.trace import Trace
@@ -49,7 +49,7 @@ _MAX_READING_LENGTH = 200
 _FILE = "<question>"
 
 
-class Answers:
+class WhyAnswerer:
     def __init__(self, trace: Trace, target: Property | Formula | None = None) -> None:
         """``target`` is the state property, or the formula with resolved atoms, that the run violates."""
         self._target = target
@@ -159,7 +159,7 @@ class Answers:
         if lines or len(cells) != 1:
             parts = [part for value in values for part in value.sources]  # the only value is that of the function
             readings = "; ".join(map(str, _short_readings(self._wording.readings(parts, at))))
-            fact = Finding("these lines compute it", lines) if lines else Finding(readings or "no variable")
+            fact = DecidingFact("these lines compute it", lines) if lines else DecidingFact(readings or "no variable")
             sections.insert(0, Section("what it reads", (fact,)))
         return WhyAnswer(question.text, text, at, tuple(sections))
 
@@ -186,7 +186,7 @@ class Answers:
             for section in self._values.missing_changes(cell, at):
                 yield _as_detail(section) if is_fresh else section
         if rest := latest[_MAX_CELLS:]:
-            yield Section("the other values", tuple(Finding(str(self._wording.cell(cell, at))) for cell in rest))
+            yield Section("the other values", tuple(DecidingFact(str(self._wording.cell(cell, at))) for cell in rest))
 
     def _further(self, answer: WhyAnswer) -> list[str]:
         """Return a question for each cell that a line has read: the author's first, and the last written first."""
@@ -224,7 +224,7 @@ def _with_values_once(section: Section) -> Section:
     """Make a detail of each value that an earlier line of its fact shows, or of its section if it is in the state."""
     shown: set[object] = set()
 
-    def once(fact: Finding, line: DecidingLine, reading: Reading) -> Reading:
+    def once(fact: DecidingFact, line: DecidingLine, reading: Reading) -> Reading:
         version = reading.name, reading.value, reading.step if reading.origin else fact.text
         is_repeated = version in shown
         if not line.is_detail and not reading.is_detail:

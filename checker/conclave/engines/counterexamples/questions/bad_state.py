@@ -23,7 +23,7 @@ from conclave.language.election import Election, is_suspended
 from conclave.language.formulas.formula import Always, Formula, atoms_of, is_propositional, steps_of
 from conclave.language.properties import Property
 from conclave.semantics.interpreter.interpreter import as_model_error
-from conclave.semantics.results.deciding_lines import DecidingLine, Finding, Reading
+from conclave.semantics.results.deciding_lines import DecidingFact, DecidingLine, Reading
 from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.step_properties import EveryStep, Refinement
 from conclave.specs import election
@@ -43,7 +43,7 @@ class BadState:
         function = target.function if isinstance(target, Property) else None
         self._step_property = function if isinstance(function, EveryStep) else None
 
-    def rows(self) -> Iterator[Finding]:
+    def rows(self) -> Iterator[DecidingFact]:
         if self._trace.fault is not None:
             yield from self._of_failed_step(self._trace.fault)
         elif self._step_property is not None:
@@ -90,36 +90,36 @@ class BadState:
     def _read_cells(self) -> list[Cell]:
         return [*dict.fromkeys(cell for call, recording in self._recordings for cell in self._cells(call, recording))]
 
-    def _writes(self) -> Iterator[Finding]:
+    def _writes(self) -> Iterator[DecidingFact]:
         """Yield the lines that have written these cells, as details: a report marks them in the source."""
         for cell in self._read_cells:
             number, write = self._wording.writer(cell, self._at)
             if write is not None:
                 text = f"step {number} writes {cell_name(self._model, cell)}"
-                yield Finding(text, self._listing.of_effect(write, number), is_detail=True)
+                yield DecidingFact(text, self._listing.of_effect(write, number), is_detail=True)
 
     def _cells(self, call: _Call, recording: Recording) -> list[Cell]:
         return cells_read(recording.values) or cells_behind(self._wording, self._at, call[0], *call[1])
 
-    def _of_call(self, call: _Call, recording: Recording) -> Iterator[Finding]:
+    def _of_call(self, call: _Call, recording: Recording) -> Iterator[DecidingFact]:
         if recording.obstacle is not None:
             position = getattr(as_model_error(recording.obstacle), "position", None)
             readings = self._wording.readings(recording.values, self._at)
             if position is not None:
-                yield Finding("the property fails", (replace(_line_at(position), readings=readings),), label="")
+                yield DecidingFact("the property fails", (replace(_line_at(position), readings=readings),), label="")
             return
 
         is_listed = False
         for label, value in calls_by_node(self._wording, recording.values):
             if lines := self._listing.of_values([value], self._at):
                 is_listed = True
-                yield Finding(f"{value.name} = {value.shown}", _innermost_values(lines), label=label)
+                yield DecidingFact(f"{value.name} = {value.shown}", _innermost_values(lines), label=label)
         if not is_listed and call[0] is not Election.term_of:  # as for a lambda, or a method of Conclave
-            yield from (Finding(str(self._wording.cell(cell, self._at))) for cell in self._cells(call, recording))
+            yield from (DecidingFact(str(self._wording.cell(cell, self._at))) for cell in self._cells(call, recording))
 
     # A step.
 
-    def _of_forbidden_step(self, prop: EveryStep) -> Iterator[Finding]:
+    def _of_forbidden_step(self, prop: EveryStep) -> Iterator[DecidingFact]:
         """Yield the line of a step property with the values that the last step has changed, before and after."""
         number = len(self._trace)
         if not number:
@@ -134,7 +134,7 @@ class BadState:
         for label, at in (("before", number - 1), ("after", number)) if line else ():
             readings = tuple(self._wording.cell(cell, at) for cell in read or changed)
             assert line is not None
-            yield Finding(f"the values {label} step {number}", (replace(line, readings=readings),), label=label)
+            yield DecidingFact(f"the values {label} step {number}", (replace(line, readings=readings),), label=label)
 
     def _failing_line(self, prop: EveryStep) -> DecidingLine | None:
         if not isinstance(prop, Refinement):
@@ -148,7 +148,7 @@ class BadState:
         position = position_of(prop.method)
         return None if position is None else _line_at(position)
 
-    def _of_failed_step(self, fault: ModelFault) -> Iterator[Finding]:
+    def _of_failed_step(self, fault: ModelFault) -> Iterator[DecidingFact]:
         number = len(self._trace)
         at = number - 1
         recording = self._wording.history.recording(number)
@@ -167,7 +167,7 @@ class BadState:
         else:
             return
         lines = [line, *(replace(one, step=number) for one in self._listing.of_values(values, at))]
-        yield Finding(f"step {number} fails, {self._wording.trigger(number)}", _innermost_values(lines), label="")
+        yield DecidingFact(f"step {number} fails, {self._wording.trigger(number)}", _innermost_values(lines), label="")
 
 
 def _rivals(model: Election) -> list[_Call]:

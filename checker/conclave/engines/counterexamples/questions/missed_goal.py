@@ -34,7 +34,7 @@ from conclave.language.formulas.formula import (
 from conclave.language.model import State
 from conclave.language.properties import Property, Scope
 from conclave.language.timeouts.clock import LEADERLESS_TICKS
-from conclave.semantics.results.deciding_lines import Finding
+from conclave.semantics.results.deciding_lines import DecidingFact
 from conclave.semantics.traces.trace import Trace
 from conclave.specs import election, operation
 
@@ -65,7 +65,7 @@ class MissedGoal:
         self._observer = Observer(wording.model)
         self._period = range(_start_of_period(self._trace, target), len(self._trace.states))
 
-    def rows(self) -> Iterator[Finding]:
+    def rows(self) -> Iterator[DecidingFact]:
         return RuleTable(self._wording, self._period).rows()
 
     @cached_property

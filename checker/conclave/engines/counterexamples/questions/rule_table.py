@@ -23,7 +23,7 @@ from conclave.language.data.types import Plain
 from conclave.language.model import Rule
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import RuleTimer
-from conclave.semantics.results.deciding_lines import DecidingLine, Finding
+from conclave.semantics.results.deciding_lines import DecidingFact, DecidingLine
 from conclave.semantics.results.finding_rows import join_labels
 from conclave.semantics.traces.trace_text import short_place
 
@@ -55,7 +55,7 @@ class RuleTable:
         self._is_spent = portion(_SHARE)
         self._steps = self._trace[period.start :]
 
-    def rows(self) -> Iterator[Finding]:
+    def rows(self) -> Iterator[DecidingFact]:
         recorder = self._history.recorder
         rules = [rule for rule in self._trace.model.rules if is_own_rule(rule)]
         rows = [row for rule in rules if rule.function and recorder.records(rule.function) for row in self._rows(rule)]
@@ -63,7 +63,7 @@ class RuleTable:
         if len(self._period) > 1:
             when = "In the loop" if self._is_loop else self._since
         if rows:
-            yield Finding(f"{when}, the timeouts and rules of the live nodes", is_heading=True)
+            yield DecidingFact(f"{when}, the timeouts and rules of the live nodes", is_heading=True)
         yield from rows
 
     @property
@@ -74,7 +74,7 @@ class RuleTable:
     def _since(self) -> str:
         return f"After step {self._period.start}" if self._period.start else "From the start"
 
-    def _rows(self, rule: Rule) -> Iterator[Finding]:
+    def _rows(self, rule: Rule) -> Iterator[DecidingFact]:
         steps = self._instances(rule)
         labels: dict[str, list[str]] = {}
         lines: dict[str, list[DecidingLine]] = {}
@@ -200,9 +200,9 @@ class RuleTable:
         return _Status(f"has waited {progress}{_place(timer.timeout.rule.position)}", lines)
 
 
-def _row(rule: Rule, nodes: str, status: str, lines: Sequence[DecidingLine]) -> Finding:
+def _row(rule: Rule, nodes: str, status: str, lines: Sequence[DecidingLine]) -> DecidingFact:
     text = f"{rule.method}{f' of {nodes}' if nodes else ''}: {status}"
-    return Finding(text, tuple(dict.fromkeys(lines)), columns=(rule.method, nodes, status))
+    return DecidingFact(text, tuple(dict.fromkeys(lines)), columns=(rule.method, nodes, status))
 
 
 def _at_declaration(text: str, rule: Rule) -> _Status:

@@ -26,7 +26,7 @@ from conclave.language.steps import Step
 from conclave.language.timeouts.clock import RuleTimer
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.answers import Section
-from conclave.semantics.results.deciding_lines import Finding
+from conclave.semantics.results.deciding_lines import DecidingFact
 from conclave.semantics.traces.arrows import MessageOutcome
 from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.trace_text import format_step, join_with_and
@@ -57,7 +57,7 @@ class RuleAnswers:
         taken = [step.number for step in self._trace[:at] if pattern.matches(step.rule, step.step)]
         at = min(at, len(self._trace.states) - 1)
         present = self._instances(pattern, rule, at) if rule.network is None else self._messages(pattern, rule, at)
-        executions = tuple(self._executions(taken)) or (Finding("it has not run"),)
+        executions = tuple(self._executions(taken)) or (DecidingFact("it has not run"),)
         return Section(describe_state(at), tuple(present)), Section("when it ran", executions)
 
     def timer_since(self, pattern: RulePattern, at: int) -> int:
@@ -72,7 +72,7 @@ class RuleAnswers:
 
     # The steps that the run has taken.
 
-    def _executions(self, numbers: Sequence[int]) -> Iterator[Finding]:
+    def _executions(self, numbers: Sequence[int]) -> Iterator[DecidingFact]:
         """Yield the last step for each way through the rule, the latest first."""
         paths: dict[object, list[int]] = {}
         for number in reversed(numbers):
@@ -81,9 +81,9 @@ class RuleAnswers:
         groups = list(paths.values())
         yield from map(self._execution, groups[:_MAX_PATHS])
         if rest := [number for group in groups[_MAX_PATHS:] for number in group]:
-            yield Finding(f"it took other branches in {_steps(rest)}")
+            yield DecidingFact(f"it took other branches in {_steps(rest)}")
 
-    def _execution(self, numbers: Sequence[int]) -> Finding:
+    def _execution(self, numbers: Sequence[int]) -> DecidingFact:
         number, *earlier = numbers
         step = self._trace[number - 1]
         text = f"step {number} is {format_step(self._model, step)}"
@@ -93,11 +93,11 @@ class RuleAnswers:
             text += f", and fails: {step.fault}"
         if earlier:
             text += f"; the same branches in {_steps(earlier)}"
-        return Finding(text, self._listing.of_step(number))
+        return DecidingFact(text, self._listing.of_step(number))
 
     # The steps that it could take.
 
-    def _instances(self, pattern: RulePattern, rule: Rule, at: int) -> Iterator[Finding]:
+    def _instances(self, pattern: RulePattern, rule: Rule, at: int) -> Iterator[DecidingFact]:
         steps = (
             step for step in self._history.recorder.steps(self._trace.states[at], [rule]) if pattern.matches(rule, step)
         )
@@ -106,40 +106,40 @@ class RuleAnswers:
             if (timer := self._history.timer_of(step)) is not None:
                 yield from self._restarts(timer, at)
         if rest := sum(1 for _ in steps):
-            yield Finding(f"{plural(rest, 'further instance')}: name the arguments to see one")
+            yield DecidingFact(f"{plural(rest, 'further instance')}: name the arguments to see one")
 
-    def _messages(self, pattern: RulePattern, rule: Rule, at: int) -> Iterator[Finding]:
+    def _messages(self, pattern: RulePattern, rule: Rule, at: int) -> Iterator[DecidingFact]:
         steps = self._history.recorder.steps(self._trace.states[at], [rule])
         waiting = [step for step in steps if pattern.matches(rule, step)]
         yield from (self._status(rule, step, str(step), at) for step in waiting[:_MAX_INSTANCES])
         if not waiting:
-            yield Finding("it is disabled: no such message can arrive next")
+            yield DecidingFact("it is disabled: no such message can arrive next")
 
         missed = (MessageOutcome.LOST, MessageOutcome.DROPPED, MessageOutcome.VANISHED)
         lost = [arrow for arrow in self._history.arrows if arrow.outcome in missed and (arrow.end or 0) <= at]
         lost = [arrow for arrow in lost if pattern.matches_message(self._model, rule, arrow.message)]
-        yield from (Finding(self._events.describe_loss(arrow)) for arrow in lost[-_MAX_PATHS:])
+        yield from (DecidingFact(self._events.describe_loss(arrow)) for arrow in lost[-_MAX_PATHS:])
 
-    def _status(self, rule: Rule, step: Step, name: str, at: int) -> Finding:
+    def _status(self, rule: Rule, step: Step, name: str, at: int) -> DecidingFact:
         state = self._trace.states[at]
         recording = self._history.recorder.step(state, step)
         if (guard := recording.false_guard) is not None:
-            return Finding(f"{name} is disabled {self._since(rule, step, at)}", self._listing.of_guard(guard, at))
+            return DecidingFact(f"{name} is disabled {self._since(rule, step, at)}", self._listing.of_guard(guard, at))
         if isinstance(recording.obstacle, Beyond):
-            return Finding(f"{name} would pass a bound of the model")
+            return DecidingFact(f"{name} would pass a bound of the model")
         if isinstance(recording.obstacle, Disabled):
-            return Finding(f"{name} is disabled{self._hindrance(rule, step, at)}")
+            return DecidingFact(f"{name} is disabled{self._hindrance(rule, step, at)}")
 
         lines = tuple(line for guard in recording.guards for line in self._listing.of_guard(guard, at))
         timer = self._history.timer_of(step)
         if timer is not None and (start := self._history.timer_start(timer, at)) is not None:
             progress = f"{start.waited} of {start.duration} since {start.origin}"
             text = f"{name} passes its guards, and its timer has run for {progress}"
-            return Finding(text, (*self._values.obstacles.duration(timer, start.number), *lines))
+            return DecidingFact(text, (*self._values.obstacles.duration(timer, start.number), *lines))
         if not self._history.recorder.is_enabled(state, step):
-            return Finding(f"{name} passes its guards, but the model's timing holds it back", lines)
+            return DecidingFact(f"{name} passes its guards, but the model's timing holds it back", lines)
         is_optional = self._trace.loop_start is not None and not rule.is_fair
-        return Finding(f"{name} is enabled{', and has no fairness' if is_optional else ''}", lines)
+        return DecidingFact(f"{name} is enabled{', and has no fairness' if is_optional else ''}", lines)
 
     def _since(self, rule: Rule, step: Step, at: int) -> str:
         """Say since when a step has been disabled, by whichever guard. If time has done that, say when it was not."""
@@ -174,7 +174,7 @@ class RuleAnswers:
         readings = [self._wording.cell(Cell(name, tuple(path)), at) for name, *path in locations if name not in hidden]
         return f"; it reads {'; '.join(map(str, readings))}" if readings else ""
 
-    def _restarts(self, timer: RuleTimer, at: int) -> Iterator[Finding]:
+    def _restarts(self, timer: RuleTimer, at: int) -> Iterator[DecidingFact]:
         """Yield each line that has started a timer anew, latest first. Its own expiry does not count."""
         starts = {}
         while at > 0:
@@ -194,7 +194,7 @@ class RuleAnswers:
             text = f"the timer of {name} {verb} in step {number}, {self._wording.trigger(number)}"
             if earlier:
                 text += f"; the same line in {_steps(earlier)}"
-            yield Finding(text, self._listing.of_effect(start.effect, number))
+            yield DecidingFact(text, self._listing.of_effect(start.effect, number))
 
 
 def why_stopped(events: FaultEvents, rule: Rule, actor: Plain, state: State) -> str:

@@ -20,7 +20,7 @@ from conclave.language.diagnostics.source_positions import is_checker_file, is_e
 from conclave.language.rules import Pace
 from conclave.language.steps import Step
 from conclave.semantics.results.answers import Section
-from conclave.semantics.results.deciding_lines import DecidingLine, Finding
+from conclave.semantics.results.deciding_lines import DecidingFact, DecidingLine
 
 _MAX_STATES = 100
 """The latest states in which the steps are tried that a run does not take."""
@@ -54,7 +54,7 @@ class ValueAnswers:
         obstacles = self.obstacles.between(max(written, at - _MAX_STATES), at)
         change = change_of(self._model, cell, partial(ne, cell_value(self._model, cell, self._trace.states[at])))
         direct = [one for one in _to_aim(obstacles, change) if not _is_executed_in(one, (written, renewed))]
-        lowering = [Finding(f"the passing of time lowers {name}")] if self._wording.counts_down(cell, at) else []
+        lowering = [DecidingFact(f"the passing of time lowers {name}")] if self._wording.counts_down(cell, at) else []
         yield from self._missing(f"what could have changed {name}", obstacles, direct, at, lowering)
 
     def missing_restarts(self, number: int) -> Iterator[Section]:
@@ -71,19 +71,19 @@ class ValueAnswers:
             yield from self._missing(title, obstacles, direct, number - 1)
 
     def _missing(
-        self, title: str, obstacles: Obstacles, direct: list[Obstacle], at: int, others: Iterable[Finding] = ()
+        self, title: str, obstacles: Obstacles, direct: list[Obstacle], at: int, others: Iterable[DecidingFact] = ()
     ) -> Iterator[Section]:
         """Yield the obstacles to an effect, and then those to the messages for which its handlers wait."""
         facts = (*_distinct(direct, by_node=True), *self._pauses(direct, at), *others)
-        yield Section(title, facts or (Finding("no step was found; faults are not listed"),))
+        yield Section(title, facts or (DecidingFact("no step was found; faults are not listed"),))
 
         senders = _distinct(sorted(_to_missing_messages(obstacles, direct), key=_is_hypothetical), by_node=False)
         if rest := [replace(one, is_detail=True) for one in senders[_MAX_SENDERS:]]:
-            senders[_MAX_SENDERS:] = [*rest, Finding(f"{len(rest)} of these facts appear only with --all")]
+            senders[_MAX_SENDERS:] = [*rest, DecidingFact(f"{len(rest)} of these facts appear only with --all")]
         if senders:
             yield Section("what could have led to those messages", tuple(senders))
 
-    def trigger(self, number: int) -> Iterator[Finding]:
+    def trigger(self, number: int) -> Iterator[DecidingFact]:
         """Yield the send of the message that a step receives, or the start of the timer that expires in it."""
         events = self._wording.events
         sender = self._history.sender(number)
@@ -91,7 +91,7 @@ class ValueAnswers:
             message = sender.send.message
             text = f"{events.name(message.source)} sends {events.describe_content(message)} in step {sender.number}"
             lines = self._listing.of_effect(sender.send, sender.number)
-            yield Finding(f"{text}, {self._wording.trigger(sender.number)}", lines)
+            yield DecidingFact(f"{text}, {self._wording.trigger(sender.number)}", lines)
 
         start = self._wording.timer_start(number)
         timer = self._history.timer_of(self._trace[number - 1].step)
@@ -103,9 +103,9 @@ class ValueAnswers:
                 lines += self._listing.of_effect(start.effect, start.number)
             else:
                 text += f"runs from {start.origin}"
-            yield Finding(text, lines)
+            yield DecidingFact(text, lines)
 
-    def _writes(self, cell: Cell, at: int) -> Iterator[Finding]:
+    def _writes(self, cell: Cell, at: int) -> Iterator[DecidingFact]:
         """Yield the write that has given a cell its value, and the last one that has left it so."""
         number, write = self._wording.writer(cell, at)
         yield from self._write(cell, number, write, "becomes {}")
@@ -113,15 +113,15 @@ class ValueAnswers:
         if later > number:
             yield from self._write(cell, later, renewal, "is set to {} again")
 
-    def _write(self, cell: Cell, number: int, write: Write | None, change: str) -> Iterator[Finding]:
+    def _write(self, cell: Cell, number: int, write: Write | None, change: str) -> Iterator[DecidingFact]:
         name = cell_name(self._model, cell)
         value = show_cell(self._model, cell, self._trace.states[number])
         if not number:
-            yield Finding(f"{name} starts as {value}", tuple(self._declaration(cell)))
+            yield DecidingFact(f"{name} starts as {value}", tuple(self._declaration(cell)))
             return
         lines = self._listing.of_step(number) if write is None else self._listing.of_effect(write, number)
         lines = lines or tuple(self._built_in_step(number))
-        yield Finding(f"{name} {change.format(value)} in step {number}, {self._wording.trigger(number)}", lines)
+        yield DecidingFact(f"{name} {change.format(value)} in step {number}, {self._wording.trigger(number)}", lines)
         yield from self.trigger(number)
 
     def _built_in_step(self, number: int) -> Iterator[DecidingLine]:
@@ -143,14 +143,14 @@ class ValueAnswers:
         if position is not None and not is_checker_file(position.file) and not is_environment_file(position.file):
             yield DecidingLine(position, linecache.getline(position.file, position.line).strip())
 
-    def _pauses(self, obstacles: Iterable[Obstacle], at: int) -> Iterator[Finding]:
+    def _pauses(self, obstacles: Iterable[Obstacle], at: int) -> Iterator[DecidingFact]:
         """Yield the nodes that stand still, since a timer that is overdue does not say so."""
         events = self._wording.events
         state = self._trace.states[at]
         for node in dict.fromkeys(one.node for one in obstacles if one.node is not None):
             if events.is_paused(state, node):
                 how = "suspended" if events.is_suspended(state, node) else "paused"
-                yield Finding(f"{events.name(node)} is {how} {describe_state(at)}")
+                yield DecidingFact(f"{events.name(node)} is {how} {describe_state(at)}")
 
 
 def _to_aim(obstacles: Obstacles, aim: Aim) -> Iterator[Obstacle]:
@@ -178,7 +178,7 @@ def _is_executed_in(obstacle: Obstacle, numbers: Container[int]) -> bool:
     return obstacle.is_taken and obstacle.step in numbers
 
 
-def _distinct(obstacles: Iterable[Obstacle], by_node: bool) -> list[Finding]:
+def _distinct(obstacles: Iterable[Obstacle], by_node: bool) -> list[DecidingFact]:
     """Keep the latest of the obstacles that have the same lines with the same results."""
     groups: dict[object, dict[object, Obstacle]] = {}
     for one in obstacles:
@@ -192,5 +192,5 @@ def _distinct(obstacles: Iterable[Obstacle], by_node: bool) -> list[Finding]:
     for group in groups.values():
         latest = max(group.values(), key=lambda one: one.step)
         others = " (and others like it)" if len(group) > 1 and not latest.awaited else ""
-        facts.append(Finding(latest.text + others, tuple(latest.lines)))
+        facts.append(DecidingFact(latest.text + others, tuple(latest.lines)))
     return facts

@@ -9,7 +9,7 @@ from conclave.engines.counterexamples.slicing.cells import cell_name, changed_ce
 from conclave.engines.counterexamples.slicing.events import Cell
 from conclave.engines.counterexamples.slicing.wording import own_names
 from conclave.language.model import Model, State
-from conclave.semantics.results.deciding_lines import Finding
+from conclave.semantics.results.deciding_lines import DecidingFact
 from conclave.semantics.traces.trace_text import join_with_and
 
 _Cells = tuple[Cell, ...]
@@ -26,7 +26,7 @@ def chosen_variables(model: Model) -> list[str]:
     return [name for name, values in model.initial_values.items() if name in own and values.count > 1]
 
 
-def needed_choice(trials: Counterfactual) -> list[Finding]:
+def needed_choice(trials: Counterfactual) -> list[DecidingFact]:
     """Return a finding for the cells of which another initial value prevents the violation, if there are any."""
     model = trials.trace.model
     initial = trials.trace.initial
@@ -45,7 +45,7 @@ def needed_choice(trials: Counterfactual) -> list[Finding]:
     needed = sorted({cell for cells in witnesses for cell in cells})
     changed, other = min(witnesses.items(), key=itemgetter(0))
     text = f"the run needs the initial choice {_describe(model, needed, initial)}"
-    return [Finding(f"{text}, and does not fail with {_describe(model, changed, other)}")]
+    return [DecidingFact(f"{text}, and does not fail with {_describe(model, changed, other)}")]
 
 
 def _alternatives(model: Model, initial: State, name: str) -> dict[_Cells, list[State]]:

@@ -39,7 +39,7 @@ class TooLarge(Exception):
 
 
 @dataclass(frozen=True, eq=False)
-class Entry:
+class MapEntry:
     """The ``index``-th entry of a variable's nested maps, or the variable itself if it is no map.
 
     ``keys`` are the keys as terms, and ``labels`` as text.
@@ -70,7 +70,7 @@ class Fact:
 class Part:
     """A part of an entry, of which exactly one fact is true. In this class, it is the whole entry."""
 
-    entry: Entry
+    entry: MapEntry
     leaves: Sequence[Leaf]
     type: Any
 
@@ -172,10 +172,10 @@ def parts_of(model: Model, rules: TranslatedRules) -> Iterator[Part]:
         for index, (numbers, entry_type, initial) in enumerate(map_entries(typ, start)):
             check_deadlines()
             keys = list(map(term_of, leaves[0].keys, numbers))
-            yield from _split(Entry(name, index, keys, labels[index], entry_type, initial), leaves)
+            yield from _split(MapEntry(name, index, keys, labels[index], entry_type, initial), leaves)
 
 
-def _split(entry: Entry, leaves: Sequence[Leaf]) -> Iterator[Part]:
+def _split(entry: MapEntry, leaves: Sequence[Leaf]) -> Iterator[Part]:
     if leaves[0].is_network or leaves[0].is_set:
         elements = element_type(entry.type)
         member = InTransit if leaves[0].is_network else Member

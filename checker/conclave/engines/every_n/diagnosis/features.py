@@ -9,7 +9,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
-from conclave.engines.every_n.diagnosis.facts import Entry, Fact, labels_of
+from conclave.engines.every_n.diagnosis.facts import Fact, MapEntry, labels_of
 from conclave.engines.every_n.diagnosis.samples import StateSample
 from conclave.engines.every_n.invariants.structures import map_entries
 from conclave.language.data.types import Plain
@@ -75,7 +75,7 @@ class _InstanceSample:
         values, indices = self._column(fact.part.entry)
         return np.array([fact.part.read(value) == fact.value for value in values])[indices]
 
-    def _read_column(self, entry: Entry) -> ValueColumn:
+    def _read_column(self, entry: MapEntry) -> ValueColumn:
         batches = self._batches
         typ, all_cells = batches.system.places[entry.variable]
         labels = labels_of(typ)

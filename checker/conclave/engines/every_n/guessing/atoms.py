@@ -15,7 +15,7 @@ from itertools import combinations, islice, permutations, product
 import z3
 
 from conclave.engines.every_n.guessing.related_types import COMPARISONS, related_kinds
-from conclave.engines.every_n.guessing.relations import Relation, Typed, maps_of_int_nodes
+from conclave.engines.every_n.guessing.relations import EntryRelation, Typed, maps_of_int_nodes
 from conclave.engines.every_n.invariants.lemmas import has_passed
 from conclave.engines.every_n.invariants.structures import OPERATIONS
 from conclave.engines.every_n.translation.formulas import symbols_in
@@ -47,7 +47,7 @@ class Reach(IntEnum):
 class Atoms:
     """Makes atoms from the variables of the model, its ``relations``, and the comparisons in its rules and ``goal``."""
 
-    def __init__(self, rules: TranslatedRules, relations: Sequence[Relation], goal: Term) -> None:
+    def __init__(self, rules: TranslatedRules, relations: Sequence[EntryRelation], goal: Term) -> None:
         self._rules = rules
         self._vocabulary = vocabulary = rules.vocabulary
         self._relations = relations
@@ -202,7 +202,7 @@ class Atoms:
         if not self.is_node(kind) or kind.bare in self._vocabulary.ordered:
             yield from (a < b, b < a)
 
-    def _memberships(self, relation: Relation, terms: Sequence[Typed]) -> Iterator[Term]:
+    def _memberships(self, relation: EntryRelation, terms: Sequence[Typed]) -> Iterator[Term]:
         """Yield the relation at the terms. Of several numbers in a past message, all but one may be left open."""
         kinds = [kind for _, kind in relation.slots]
         numbers = [k for k, kind in enumerate(kinds) if not self.is_node(kind)]

@@ -15,7 +15,7 @@ from conclave.engines.every_n.guessing.families import Family
 from conclave.engines.every_n.guessing.hitting_sets import AtomSet, HittingSets, TruthTable
 from conclave.engines.every_n.guessing.rows import Row, States
 from conclave.engines.every_n.guessing.scopes import Scope
-from conclave.engines.every_n.guessing.simulation import Sample
+from conclave.engines.every_n.guessing.simulation import SampledState
 from conclave.engines.every_n.invariants.lemmas import Lemma, Literal
 
 # These limits trade time for the chance of a proof. ``python -m benchmarks.elections`` measures both.
@@ -59,7 +59,7 @@ class Candidates:
         self._tables: dict[Scope, TruthTable] = {}
         self._lemmas: dict[_Clause, Lemma] = {}
 
-    def excluding(self, state: Sample, cause: Cause | None) -> list[Lemma]:
+    def excluding(self, state: SampledState, cause: Cause | None) -> list[Lemma]:
         """Return some of the cheapest new candidates that are false in ``state``."""
         counterexample = States(self._rules, [state])
         about_cause = cache(partial(self._searches, counterexample, cause))
@@ -73,7 +73,7 @@ class Candidates:
                 return lemmas
         return []
 
-    def admit(self, samples: Sequence[Sample]) -> list[Lemma]:
+    def admit(self, samples: Sequence[SampledState]) -> list[Lemma]:
         """Add samples, and return the candidates that are refuted."""
         if not samples:
             return []

@@ -9,7 +9,7 @@ import z3
 
 from conclave.engines.every_n.guessing.causes import Cause, cause_of
 from conclave.engines.every_n.guessing.relations import relations_of
-from conclave.engines.every_n.guessing.simulation import NUMBERS, Sample
+from conclave.engines.every_n.guessing.simulation import NUMBERS, SampledState
 from conclave.engines.every_n.invariants.lemmas import Lemma
 from conclave.engines.every_n.invariants.small_instance import SmallInstance
 from conclave.engines.every_n.invariants.structures import NONE, enum_index
@@ -138,7 +138,7 @@ class SamplingInstance(SmallInstance):
         violation = z3.And(self._grounded(step.guard), self._grounded(step.after(lemma.formula)) == FALSE)
         return cause_of(self.rules, violation, partial(self._evaluate, self._solver.model()))
 
-    def state(self, after: GuardedTransition | None = None) -> Sample:
+    def state(self, after: GuardedTransition | None = None) -> SampledState:
         """Return the state of the last counterexample, or the state after its step."""
         model = self._solver.model()
         tables: list[Table] = []
@@ -156,7 +156,7 @@ class SamplingInstance(SmallInstance):
                 tables.append(CopyTable({key: copies for key, copies in values.items() if copies}))
             else:
                 tables.append(ValueTable(values))
-        return Sample(self._constants, tables)
+        return SampledState(self._constants, tables)
 
     def _evaluate(self, model: Any, term: Term) -> Any:
         if isinstance(term, z3.ArrayRef):

@@ -17,7 +17,7 @@ from conclave.engines.every_n.guessing.predicates import Predicates
 from conclave.engines.every_n.guessing.relations import relations_of
 from conclave.engines.every_n.guessing.rows import States
 from conclave.engines.every_n.guessing.search import LemmaSearch, Obligation, Premises, union
-from conclave.engines.every_n.guessing.simulation import Sample, Simulation
+from conclave.engines.every_n.guessing.simulation import SampledState, Simulation
 from conclave.engines.every_n.invariants.lemma_selection import LemmaSelector
 from conclave.engines.every_n.invariants.lemmas import Lemma
 from conclave.engines.every_n.invariants.proof import Proof, ProofGap, prove_first
@@ -76,7 +76,7 @@ def _fewest_nodes(vocabulary: Vocabulary) -> int:
     return max([vocabulary.min_nodes, *(count + 2 for count in voters if count <= MAX_VOTERS)])
 
 
-def sample_runs(simulation: Simulation, vocabulary: Vocabulary) -> list[Sample]:
+def sample_runs(simulation: Simulation, vocabulary: Vocabulary) -> list[SampledState]:
     extra = max(0, _fewest_nodes(vocabulary) - NODES)
     counts = STATES if vocabulary.detail else PLAIN_STATES
     sizes = dict.fromkeys(range(vocabulary.min_nodes, extra + 1), counts[1])
@@ -170,7 +170,7 @@ class InvariantSearch:
                 search.drop([failure.lemma])
         return gap
 
-    def admit(self, samples: Sequence[Sample]) -> None:
+    def admit(self, samples: Sequence[SampledState]) -> None:
         """Add samples, and drop the guesses that they refute."""
         self._search.drop(self._candidates.admit(samples))
 

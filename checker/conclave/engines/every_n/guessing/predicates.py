@@ -16,7 +16,7 @@ import z3
 
 from conclave.engines.every_n.guessing.atoms import finite_tests, is_budget, is_of_environment
 from conclave.engines.every_n.guessing.related_types import related_kinds
-from conclave.engines.every_n.guessing.relations import Relation, Typed, maps_of_int_nodes, relations_of
+from conclave.engines.every_n.guessing.relations import EntryRelation, Typed, maps_of_int_nodes, relations_of
 from conclave.engines.every_n.invariants.lemmas import has_passed
 from conclave.engines.every_n.translation.signature import NIL, TRUE, Leaf, N, ScalarKind, Term, member_terms
 from conclave.engines.every_n.translation.transitions import TranslatedRules
@@ -36,7 +36,7 @@ class Predicate(NamedTuple):
 class Message(NamedTuple):
     """Any message of one kind in transit, with a variable for its sender, its receiver and each number in it."""
 
-    relation: Relation
+    relation: EntryRelation
     sender: Term
     receiver: Term
     fields: Sequence[Typed]
@@ -78,7 +78,7 @@ class Predicates:
         """Return whether ``leaf`` has the messages between nodes."""
         return leaf.is_network and leaf.keys[0] is self.node
 
-    def _message(self, relation: Relation) -> Message:
+    def _message(self, relation: EntryRelation) -> Message:
         fields = []
         for k, (slot, kind) in enumerate(relation.slots[2:]):
             declared = relation.declared_kind(slot)

@@ -18,7 +18,7 @@ Typed = tuple[Term, ScalarKind]
 
 
 @dataclass(frozen=True, eq=False)
-class Relation:
+class EntryRelation:
     """The entries of ``leaf`` at ``keys``. Finite keys, such as kinds of messages, are fixed; numbers are ``slots``.
 
     ``is_history``: an entry never goes away.
@@ -52,7 +52,7 @@ class Relation:
         return entry > 0 if self.leaf.value is COPIES else entry
 
 
-def relations_of(rules: TranslatedRules) -> Iterator[Relation]:
+def relations_of(rules: TranslatedRules) -> Iterator[EntryRelation]:
     """Yield the relations, histories first."""
     ghosts = [history.leaf for history in rules.histories]
     networks = {history.leaf: history.tracked[0] for history in rules.histories if isinstance(history, LinkHistory)}
@@ -63,13 +63,13 @@ def relations_of(rules: TranslatedRules) -> Iterator[Relation]:
                 for (source, target, *parts), slots in _patterns([*leaf.keys[:2], *variant.parts]):
                     if variant is not leaf.message:
                         parts = [z3.simplify(part) for part in parts_of(leaf.message, variant.value(parts))]
-                    relation = Relation(leaf, [source, target, *parts], slots, leaf in ghosts)
+                    relation = EntryRelation(leaf, [source, target, *parts], slots, leaf in ghosts)
                     yield _with_int_nodes(rules, relation, networks.get(leaf, leaf))
         elif is_matrix:
-            yield from (Relation(leaf, *pattern, leaf in ghosts) for pattern in _patterns(leaf.keys))
+            yield from (EntryRelation(leaf, *pattern, leaf in ghosts) for pattern in _patterns(leaf.keys))
 
 
-def _with_int_nodes(rules: TranslatedRules, relation: Relation, network: Leaf) -> Relation:
+def _with_int_nodes(rules: TranslatedRules, relation: EntryRelation, network: Leaf) -> EntryRelation:
     """Give the type of nodes to a field such as ``candidate: int``."""
     vocabulary = rules.vocabulary
     filled = set()
@@ -98,7 +98,7 @@ def _may_be_node(vocabulary: Vocabulary, value: Term) -> bool:
     return kind is vocabulary.node_kind or (kind is not None and kind.is_party and kind.low.eq(z3.IntVal(0)))
 
 
-def maps_of_int_nodes(rules: TranslatedRules, relations: Sequence[Relation]) -> Iterator[Leaf]:
+def maps_of_int_nodes(rules: TranslatedRules, relations: Sequence[EntryRelation]) -> Iterator[Leaf]:
     """Yield the variables that are declared as ``int``, but to which a rule assigns a node."""
     vocabulary = rules.vocabulary
     for step in rules.steps:

@@ -19,7 +19,7 @@ import z3
 from conclave.base.deadline import check_deadlines
 from conclave.engines.every_n.guessing.causes import Cause
 from conclave.engines.every_n.guessing.scopes import Premise, Scope
-from conclave.engines.every_n.guessing.simulation import Sample
+from conclave.engines.every_n.guessing.simulation import SampledState
 from conclave.engines.every_n.invariants.structures import NONE, OPERATIONS, Values, enum_index
 from conclave.engines.every_n.translation.formulas import open_quantifier
 from conclave.engines.every_n.translation.majorities import electorate_in, majority_body
@@ -85,7 +85,7 @@ class Row(NamedTuple):
 class States:
     """Samples in columns. They may have different numbers of nodes."""
 
-    def __init__(self, rules: TranslatedRules, samples: Sequence[Sample]) -> None:
+    def __init__(self, rules: TranslatedRules, samples: Sequence[SampledState]) -> None:
         self.rules = rules
         self.count = len(samples)
         self.constants = {name: np.array([s.constants[name] for s in samples]) for name in samples[0].constants}

@@ -23,7 +23,7 @@ from typing import ClassVar
 import z3
 
 from conclave.engines.every_n.guessing.atoms import Atoms, Reach
-from conclave.engines.every_n.guessing.relations import Relation, Typed
+from conclave.engines.every_n.guessing.relations import EntryRelation, Typed
 from conclave.engines.every_n.invariants.lemmas import Lemma, Literal, clause
 from conclave.engines.every_n.translation.formulas import has_quantifier
 from conclave.engines.every_n.translation.history import LinkHistory
@@ -40,7 +40,7 @@ FURTHER_MESSAGE = 3
 class Premise:
     """A relation, with a variable in each slot."""
 
-    relation: Relation
+    relation: EntryRelation
     variables: Sequence[Typed]
 
     @property
@@ -173,16 +173,16 @@ class _Names:
         name = next(name for name in names if self._vocabulary.kinds.get(name, kind) is kind)
         return self._vocabulary.variable(name, kind), kind
 
-    def premise(self, relation: Relation, ends: Sequence[ScalarKind], shared: Sequence[Typed] = ()) -> Premise:
+    def premise(self, relation: EntryRelation, ends: Sequence[ScalarKind], shared: Sequence[Typed] = ()) -> Premise:
         kinds = [*ends, *(kind for _, kind in relation.slots[len(ends) :])]
         return Premise(relation, [*shared, *map(self.variable, kinds[len(shared) :])])
 
 
-Source = tuple[Relation, Sequence[ScalarKind]]
+Source = tuple[EntryRelation, Sequence[ScalarKind]]
 """A relation and, if its network links several types, the types of sender and receiver."""
 
 
-def sources_of(vocabulary: Vocabulary, relations: Sequence[Relation]) -> Iterator[Source]:
+def sources_of(vocabulary: Vocabulary, relations: Sequence[EntryRelation]) -> Iterator[Source]:
     for relation in relations:
         network = vocabulary.histories[relation.leaf.name].tracked[0] if _is_sent(relation) else relation.leaf
         ends = vocabulary.variable_of(network).ends if relation.is_message else ()
@@ -190,7 +190,7 @@ def sources_of(vocabulary: Vocabulary, relations: Sequence[Relation]) -> Iterato
         yield from ((relation, pair) for pair in links or [()])
 
 
-def _is_sent(relation: Relation) -> bool:
+def _is_sent(relation: EntryRelation) -> bool:
     return relation.is_history and relation.is_message
 
 

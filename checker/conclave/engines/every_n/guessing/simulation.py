@@ -67,7 +67,7 @@ Effect = tuple[object, ...]
 """The name of a step, which tables it has changed, and their ``_variety`` afterwards."""
 
 
-class Sample(NamedTuple):
+class SampledState(NamedTuple):
     """A state: the values of n and of the other limits, and a table for each function of the rules."""
 
     constants: Mapping[str, int]
@@ -76,8 +76,8 @@ class Sample(NamedTuple):
 
 class Transition(NamedTuple):
     step: str
-    before: Sample
-    after: Sample
+    before: SampledState
+    after: SampledState
 
 
 class _Choice(NamedTuple):
@@ -92,7 +92,7 @@ class _Oracle:
     """Draws the havoc values of one step. One that the guard constrains gets an allowed value."""
 
     def __init__(
-        self, instance: ConcreteInstance, state: Sample, choice: Callable[[str], _Choice | None], random: Random
+        self, instance: ConcreteInstance, state: SampledState, choice: Callable[[str], _Choice | None], random: Random
     ) -> None:
         self._instance = instance
         self._state = state
@@ -182,7 +182,7 @@ class Simulation:
         self._steps = [_CodedStep(step, model, coder, written) for step in rules.steps]
         self._first = _CodedStep(rules.initially, model, coder, [leaf for leaf in written if leaf in self._ghosts])
 
-    def states(self, nodes: int, count: int) -> list[Sample]:
+    def states(self, nodes: int, count: int) -> list[SampledState]:
         """Return about ``count`` states of further runs. There are none if the model rejects this number of nodes."""
         return [transition.after for transition in self.transitions(nodes, count)]
 
@@ -198,35 +198,35 @@ class Simulation:
         runs = (self._run(instance) for _ in range(count // MIN_LENGTH + 1))
         return list(islice(chain.from_iterable(runs), count))
 
-    def transitions_from(self, start: Sample, runs: int) -> list[Transition]:
+    def transitions_from(self, start: SampledState, runs: int) -> list[Transition]:
         """Return the steps of some runs from a state, which need not be reachable."""
         instance = self._instances[start.constants["n"]]
         return [transition for _ in range(runs) for transition in self._run(instance, start.tables)]
 
-    def evaluator(self, *terms: Term) -> Callable[[Sample, Mapping[str, int]], Sequence[Any]]:
+    def evaluator(self, *terms: Term) -> Callable[[SampledState, Mapping[str, int]], Sequence[Any]]:
         """Return a function that evaluates ``terms`` in a sample, given the values of their variables."""
         function: Function = self._function(*terms)
 
-        def evaluate(sample: Sample, variables: Mapping[str, int]) -> Any:
+        def evaluate(sample: SampledState, variables: Mapping[str, int]) -> Any:
             instance = self._instances[sample.constants["n"]]
-            state = Sample({**sample.constants, **variables}, sample.tables)
+            state = SampledState({**sample.constants, **variables}, sample.tables)
             oracle = _Oracle(instance, state, self._choice, self._random)
             return function(state.tables, state.constants, instance.values(), oracle)
 
         return evaluate
 
-    def satisfies(self, samples: Sequence[Sample], formula: Term) -> bool:
+    def satisfies(self, samples: Sequence[SampledState], formula: Term) -> bool:
         """Return whether a closed formula holds in all ``samples``, for random havoc values."""
         function: Function = self._function(formula)
         for constants, tables in samples:
             check_deadlines()
             instance = self._instances[constants["n"]]
-            oracle = _Oracle(instance, Sample(constants, tables), self._choice, self._random)
+            oracle = _Oracle(instance, SampledState(constants, tables), self._choice, self._random)
             if not function(tables, constants, instance.values(), oracle)[0]:
                 return False
         return True
 
-    def check_tallies(self, samples: Sequence[Sample]) -> None:
+    def check_tallies(self, samples: Sequence[SampledState]) -> None:
         """Raise ``TranslationMismatch`` if a step has assumed a false fact, or a counted set has not its size."""
         if self._false_fact:
             raise TranslationMismatch(self._false_fact)
@@ -237,7 +237,7 @@ class Simulation:
 
     def _run(self, instance: ConcreteInstance, tables: Sequence[Table] | None = None) -> Iterator[Transition]:
         random = self._random
-        sample = partial(Sample, instance.constants)
+        sample = partial(SampledState, instance.constants)
         reached = self._reached.setdefault(instance.nodes, {})
         length = STEPS_PER_NODE * instance.nodes
         if tables is not None:
@@ -323,7 +323,7 @@ class Simulation:
         constants = {**instance.constants, **dict(zip(step.arguments, given, strict=False))}
         for name in step.arguments[len(given) :]:
             constants[name] = self._random.choice(self._domain(name, instance.nodes) or [NONE])
-        oracle = _Oracle(instance, Sample(constants, before), self._choice, self._random)
+        oracle = _Oracle(instance, SampledState(constants, before), self._choice, self._random)
         context = before, constants, instance.values(), oracle
         if not step.is_enabled(*context)[0]:
             return None

@@ -46,7 +46,7 @@ MAX_CASES = 20_000
 LemmaCore = Sequence[Lemma] | None
 
 
-class Attempt(NamedTuple):
+class LemmaQuery(NamedTuple):
     """One query: the lemmas that it may use, and the settings of Z3.
 
     ``use_mbqi`` enables model-based quantifier instantiation besides pattern matching. With ``is_lazy``, a term that
@@ -81,18 +81,18 @@ class LemmaSelector:
         simple = [lemma for lemma in lemmas if lemma is target or lemma.is_simple]
         core = None
         if cases:
-            core = self._first_core(formulas, [Attempt(simple, use_mbqi=False, rlimit=EASY_RLIMIT)])
+            core = self._first_core(formulas, [LemmaQuery(simple, use_mbqi=False, rlimit=EASY_RLIMIT)])
             if core is None:
                 core = self._by_cases(formulas, lemmas, cases)
         if core is not None:
             return core
 
         first = [
-            Attempt(simple, use_mbqi=False, rlimit=FIRST_RLIMIT),
-            Attempt(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT),
-            Attempt(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT, is_lazy=True),
-            Attempt(lemmas, use_mbqi=True, rlimit=FIRST_RLIMIT),
-            *_with_terms(Attempt(lemmas, use_mbqi=False, rlimit=SHORT_RLIMIT)),
+            LemmaQuery(simple, use_mbqi=False, rlimit=FIRST_RLIMIT),
+            LemmaQuery(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT),
+            LemmaQuery(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT, is_lazy=True),
+            LemmaQuery(lemmas, use_mbqi=True, rlimit=FIRST_RLIMIT),
+            *_with_terms(LemmaQuery(lemmas, use_mbqi=False, rlimit=SHORT_RLIMIT)),
         ]
         core = self._first_core(formulas, first)
         if core is not None:
@@ -103,10 +103,10 @@ class LemmaSelector:
         if relevant is None:
             return None
 
-        short = [Attempt(relevant, use_mbqi, SHORT_RLIMIT, seed) for seed, use_mbqi in product(SEEDS, (True, False))]
+        short = [LemmaQuery(relevant, use_mbqi, SHORT_RLIMIT, seed) for seed, use_mbqi in product(SEEDS, (True, False))]
         long = [
-            Attempt(lemmas, use_mbqi=False, rlimit=LONG_RLIMIT),
-            Attempt(relevant, use_mbqi=True, rlimit=LONG_RLIMIT),
+            LemmaQuery(lemmas, use_mbqi=False, rlimit=LONG_RLIMIT),
+            LemmaQuery(relevant, use_mbqi=True, rlimit=LONG_RLIMIT),
         ]
         # Short attempts are promising only if the small instance has ruled some lemmas out.
         attempts = [*short, *long] if len(relevant) < len(lemmas) else [*long, *short]
@@ -117,8 +117,8 @@ class LemmaSelector:
     def refute_quickly(self, formulas: Sequence[Term], lemmas: Sequence[Lemma], effort: int = 1) -> LemmaCore:
         """Like ``refute``, with two short attempts, for lemmas that are already selected."""
         attempts = [
-            Attempt(lemmas, use_mbqi=False, rlimit=effort * EASY_RLIMIT, is_lazy=True),
-            Attempt(lemmas, use_mbqi=True, rlimit=effort * EASY_RLIMIT),
+            LemmaQuery(lemmas, use_mbqi=False, rlimit=effort * EASY_RLIMIT, is_lazy=True),
+            LemmaQuery(lemmas, use_mbqi=True, rlimit=effort * EASY_RLIMIT),
         ]
         return self._first_core(formulas, attempts)
 
@@ -128,19 +128,21 @@ class LemmaSelector:
         Z3's simplifier orders operands by the ids of terms, which depend on all that the process has done before. So
         one attempt may succeed in one run and diverge in the next.
         """
-        attempts = [Attempt(lemmas, use_mbqi, FIRST_RLIMIT, seed) for seed, use_mbqi in product(SEEDS, (False, True))]
+        attempts = [
+            LemmaQuery(lemmas, use_mbqi, FIRST_RLIMIT, seed) for seed, use_mbqi in product(SEEDS, (False, True))
+        ]
         core = self.refute_quickly(formulas, lemmas)
         return self._first_core(formulas, attempts) if core is None else core
 
     def refute_selected(self, formulas: Sequence[Term], lemmas: Sequence[Lemma], effort: int = 1) -> LemmaCore:
         """Like ``refute_quickly``, with further attempts that suit lemmas which claim that something exists."""
-        plain = Attempt(lemmas, use_mbqi=False, rlimit=effort * EASY_RLIMIT)
+        plain = LemmaQuery(lemmas, use_mbqi=False, rlimit=effort * EASY_RLIMIT)
         core = self._first_core(formulas, [plain, *_with_terms(plain)])
         return self.refute_quickly(formulas, lemmas, effort) if core is None else core
 
     def refute_lazily(self, formulas: Sequence[Term], lemmas: Sequence[Lemma]) -> LemmaCore:
         """Like ``refute``, for formulas that name a further node for each node, which Z3 would follow too far."""
-        lazy = [Attempt(lemmas, False, SHORT_RLIMIT, seed, is_lazy=True) for seed in SEEDS[:2]]
+        lazy = [LemmaQuery(lemmas, False, SHORT_RLIMIT, seed, is_lazy=True) for seed in SEEDS[:2]]
         core = self._first_core(formulas, lazy)
         return self.refute(formulas, lemmas) if core is None else core
 
@@ -148,17 +150,17 @@ class LemmaSelector:
         """Return whether induction on the number of nodes proves ``lemma``."""
         if not claims_an_extreme(lemma.formula):
             return False
-        attempts = [Attempt((), use_mbqi, EASY_RLIMIT) for use_mbqi in (False, True)]
+        attempts = [LemmaQuery((), use_mbqi, EASY_RLIMIT) for use_mbqi in (False, True)]
         if z3.is_quantifier(lemma.formula):  # the whole lemma is the claim
-            attempts.append(Attempt((), use_mbqi=False, rlimit=FIRST_RLIMIT, is_lazy=True))
+            attempts.append(LemmaQuery((), use_mbqi=False, rlimit=FIRST_RLIMIT, is_lazy=True))
         return self._first_core(least_violation(lemma.closed), attempts) is not None
 
     def _by_cases(self, formulas: Sequence[Term], lemmas: Sequence[Lemma], cases: Sequence[Term]) -> LemmaCore:
         used: set[Lemma] = set()
         attempts = [
-            Attempt(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT),
-            Attempt(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT, seed=SEEDS[-1]),
-            Attempt(lemmas, use_mbqi=False, rlimit=SHORT_RLIMIT, is_lazy=True),
+            LemmaQuery(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT),
+            LemmaQuery(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT, seed=SEEDS[-1]),
+            LemmaQuery(lemmas, use_mbqi=False, rlimit=SHORT_RLIMIT, is_lazy=True),
         ]
         for case in cases:
             core = self._first_core([*formulas, case], attempts)
@@ -171,7 +173,7 @@ class LemmaSelector:
     def _instance(self) -> SmallInstance:
         return SmallInstance(self._rules, max(NODES, self._rules.vocabulary.min_nodes))
 
-    def _first_core(self, formulas: Sequence[Term], attempts: Sequence[Attempt]) -> LemmaCore:
+    def _first_core(self, formulas: Sequence[Term], attempts: Sequence[LemmaQuery]) -> LemmaCore:
         for attempt in attempts:
             flags = {f"lemma {k}": lemma for k, lemma in enumerate(attempt.lemmas)}
             premises = (_premise(name, lemma) for name, lemma in flags.items())
@@ -182,14 +184,14 @@ class LemmaSelector:
         return None
 
 
-def _with_terms(attempt: Attempt) -> list[Attempt]:
+def _with_terms(attempt: LemmaQuery) -> list[LemmaQuery]:
     """Return the attempt with further terms if a lemma names a node, such as the highest, and otherwise none."""
     names_a_node = any(not lemma.variables and claims_an_extreme(lemma.formula) for lemma in attempt.lemmas)
     return [attempt._replace(adds_terms=True)] if names_a_node else []
 
 
-def _restarts(lemmas: Sequence[Lemma]) -> list[Attempt]:
-    return [Attempt(lemmas, use_mbqi=True, rlimit=FIRST_RLIMIT, seed=seed, is_lazy=True) for seed in RESTART_SEEDS]
+def _restarts(lemmas: Sequence[Lemma]) -> list[LemmaQuery]:
+    return [LemmaQuery(lemmas, use_mbqi=True, rlimit=FIRST_RLIMIT, seed=seed, is_lazy=True) for seed in RESTART_SEEDS]
 
 
 @lru_cache(maxsize=1024)
@@ -199,16 +201,16 @@ def _premise(flag: str, lemma: Lemma) -> Term:
 
 def find_unsat_core(text: str, names: Sequence[str] = ()) -> Sequence[str] | None:
     """Return a subset of the flags ``names`` that contradicts the script ``text``, or None if Z3 finds none."""
-    easy = Attempt((), use_mbqi=False, rlimit=EASY_RLIMIT)
-    short = [Attempt((), use_mbqi, SHORT_RLIMIT, seed) for seed, use_mbqi in product(SEEDS, (False, True))]
-    lazy = [Attempt((), False, SHORT_RLIMIT, seed, is_lazy=True) for seed in SEEDS]
-    with_terms = Attempt((), use_mbqi=False, rlimit=SHORT_RLIMIT, adds_terms=True)
-    long = Attempt((), use_mbqi=False, rlimit=LONG_RLIMIT)
+    easy = LemmaQuery((), use_mbqi=False, rlimit=EASY_RLIMIT)
+    short = [LemmaQuery((), use_mbqi, SHORT_RLIMIT, seed) for seed, use_mbqi in product(SEEDS, (False, True))]
+    lazy = [LemmaQuery((), False, SHORT_RLIMIT, seed, is_lazy=True) for seed in SEEDS]
+    with_terms = LemmaQuery((), use_mbqi=False, rlimit=SHORT_RLIMIT, adds_terms=True)
+    long = LemmaQuery((), use_mbqi=False, rlimit=LONG_RLIMIT)
     attempts = [easy, lazy[0], with_terms, *short[:2], *lazy[1:], long, *short[2:], *_restarts(())]
     return next((core for attempt in attempts if (core := try_unsat_core(text, attempt, names)) is not None), None)
 
 
-def try_unsat_core(query: str | Term, attempt: Attempt, names: Sequence[str] = ()) -> Sequence[str] | None:
+def try_unsat_core(query: str | Term, attempt: LemmaQuery, names: Sequence[str] = ()) -> Sequence[str] | None:
     """Make one attempt of ``find_unsat_core``, in a fresh context so that earlier attempts have no influence."""
     check_deadlines()
 

@@ -13,7 +13,7 @@ from conclave.language.partitions import side_of
 from conclave.language.properties import Property
 from conclave.language.steps import Message
 from conclave.semantics.results.statements import Fact, FactForm, Statement
-from conclave.semantics.traces.timeline import Direction, Entry, Standing, Timeline, format_seconds
+from conclave.semantics.traces.timeline import Direction, Standing, Timeline, TimelineEntry, format_seconds
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import join_with_and, printable
 from conclave.systems.actors.formatting import format_message
@@ -69,7 +69,7 @@ class Story:
         facts: list[Statement] = [Fact.of(trace, FactForm.EVENT, event=printable(events[k])) for k in sorted(events)]
         return [*facts, Fact.of(trace, FactForm.NO_FAULT)] if facts and not faults else facts
 
-    def _entries(self) -> list[Entry]:
+    def _entries(self) -> list[TimelineEntry]:
         standings = dict.fromkeys(range(self._model.n), Standing())
         entries = []
         for moment in self._moments:
@@ -91,9 +91,9 @@ class Story:
             entries.append(entry)
         return entries
 
-    def _entry(self, moment: Moment) -> Entry:
+    def _entry(self, moment: Moment) -> TimelineEntry:
         step = moment.step
-        entry = Entry(moment.milliseconds, [step.number], moment.process, "")
+        entry = TimelineEntry(moment.milliseconds, [step.number], moment.process, "")
         if moment.rule == "tick":
             entry.text = f"{format_seconds(step.step.arguments[0].value)} passes"
             entry.is_clock = True
@@ -113,7 +113,7 @@ class Story:
             entry.details += self._changes(step, entry.process)
         return entry
 
-    def _describe_move(self, moment: Moment, entry: Entry) -> None:
+    def _describe_move(self, moment: Moment, entry: TimelineEntry) -> None:
         step = moment.step
         if step.received is not None:
             cause = f"gets {self._label(step.received)} from {self._names[step.received.source]}"

@@ -19,14 +19,14 @@ from conclave.base.worker import Worker
 from conclave.semantics.requests.request import Request
 from conclave.systems.programs.live.behavior import LiveWorld
 from conclave.systems.programs.live.binding import LiveSystem
-from conclave.systems.programs.live.replay import Finding, Leaderless
+from conclave.systems.programs.live.replay import Leaderless, LiveViolation
 from conclave.systems.programs.live.simulation import MAX_LENGTH, LiveSimulation, Tally
 
 SEED = 0
 
 
 class _Unshrunk(NamedTuple):
-    finding: Finding
+    finding: LiveViolation
 
 
 class RunsBeside(Task):
@@ -37,8 +37,8 @@ class RunsBeside(Task):
 
     def __init__(self, model: LiveSystem, request: Request, is_alone: bool) -> None:
         super().__init__("live runs")
-        self.findings: list[Finding] = []
-        self.unshrunk: Finding | None = None
+        self.findings: list[LiveViolation] = []
+        self.unshrunk: LiveViolation | None = None
         """The run that is being shrunk."""
         self.leaderless: Leaderless | None = None
         self.tally = Tally()
@@ -62,7 +62,7 @@ class RunsBeside(Task):
     def listen(self) -> None:
         try:
             for message in self.process.messages():
-                if isinstance(message, Finding):
+                if isinstance(message, LiveViolation):
                     self.findings.append(message)
                     self.unshrunk = None
                 elif isinstance(message, _Unshrunk):

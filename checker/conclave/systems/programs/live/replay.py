@@ -28,7 +28,7 @@ _REPLAYS = 3
 """A program that depends on addresses may need several attempts to repeat a run."""
 
 
-class Finding(NamedTuple):
+class LiveViolation(NamedTuple):
     """A run that violates a property. It counts time in the ticks of ``world``."""
 
     name: str
@@ -53,7 +53,7 @@ class Replayer:
     limit: Deadline
     has_new_libraries: bool
 
-    def confirm(self, finding: Finding, prop: Property, seed: int) -> Verdict | None:
+    def confirm(self, finding: LiveViolation, prop: Property, seed: int) -> Verdict | None:
         extent = Extent(Method.RANDOM_RUNS, steps=max(len(finding.choices), 1), details=run_details(self.model, seed))
         with self._in_time():
             for _, trace in self._attempts(finding):
@@ -78,7 +78,7 @@ class Replayer:
         with without_deadlines(), suppress(OutOfTime), deadline_scope(self.limit), without_collector():
             yield
 
-    def _attempts(self, found: Finding | Leaderless) -> Iterator[tuple[LiveRun, Trace]]:
+    def _attempts(self, found: LiveViolation | Leaderless) -> Iterator[tuple[LiveRun, Trace]]:
         behavior = run_behavior(self.model).in_world(deepcopy(found.world), self.has_new_libraries)
         behavior.expect_steps(len(found.choices))
 

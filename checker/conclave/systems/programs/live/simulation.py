@@ -31,7 +31,7 @@ from conclave.systems.programs.leaderless import LEADER_WITHIN
 from conclave.systems.programs.live.behavior import LiveBehavior
 from conclave.systems.programs.live.binding import LiveSystem, live_behavior, run_behavior
 from conclave.systems.programs.live.driving import Driving
-from conclave.systems.programs.live.replay import Finding, Leaderless
+from conclave.systems.programs.live.replay import Leaderless, LiveViolation
 from conclave.systems.programs.live.run import Choice, LiveRun, Rules
 from conclave.systems.programs.live.shrinking import shrink
 from conclave.systems.programs.live.swarm import possible_faults, run_plainly, run_with_long_fault
@@ -119,7 +119,7 @@ class LiveSimulation:
         self.tally = Tally()
         self.is_awaited: Callable[[], bool] = bool
         """Whether a verdict waits for the long runs, which then come first."""
-        self.on_violation: Callable[[Finding], object] = bool
+        self.on_violation: Callable[[LiveViolation], object] = bool
         """Receives each run before it is shrunk, since the check may end meanwhile."""
         self.needs_plain_run = True
         self.brief_until = 0
@@ -130,7 +130,7 @@ class LiveSimulation:
         self._current: LiveRun | None = None
         self._started = time.process_time()
 
-    def findings(self) -> Iterator[Finding | None]:
+    def findings(self) -> Iterator[LiveViolation | None]:
         """Run forever. Yield a shrunk run for each property that is violated, and None after each run."""
         for drive in self._with_brief_runs(self._schedule()):
             run = self._perform(drive)
@@ -285,9 +285,9 @@ class LiveSimulation:
         if run.first_leader is not None:  # it follows the time to the first leader, slowly
             self._span = max(10, (3 * self._span + 2 * run.first_leader) // 4)
 
-    def _shrunk(self, name: str, choices: list[Choice]) -> Finding:
+    def _shrunk(self, name: str, choices: list[Choice]) -> LiveViolation:
         world = self._rules.model._constants.world
-        finding = Finding(name, choices, deepcopy(world))
+        finding = LiveViolation(name, choices, deepcopy(world))
         self.on_violation(finding)
         steps = self._driving.shrinking_steps(len(choices))
         if len(choices) > steps // 2 or self.tally.runs == 1:  # the first run is short and plain

@@ -17,7 +17,7 @@ from operator import attrgetter
 from conclave.base.errors import Position
 from conclave.language.model import RuleAction
 from conclave.semantics.traces.arrows import MessageOutcome
-from conclave.semantics.traces.timeline import Direction, Entry, Standing, Timeline, format_seconds
+from conclave.semantics.traces.timeline import Direction, Standing, Timeline, TimelineEntry, format_seconds
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and, printable
 from conclave.systems.actors.local import MoveOutcome
@@ -102,12 +102,12 @@ class TimelineBuilder:
             if moment.event is not None:
                 self._latest[moment.process] = moment.number
 
-        self._keys: dict[Entry, Key] = {}
-        self._exchanges: dict[Letter, Entry] = {}
+        self._keys: dict[TimelineEntry, Key] = {}
+        self._exchanges: dict[Letter, TimelineEntry] = {}
         """The entries that hold a request with its arrival and its reply, by request."""
-        self._joinable: dict[Entry, Entry] = {}
+        self._joinable: dict[TimelineEntry, TimelineEntry] = {}
         """For the arrival of a reply, the entry of its request."""
-        self._singled_out: set[Entry] = set()
+        self._singled_out: set[TimelineEntry] = set()
 
     def timeline(self) -> Timeline:
         for moment in self._moments:
@@ -122,8 +122,8 @@ class TimelineBuilder:
     def _note(self, moment: Moment) -> Note:
         return self._notes[moment.number - 1]
 
-    def _add(self, moment: Moment, order: float, process: int | None, text: str) -> Entry:
-        entry = Entry(moment.milliseconds, [moment.number], process, text)
+    def _add(self, moment: Moment, order: float, process: int | None, text: str) -> TimelineEntry:
+        entry = TimelineEntry(moment.milliseconds, [moment.number], process, text)
         self._keys[entry] = moment.number, order
         return entry
 
@@ -133,13 +133,13 @@ class TimelineBuilder:
     def _is_in_loop(self, moment: Moment) -> bool:
         return self._trace.loop_start is not None and moment.number > self._trace.loop_start
 
-    def _initial_entries(self) -> Iterator[Entry]:
+    def _initial_entries(self) -> Iterator[TimelineEntry]:
         """A start that no other process can observe is no step of the trace."""
         behavior = self._model._tables.behavior
         standings = Standings(self._model).in_state(self._trace.initial)
         for local in self._model._tables.numbering.initial:
             if local.parent is not None and local.move is not None:
-                entry = Entry(0, [0], local.me, "starts")
+                entry = TimelineEntry(0, [0], local.me, "starts")
                 entry.details = self._output(behavior.step(local.parent, local.move.event).outcomes[0], Note())
                 if local.me < len(standings) and standings[local.me] != Standing():
                     entry.standing = standings[local.me]
@@ -228,7 +228,7 @@ class TimelineBuilder:
         if standing is not None and note.turn is not None and note.turn.position is not None:
             self._show_turn(moment, entry, note.turn)
 
-    def _show_turn(self, moment: Moment, entry: Entry, turn: Site) -> None:
+    def _show_turn(self, moment: Moment, entry: TimelineEntry, turn: Site) -> None:
         """Name the line that changes the leader. If only a wait has ended, that line is the entry."""
         assert turn.position is not None
         if entry.text in ("wakes up", "starts") and moment.rule != "restart":
@@ -276,7 +276,7 @@ class TimelineBuilder:
 
     # What begins a move
 
-    def _trigger(self, moment: Moment, is_needed: bool) -> Entry | None:
+    def _trigger(self, moment: Moment, is_needed: bool) -> TimelineEntry | None:
         """Add the entry for the event of a move if it tells anything, or if it ``is_needed`` to show an effect."""
         assert moment.process is not None
         note = self._note(moment)
@@ -307,7 +307,7 @@ class TimelineBuilder:
         entry.position = note.woken
         return entry
 
-    def _arrival(self, moment: Moment, letter: Letter, losses: str, is_needed: bool) -> Entry | None:
+    def _arrival(self, moment: Moment, letter: Letter, losses: str, is_needed: bool) -> TimelineEntry | None:
         source = self._names[letter.source]
         content = self._payloads[letter]
         exchange = self._shown_exchange(letter)
@@ -346,7 +346,7 @@ class TimelineBuilder:
             self._joinable[entry] = exchange
         return entry
 
-    def _shown_exchange(self, reply: Letter) -> Entry | None:
+    def _shown_exchange(self, reply: Letter) -> TimelineEntry | None:
         entry = self._exchanges.get(reply.request) if reply.request and reply.is_prompt_reply else None
         return entry if entry in self._keys else None
 
@@ -379,9 +379,9 @@ class TimelineBuilder:
 
     # What a move sends
 
-    def _add_sends(self, moment: Moment) -> list[Entry]:
-        entries: list[Entry] = []
-        broadcasts: dict[tuple[str, str, Position | None], Entry] = {}
+    def _add_sends(self, moment: Moment) -> list[TimelineEntry]:
+        entries: list[TimelineEntry] = []
+        broadcasts: dict[tuple[str, str, Position | None], TimelineEntry] = {}
         sites = self._note(moment).sites
         for letter in moment.sent:
             assert letter.index is not None
@@ -451,7 +451,7 @@ class TimelineBuilder:
         later = self._moments[fault.number : served.number]
         return fault.rule == "crash" and not any(one.standings or one.process == fault.process for one in later)
 
-    def _add_exchange(self, letter: Letter, site: Site) -> Entry:
+    def _add_exchange(self, letter: Letter, site: Site) -> TimelineEntry:
         moment = letter.start
         reply = letter.reply
         served = letter.end if reply is None else reply.start
@@ -539,9 +539,9 @@ class TimelineBuilder:
 
     # The whole
 
-    def _joined(self, entries: list[Entry]) -> list[Entry]:
+    def _joined(self, entries: list[TimelineEntry]) -> list[TimelineEntry]:
         """Move what a client does with a reply into the entry of its request, if nothing that matters is between."""
-        joined: list[Entry] = []
+        joined: list[TimelineEntry] = []
         for entry in entries:
             exchange = self._joinable.get(entry)
             for earlier in reversed(joined if exchange in self._keys else ()):
@@ -557,11 +557,11 @@ class TimelineBuilder:
                 joined.append(entry)
         return joined
 
-    def _is_same_part(self, one: Entry, other: Entry) -> bool:
+    def _is_same_part(self, one: TimelineEntry, other: TimelineEntry) -> bool:
         start = self._trace.loop_start
         return start is None or (self._keys[one][0] > start) == (self._keys[other][0] > start)
 
-    def _complete(self, entries: Sequence[Entry], standings: dict[int, Standing]) -> None:
+    def _complete(self, entries: Sequence[TimelineEntry], standings: dict[int, Standing]) -> None:
         """Say what each entry means for the election, and note the state of all processes after it."""
         threads: dict[int, Sequence[tuple[str, Position]]] = {}
         start = self._trace.loop_start
@@ -594,7 +594,7 @@ class TimelineBuilder:
         members = range(len(self._names))
         return frozenset(i for i in members if not model.is_up(i)), frozenset(filter(model.is_paused, members))
 
-    def _ending(self, entries: Sequence[Entry]) -> str:
+    def _ending(self, entries: Sequence[TimelineEntry]) -> str:
         start = self._trace.loop_start
         if start is None:
             return ""
@@ -604,7 +604,7 @@ class TimelineBuilder:
         return f"and so on, every {format_seconds(period)}" if period else "and so on, while no time passes"
 
 
-def _commute(earlier: Entry, arrival: Entry) -> bool:
+def _commute(earlier: TimelineEntry, arrival: TimelineEntry) -> bool:
     """Return whether an arrival may be shown before an earlier entry. No two leaderships begin or cease to overlap."""
     if earlier.process == arrival.process or earlier.is_fault:
         return False

@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Collection, Hashable, Sequence
 from itertools import groupby
 
-from conclave.semantics.traces.timeline import Entry
+from conclave.semantics.traces.timeline import TimelineEntry
 
 _SHORT = 12
 """A timeline of up to so many entries is shown in full."""
@@ -21,7 +21,7 @@ _VARYING = re.compile(r"<[^<>]* s>|[0-9a-f]{4}…|b['\"].*\\x.*|\d+(\.\d+)?")
 """Matches what may differ from round to round: times, random ids, binary data, and numbers."""
 
 
-def fold(entries: Sequence[Entry], nodes: int, singled_out: Collection[Entry]) -> None:
+def fold(entries: Sequence[TimelineEntry], nodes: int, singled_out: Collection[TimelineEntry]) -> None:
     """Set ``is_folded`` in the routine entries."""
     if len(entries) <= _SHORT:
         return
@@ -34,7 +34,7 @@ def fold(entries: Sequence[Entry], nodes: int, singled_out: Collection[Entry]) -
     shown = {entry for entry in entries if entry in singled_out or entry.is_fault or entry.is_error} | anchors
 
     seen: set[Hashable] = set()
-    latest: dict[Hashable, Entry] = {}
+    latest: dict[Hashable, TimelineEntry] = {}
     for k, (entry, kind) in enumerate(zip(entries, kinds, strict=True)):
         if entry.is_fault or entry in anchors:
             # What has led to this is what the process has done last, or all processes if the run ends.
@@ -54,7 +54,7 @@ def fold(entries: Sequence[Entry], nodes: int, singled_out: Collection[Entry]) -
             entry.is_folded = not is_shown and len(stretch) > 1  # a fold takes a line itself
 
 
-def _by_lines(entries: Sequence[Entry], kinds: Sequence[Hashable]) -> list[Hashable]:
+def _by_lines(entries: Sequence[TimelineEntry], kinds: Sequence[Hashable]) -> list[Hashable]:
     """If the same lines of code run with many different payloads, these tell nothing, and the lines are the kind.
 
     One call of a library may send several commands, which are no loop. The first word tells these apart.
@@ -72,11 +72,11 @@ def _by_lines(entries: Sequence[Entry], kinds: Sequence[Hashable]) -> list[Hasha
     return merged
 
 
-def _resumes(previous: Entry, entry: Entry) -> bool:
+def _resumes(previous: TimelineEntry, entry: TimelineEntry) -> bool:
     return not previous.paused <= entry.paused
 
 
-def _kind_of(entry: Entry, telling: int) -> Hashable:
+def _kind_of(entry: TimelineEntry, telling: int) -> Hashable:
     """Entries of one kind differ only in what varies. Numbers below ``telling`` do not count as that."""
 
     def blur(match: re.Match[str]) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from conclave.language.model import Rule, RuleAction
 from conclave.language.steps import Step
 from conclave.semantics.traces.arrows import MessageOutcome
-from conclave.semantics.traces.timeline import Direction, Entry, Timeline, format_seconds
+from conclave.semantics.traces.timeline import Direction, Timeline, TimelineEntry, format_seconds
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import printable
 from conclave.systems.actors.steps import choice_lines
@@ -54,7 +54,7 @@ class _StepwiseBuilder(TimelineBuilder):
         entries = [*map(self._merged, groups)]
         return Timeline([*map(printable, self._names)], entries)
 
-    def _entries_of(self, moment: Moment) -> list[Entry]:
+    def _entries_of(self, moment: Moment) -> list[TimelineEntry]:
         known = len(self._keys)
         self._add_moment(moment)
         entries = sorted([*self._keys][known:], key=self._keys.__getitem__)
@@ -72,7 +72,7 @@ class _StepwiseBuilder(TimelineBuilder):
             entry.is_clock = moment.rule == "tick"
         return entries
 
-    def _merged(self, entries: list[Entry]) -> Entry:
+    def _merged(self, entries: list[TimelineEntry]) -> TimelineEntry:
         """Return the first entry of a step, with the others as its details."""
         first, *others = entries
         for entry in others:
@@ -92,7 +92,7 @@ class _StepwiseBuilder(TimelineBuilder):
                 first.direction = entry.direction
         return first
 
-    def _add_plain(self, moment: Moment) -> Entry:
+    def _add_plain(self, moment: Moment) -> TimelineEntry:
         """Add the entry of a step that the timeline of a counterexample leaves out."""
         clause = describe_step(self._model, moment.step.rule, moment.step.step)
         entry = self._add(moment, -1, clause.process, clause.text)
@@ -102,7 +102,7 @@ class _StepwiseBuilder(TimelineBuilder):
             entry.text = "goes on with a request"
         return entry
 
-    def _trigger(self, moment: Moment, is_needed: bool) -> Entry:
+    def _trigger(self, moment: Moment, is_needed: bool) -> TimelineEntry:
         entry = super()._trigger(moment, is_needed=True) or self._add_plain(moment)
         note = self._note(moment)
         if not note.lines and note.threads and len(note.threads) == 1:  # it stays within one call of a library

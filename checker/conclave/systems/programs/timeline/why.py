@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
 from conclave.base.deadline import check_deadlines
-from conclave.engines.counterexamples.rerun import Rerun, RunPoint
+from conclave.engines.counterexamples.rerun import RunExtension, RunPoint
 from conclave.language.model import RuleAction, State
 from conclave.language.properties import Property
 from conclave.language.rules import Pace, RuleKind
@@ -96,7 +96,7 @@ def _end_without(trace: Trace, fault: Moment, prop: Property) -> State | None:
             raise ReplayError("the invariant is violated without the fault, too")
         return state
 
-    run = Rerun(interpreter, [RunPoint(fault.step.before)], checked)
+    run = RunExtension(interpreter, [RunPoint(fault.step.before)], checked)
     with suppress(ReplayError):
         for step in trace.steps[fault.number - 1 :]:
             is_repeated = step is not fault.step and (step.is_fault_of_environment or not ticks_of(step))
@@ -107,7 +107,7 @@ def _end_without(trace: Trace, fault: Moment, prop: Property) -> State | None:
     return None
 
 
-def _pass_time(run: Rerun, ticks: int, number: int) -> None:
+def _pass_time(run: RunExtension, ticks: int, number: int) -> None:
     while ticks:
         _catch_up(run)
         count = next((count for count, step in _tick_steps(run, ticks) if run.take([step], number)), 0)
@@ -116,7 +116,7 @@ def _pass_time(run: Rerun, ticks: int, number: int) -> None:
         ticks -= count
 
 
-def _tick_steps(run: Rerun, ticks: int) -> Iterator[tuple[int, Step]]:
+def _tick_steps(run: RunExtension, ticks: int) -> Iterator[tuple[int, Step]]:
     """A live run passes many ticks at once, but none beyond a deadline."""
     regular = (rule for rule in run.interpreter.model.rules if rule.kind is not RuleKind.FAULT)
     for step in list(run.interpreter.steps(run.state, [rule for rule in regular if rule.timing is Pace.TICK])):
@@ -126,7 +126,7 @@ def _tick_steps(run: Rerun, ticks: int) -> Iterator[tuple[int, Step]]:
             count //= 2
 
 
-def _catch_up(run: Rerun) -> None:
+def _catch_up(run: RunExtension) -> None:
     while run.take(list(run.due_steps())):
         pass
 

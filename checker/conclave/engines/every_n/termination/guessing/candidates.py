@@ -18,7 +18,7 @@ import z3
 from conclave.base.deadline import check_deadlines
 from conclave.engines.every_n.guessing.predicates import NODE_NAMES, Message, Predicates
 from conclave.engines.every_n.guessing.related_types import COMPARISONS
-from conclave.engines.every_n.guessing.simulation import Sample, Simulation, Transition
+from conclave.engines.every_n.guessing.simulation import SampledState, Simulation, Transition
 from conclave.engines.every_n.invariants.structures import Values
 from conclave.engines.every_n.termination.measures import Measure, primed_name
 from conclave.engines.every_n.translation.formulas import symbols_in
@@ -66,9 +66,9 @@ class TermValues:
         self._alias = alias
         self._evaluate = simulation.evaluator(*terms) if terms else lambda *_: ()
         self._arity = arity
-        self._known: dict[int, tuple[Sample, Values]] = {}  # without the sample, Python reuses its id
+        self._known: dict[int, tuple[SampledState, Values]] = {}  # without the sample, Python reuses its id
 
-    def __call__(self, sample: Sample) -> Values:
+    def __call__(self, sample: SampledState) -> Values:
         """Return a row for each tuple of nodes, in lexicographic order, with a column for each term."""
         if id(sample) not in self._known:
             check_deadlines()

@@ -19,7 +19,7 @@ from conclave.engines.every_n.guessing.instance import NARROW, SamplingInstance,
 from conclave.engines.every_n.guessing.predicates import Predicates
 from conclave.engines.every_n.guessing.rows import States
 from conclave.engines.every_n.guessing.search import IMPOSSIBLE, LemmaSearch, Obligation, Premises, union
-from conclave.engines.every_n.guessing.simulation import Sample, Simulation, Transition
+from conclave.engines.every_n.guessing.simulation import SampledState, Simulation, Transition
 from conclave.engines.every_n.invariants.lemma_selection import LemmaSelector
 from conclave.engines.every_n.invariants.lemmas import Lemma
 from conclave.engines.every_n.termination.conditions import TerminationConditions, VerificationCondition
@@ -84,7 +84,7 @@ class Guesser:
         budgets = [leaf for leaf in rules.leaves.values() if is_budget(rules.vocabulary, leaf)]
         self._simulation = Simulation(model, rules, budgets)
         self._extra_nodes = max(0, rules.vocabulary.min_nodes - SIZES[0])
-        self._states: dict[object, Sample] = {}
+        self._states: dict[object, SampledState] = {}
         self._transitions: dict[object, Transition] = {}
         for nodes, count in STATES.items():
             self._record(self._simulation.transitions(nodes + self._extra_nodes, count))
@@ -94,7 +94,7 @@ class Guesser:
         self._is_proved = cache(self._holds_for_every_n)
         self._with_sentence = cache(self._describe)
 
-    def _record(self, transitions: Iterable[Transition]) -> list[Sample]:
+    def _record(self, transitions: Iterable[Transition]) -> list[SampledState]:
         """Keep new transitions, and return the new states. Equal states become one object, which is evaluated once."""
         known = len(self._states)
         for step, *states in transitions:
@@ -219,6 +219,6 @@ class Guesser:
         return self._selector.refute_selected([step.guard, *lemma.violation_after(step)], premises) is not None
 
 
-def _key(state: Sample) -> object:
+def _key(state: SampledState) -> object:
     tables = (table if isinstance(table, frozenset) else frozenset(table.items()) for table in state.tables)
     return state.constants["n"], *tables
