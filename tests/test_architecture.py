@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import re
+from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from functools import cache
 from pathlib import Path
@@ -368,3 +369,18 @@ def test_a_guide_names_each_package_in_its_folder() -> None:
 def test_a_long_module_says_what_it_is_for_and_how_it_works() -> None:
     long_modules = (one for one in modules().values() if one.text.count("\n") >= 200)
     assert [one.file for one in long_modules if len(one.docstring.partition("\n\n")[2].split()) < 15] == []
+
+
+VAGUE_CLASS_NAMES = ("Answer", "Answers", "Entry", "Finding", "Question", "Race", "Sample")
+"""Each would fit several classes, so a class says which one it is, as ``WhyQuestion`` does."""
+UNIQUE_CLASS_NAMES = r"\w+(Answers?|Question)|Attempt|Contest|Findings|Portfolio|Relation|Rerun|StandIn\w*|Trial"
+
+
+def test_the_name_of_a_central_class_has_one_meaning() -> None:
+    files = defaultdict(list)
+    for module in files_below(*LAYERS):
+        for name in re.findall(r"^class ([A-Z]\w*)", module.text, re.MULTILINE):
+            files[name].append(module.file)
+    assert {name: files[name] for name in VAGUE_CLASS_NAMES if name in files} == {}
+    counts = {name: len(found) for name, found in files.items() if re.fullmatch(UNIQUE_CLASS_NAMES, name)}
+    assert max(counts.values()) == 1, {name: files[name] for name in counts if counts[name] > 1}
