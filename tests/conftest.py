@@ -89,7 +89,7 @@ def valid_json() -> Iterator[None]:
 
     with pytest.MonkeyPatch.context() as patch:
         if find_spec("jsonschema"):
-            patch.setattr(main, "_dispatch", strict_schema.validating(main._dispatch))
+            patch.setattr(main, "_call_subcommand", strict_schema.validating(main._call_subcommand))
         yield
 
 

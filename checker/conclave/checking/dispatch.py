@@ -1,4 +1,14 @@
-"""Puts one question to one engine, with larger sizes after each overflow. Its answer is no final verdict."""
+"""Puts one question to one engine, with larger sizes after each overflow. Its answer is no final verdict.
+
+For a model of rules whose link has no ``capacity=``, the calls go this way:
+
+    dispatch(request, "auto")
+      check_with_open_sizes                     calls the default engine, ``adapters/auto/engine.py``
+        search_with_sizes(request, "explorer")  finds the capacity, by ``sizes/sizing.py``
+          call_engine                           searches with one capacity, and adds a row to ``--plan``
+
+For real code, a ``CodeChecker`` comes between the first two. It may take live runs before the search, or instead.
+"""
 
 from functools import partial
 
@@ -25,7 +35,7 @@ def dispatch(request: Request, name: str) -> Run:
 
 
 def check_with_open_sizes(request: Request, name: str) -> Run:
-    """The ``EngineCall`` that subjects get."""
+    """Have an engine answer about a model whose sizes may be open. This is the ``EngineCall`` that subjects get."""
     engine = engines()[name]
     if name == AUTO:  # each of its engines finds sizes for itself
         return engine.check(request)

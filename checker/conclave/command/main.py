@@ -2,8 +2,11 @@
 
 ``_MODULES`` names the module of each subcommand. Only the one that is asked for is imported, since most checks are
 small and start-up counts. Its ``add_to`` adds a parser, ``defaults.py`` fills in the project's defaults, and its
-``run`` returns the exit status. Subcommands raise errors and never exit; ``_run`` is the one place that prints them,
-and tells a mistake of the user from a bug in Conclave.
+``run`` returns the exit status. Subcommands raise errors and never exit; ``_run_and_report_errors`` is the one place
+that prints them, and tells a mistake of the user from a bug in Conclave.
+
+For example, ``conclave run bully n=3`` imports ``run.py`` alone, and calls its ``run`` with ``args.model == "bully"``
+and ``args.parameters == ["n=3"]``. With ``n=x``, that raises ``UsageError``, which gives one message and the status 2.
 """
 
 import argparse
@@ -112,7 +115,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     If ``arguments`` is None, use ``sys.argv``, take over the streams and signals, and exit the process at the end.
     """
     if arguments is not None:
-        return _run(arguments, time.perf_counter(), lambda: None)
+        return _run_and_report_errors(arguments, time.perf_counter(), lambda: None)
     if "_ARGCOMPLETE" in os.environ:
         from conclave.command.completion import complete
 
@@ -123,12 +126,12 @@ def main(arguments: Sequence[str] | None = None) -> int:
     cache_dataclass_methods()
 
     started = time.perf_counter() - time.process_time()  # Python's own start has kept a core busy
-    status = _run(sys.argv[1:], started, _ignore_interrupts)
+    status = _run_and_report_errors(sys.argv[1:], started, _ignore_interrupts)
     _end_process(status)
     return status
 
 
-def _run(arguments: Sequence[str], started: float, on_finished: Callable[[], None]) -> int:
+def _run_and_report_errors(arguments: Sequence[str], started: float, on_finished: Callable[[], None]) -> int:
     try:
         os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # NumPy would start needless threads
         gc.set_threshold(2_000_000, 20, 20)  # a model's many expressions are long-lived, so collections free little
@@ -137,7 +140,7 @@ def _run(arguments: Sequence[str], started: float, on_finished: Callable[[], Non
             return EXIT_USAGE
 
         args.started = started
-        status = _dispatch(args, arguments)
+        status = _call_subcommand(args, arguments)
         on_finished()
         sys.stdout.flush()
         return status
@@ -192,7 +195,7 @@ def _report_bug(description: str) -> int:
     return EXIT_BUG
 
 
-def _dispatch(args: argparse.Namespace, arguments: Sequence[str]) -> int:
+def _call_subcommand(args: argparse.Namespace, arguments: Sequence[str]) -> int:
     if getattr(args, "watch", False):
         from conclave.command.watch import watch
 
@@ -220,7 +223,7 @@ def _parse(arguments: Sequence[str]) -> argparse.Namespace | None:
     command = arguments[0] if arguments else ""
     top, commands = build_parser(command)
     if command in commands:  # options may come between the model and its parameters
-        return with_defaults(_parse_subcommand(commands[command], _without_dashes(arguments[1:])))
+        return with_defaults(_parse_subcommand(commands[command], _remove_double_dash(arguments[1:])))
 
     args = top.parse_args(arguments)
     if args.command is None:
@@ -245,8 +248,8 @@ def _parse_subcommand(parser: argparse.ArgumentParser, arguments: list[str]) -> 
     return args
 
 
-def _without_dashes(arguments: Sequence[str]) -> list[str]:
-    """Remove ``--``, and prefix ``./`` to later arguments that look like options."""
+def _remove_double_dash(arguments: Sequence[str]) -> list[str]:
+    """Remove ``--``, and keep later arguments from looking like options: ``-- -a.py`` becomes ``./-a.py``."""
     if "--" not in arguments:
         return [*arguments]
     end = arguments.index("--")

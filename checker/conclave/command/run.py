@@ -4,6 +4,9 @@ Start with ``run``. It finds and binds the model, makes a ``Request`` of the com
 ``checking/run_engine.py``. Then it adds hints, simplifies the counterexamples, writes the reports, and has ``show.py``
 print the result. Engines and output formats declare their own options, which are only collected here. The exit status
 is 0 only if all that was asked holds and nothing was interrupted; with ``--require-proof``, only without a ◐.
+
+For example, ``conclave run heartbeat.py n=3 crashes=1 --seconds 60`` binds ``Heartbeat(n=3, crashes=1)``, and asks the
+engine ``auto`` about all its properties within a minute. Uniqueness is violated, so the status is 1.
 """
 
 import argparse
@@ -167,9 +170,10 @@ def _add_option(command: Any, option: Option[Any]) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
+    """Check the configuration, print the table of ``--plan`` if it is asked for, and return the exit status."""
     begun = time.perf_counter()
     with recording() as entries, recording_activities() as activities, limiting_expressions() as limits:
-        status = _check(args, limits)
+        status = _check_and_print(args, limits)
     if args.plan:
         from conclave.command.show_plan import plan_table
 
@@ -179,7 +183,8 @@ def run(args: argparse.Namespace) -> int:
     return status
 
 
-def _check(args: argparse.Namespace, limits: ExpressionLimits) -> int:
+def _check_and_print(args: argparse.Namespace, limits: ExpressionLimits) -> int:
+    """Load the model, check it, complete the result, and write it out. Return the exit status."""
     from conclave.checking.asking.supervisor import Supervisor
     from conclave.checking.loading.find_model import find_model, violated_by_mistake
     from conclave.command.progress import load_kernels, progress_display
@@ -193,7 +198,7 @@ def _check(args: argparse.Namespace, limits: ExpressionLimits) -> int:
     try:
         with time_limit(deadline), activity("loading"):
             model = find_model(args.model)
-            grid = _grid(args, model)
+            grid = _parse_grid(args, model)
             if grid is None:
                 bound = instantiate(model, parse_parameters(model, args.parameters))
     except GaveUp as problem:
@@ -252,13 +257,13 @@ def _check(args: argparse.Namespace, limits: ExpressionLimits) -> int:
         with supervisor.supervising():
             result = run_engine(request, args.engine or AUTO)
 
-    result = unless_ended(partial(_with_hints, args, request), request, result)
+    result = unless_ended(partial(_add_hints, args, request), request, result)
     if any(verdict.trace is not None or verdict.failover for verdict in result.verdicts):
-        result = unless_ended(lambda found: _simplified(args, found, display, deadline), request, result)
-    result = unless_ended(partial(_with_isolated_failover, args, request), request, result)
+        result = unless_ended(lambda found: _simplify_counterexamples(args, found, display, deadline), request, result)
+    result = unless_ended(partial(_add_isolated_failover, args, request), request, result)
     result = display.with_printed(result)
     if args.counterexamples is not None:
-        result = unless_ended(partial(_with_several, args, request, display), request, result)
+        result = unless_ended(partial(_add_further_counterexamples, args, request, display), request, result)
     result = with_total_time(with_choice(result, choice), time.perf_counter() - args.started)
 
     limits.is_interrupted |= result.interrupted
@@ -266,14 +271,14 @@ def _check(args: argparse.Namespace, limits: ExpressionLimits) -> int:
     try:
         with supervisor.supervising():
             printed = display.standing(result)
-            first = _asked(result, printed)
+            first = _first_shown_verdict(result, printed)
             answer = partial(answer_questions, questions, first, result.verdicts) if questions else None
-            result = _print_with_advice(args, request, result, printed, answer, _kept(result, first))
+            result = _print_with_advice(args, request, result, printed, answer, _keep_for_replay(result, first))
     finally:  # write the files even if the reader of the output has left
         result = with_example(args, request, result, choice)
         write_run(args, result)
         if args.save:
-            _save(result, args.save)
+            _save_counterexample(result, args.save)
     announce_report(args, result)
     check_attributes(choice, result)
     if debugger is not None:
@@ -285,8 +290,8 @@ def _check(args: argparse.Namespace, limits: ExpressionLimits) -> int:
     return EXIT_FAILED
 
 
-def _grid(args: argparse.Namespace, model: type[Model]) -> "Grid | None":
-    """Return the grid, if a parameter is given as a range."""
+def _parse_grid(args: argparse.Namespace, model: type[Model]) -> "Grid | None":
+    """Return the configurations to check if a parameter is a range, such as ``n=2..5``, and otherwise None."""
     if not any(".." in assignment for assignment in args.parameters):
         return None
     from conclave.regression.suites.grid import Grid, parse_ranges
@@ -295,7 +300,8 @@ def _grid(args: argparse.Namespace, model: type[Model]) -> "Grid | None":
     return Grid(args.model, args.parameters, ranges) if ranges else None
 
 
-def _with_hints(args: argparse.Namespace, request: Request, result: Run) -> Run:
+def _add_hints(args: argparse.Namespace, request: Request, result: Run) -> Run:
+    """Add what helps the author, such as that a parameter has no effect, or which capacity a link needs."""
     from conclave.checking.hints.idle_parameters import with_idle_parameters
 
     result = with_idle_parameters(result)
@@ -312,8 +318,11 @@ def _with_hints(args: argparse.Namespace, request: Request, result: Run) -> Run:
     return result
 
 
-def _with_isolated_failover(args: argparse.Namespace, request: Request, result: Run) -> Run:
-    """Other engines find no failover time, and a check without such a fault should not pay for the import."""
+def _add_isolated_failover(args: argparse.Namespace, request: Request, result: Run) -> Run:
+    """Add the longest time without a working leader while a node is cut off, paused or partitioned.
+
+    Other engines find no failover time, and a check without such a fault should not pay for the import.
+    """
     if args.engine not in (None, AUTO, EXPLORER, POR) or not timing_of(request.model).has_durations:
         return result
     from conclave.language.isolation import isolating_faults
@@ -326,7 +335,9 @@ def _with_isolated_failover(args: argparse.Namespace, request: Request, result: 
 
 
 @activity("counterexamples")
-def _simplified(args: argparse.Namespace, result: Run, display: "ProgressDisplay", deadline: Deadline) -> Run:
+def _simplify_counterexamples(
+    args: argparse.Namespace, result: Run, display: "ProgressDisplay", deadline: Deadline
+) -> Run:
     """Simplify the counterexamples. Explaining one is slow, so only those that will be output are explained."""
     from conclave.checking.shrinking.simplification import simplify_traces
     from conclave.command.reports.output import output_formats
@@ -347,7 +358,7 @@ def _simplified(args: argparse.Namespace, result: Run, display: "ProgressDisplay
     return replace(rest, verdicts=tuple(simplified.get(one.property, one) for one in result.verdicts))
 
 
-def _asked(result: Run, printed: Mapping[str, Verdict]) -> Verdict | None:
+def _first_shown_verdict(result: Run, printed: Mapping[str, Verdict]) -> Verdict | None:
     """Return the verdict whose run the output shows first."""
     if not printed and not any(one.trace is not None or one.counterexamples for one in result.verdicts):
         return None
@@ -358,7 +369,7 @@ def _asked(result: Run, printed: Mapping[str, Verdict]) -> Verdict | None:
     return next(iter([*printed.values(), *listed, *shown, *result.with_traces]), None)
 
 
-def _kept(result: Run, first: Verdict | None) -> Verdict | None:
+def _keep_for_replay(result: Run, first: Verdict | None) -> Verdict | None:
     """Keep the counterexample that is shown for ``conclave replay``, and return its verdict if that succeeds."""
     if first is None:
         return None
@@ -367,7 +378,9 @@ def _kept(result: Run, first: Verdict | None) -> Verdict | None:
     return first if keep_last_run(result, first) else None
 
 
-def _with_several(args: argparse.Namespace, request: Request, display: "ProgressDisplay", result: Run) -> Run:
+def _add_further_counterexamples(
+    args: argparse.Namespace, request: Request, display: "ProgressDisplay", result: Run
+) -> Run:
     """List the counterexamples to the properties that the user has named, or else to the one that is shown."""
     from conclave.checking.several.listing import with_counterexamples
     from conclave.command.show import counterexamples
@@ -382,7 +395,7 @@ def _with_several(args: argparse.Namespace, request: Request, display: "Progress
         display.end()
 
 
-def _save(result: Run, file: str) -> None:
+def _save_counterexample(result: Run, file: str) -> None:
     from conclave.checking.saved.saved_run import has_counterexample, save
     from conclave.command.show import counterexamples
 
@@ -448,7 +461,7 @@ def _print_with_advice(
 ) -> Run:
     """Return the result with its advice as notes. A reader gets the verdicts before answers and advice."""
     if not args.json:
-        _print(args, result, printed, None)
+        _print_result(args, result, printed, None)
         sys.stdout.flush()
 
     replies = None if answer is None else answer()
@@ -457,11 +470,11 @@ def _print_with_advice(
 
     known_notes = len(result.notes)
     if not result.holds:
-        result = unless_ended(partial(_with_advice, request), request, result)
+        result = unless_ended(partial(_add_advice, request), request, result)
     advice = result.notes[known_notes:]
 
     if args.json:
-        _print(args, result, printed, replies)
+        _print_result(args, result, printed, replies)
     elif advice:
         from conclave.command.terminal import labeled
 
@@ -478,14 +491,14 @@ def _print_with_advice(
     return result
 
 
-def _with_advice(request: Request, result: Run) -> Run:
+def _add_advice(request: Request, result: Run) -> Run:
     from conclave.checking.advice.advise import advise
 
     return replace(result, notes=(*result.notes, *advise(request, result)))
 
 
 @deferring_first_ctrl_c()
-def _print(args: argparse.Namespace, result: Run, printed: Collection[str], replies: "Replies | None") -> None:
+def _print_result(args: argparse.Namespace, result: Run, printed: Collection[str], replies: "Replies | None") -> None:
     if args.json:
         from conclave.command.as_json import run_as_dict
 

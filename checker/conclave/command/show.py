@@ -2,7 +2,13 @@
 
 ``show_run`` takes the first part from ``show_verdicts.py``, and the last from ``show_scope.py``. ``counterexamples``
 chooses the run between them, and ``show_trace.py`` its form. The sentences of *Why* come before the run, and its rows
-after it. Nothing is said twice: a run that refutes several properties appears once.
+after it. Nothing is said twice: a run that refutes several properties appears once. For example:
+
+    heartbeat.py n=3 crashes=1                          the title
+      ✗ uniqueness   violated: nodes 0 and 1 both lead  ``verdicts_text``
+    The link from node 0 to node 1 stalls in step 6.    ``counterexample_text``, with the run and its rows
+    covered  every order of events, ...                 ``scope_text``
+    next     conclave replay --why 'leader[1]'          ``next_step.py``, which ``run.py`` calls afterwards
 """
 
 from __future__ import annotations
@@ -70,7 +76,7 @@ def show_run(
     drawn = [replace(verdict, reason="") if verdict.outcome is Outcome.UNKNOWN else verdict for verdict in shown]
     drawn = [verdict for verdict in drawn if verdict.counterexamples is None]
     if not verbose and len(drawn) == 1 and drawn[0].outcome is Outcome.VIOLATED:
-        runs = counterexample_text(drawn[0], diagram, _owner_of_run(result, drawn[0], violated))
+        runs = counterexample_text(drawn[0], diagram, _sentence_naming_property(result, drawn[0], violated))
         hints = []
     else:
         runs = violations_text([*drawn, *reached], everything, diagram, verbose)
@@ -145,7 +151,7 @@ def _failover_text(result: Run) -> str:
     return f"the longest time without a leader: {length}{PARAGRAPH}{run}"
 
 
-def _owner_of_run(result: Run, shown: Verdict, with_runs: Sequence[Verdict]) -> str:
+def _sentence_naming_property(result: Run, shown: Verdict, with_runs: Sequence[Verdict]) -> str:
     """Return the sentence that says whose run follows, if that is not obvious."""
     if len(with_runs) > 1:
         return f"This run violates {shown.property} (--all shows the others)."

@@ -3,6 +3,11 @@
 Each verdict contributes phrases, which come from its ``extent`` and its ``assumptions``. A phrase stands once. If it is
 not about all verdicts of its block, it names those that it is about. By default, a block runs the brief forms together,
 and states each assumption as if all verdicts made it. ``verbose`` gives each explanation a line.
+
+For example:
+
+    covered  every order of events, with at most 1 crash and 1 slow link (1.2 s)
+    assumed  timeouts expire on time; nodes start together
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -33,7 +38,7 @@ def scope_text(result: Run, shown: Sequence[Verdict], verbose: bool = False) -> 
     unknown = [v for v in shown if v.outcome is Outcome.UNKNOWN and v.extent.method is not Method.NONE]
     assumed = _explained_assumptions(result, proofs) if verbose else _brief_assumptions(result, proofs)
     if not proofs and not unknown:  # a run needs no scope
-        return join_lines([labeled("searched", _effort(result, result.verdicts, verbose)), assumed])
+        return join_lines([labeled("searched", _effort_text(result, result.verdicts, verbose)), assumed])
 
     stated: set[str] = set()
     blocks = []
@@ -46,7 +51,7 @@ def scope_text(result: Run, shown: Sequence[Verdict], verbose: bool = False) -> 
             lines = [*named_lines(joined(runs), names), *named_lines(limits, names)]
         else:
             lines = _brief_runs(runs, limits, names)
-        if lines and not stated and (effort := _effort(result, verdicts, verbose)):
+        if lines and not stated and (effort := _effort_text(result, verdicts, verbose)):
             with_effort = f"{lines[0]} ({effort})"
             if verbose or _height(with_effort) == _height(lines[0]):
                 lines[0] = with_effort
@@ -174,7 +179,7 @@ def _listed_assumptions(proof: Verdict) -> list[Assumption]:
     return [one for one in proof.assumptions if one.text or one.kind is not AssumptionKind.EARLY_TIMEOUTS]
 
 
-def _of_environment(result: Run) -> list[str]:
+def _environment_phrases(result: Run) -> list[str]:
     """What the environment of a program assumes also bears on its counterexamples, so it needs no proof."""
     own = {one.text for v in result.verdicts for one in v.assumptions if one.kind is not AssumptionKind.ENVIRONMENT}
     return [line for line in result.assumptions if line not in own]
@@ -182,7 +187,7 @@ def _of_environment(result: Run) -> list[str]:
 
 def _explained_assumptions(result: Run, proofs: Sequence[Verdict]) -> str:
     phrases = _phrases(proofs, lambda proof: (one.phrase for one in _listed_assumptions(proof)), set())
-    general = [line for line in _of_environment(result) if line not in phrases]
+    general = [line for line in _environment_phrases(result) if line not in phrases]
     return labeled("assumed", *general, *named_lines(phrases, [v.property for v in proofs if v.is_proof]))
 
 
@@ -192,10 +197,10 @@ def _brief_assumptions(result: Run, proofs: Sequence[Verdict]) -> str:
         has_stall = any(cutoff.kind is CutoffKind.STALL for cutoff in proof.bounded_by)
         for one in _listed_assumptions(proof):
             briefs.append(render(one.brief, Context.STALL_STATED) if has_stall else one.brief)
-    return assumed_block(run_together([*briefs, *_of_environment(result)]))
+    return assumed_block(run_together([*briefs, *_environment_phrases(result)]))
 
 
-def _effort(result: Run, verdicts: Sequence[Verdict], verbose: bool) -> str:
+def _effort_text(result: Run, verdicts: Sequence[Verdict], verbose: bool) -> str:
     """Return the size of the largest search behind the verdicts, and the time of the whole check."""
     states, unit = max(((verdict.extent.states or 0, verdict.extent.unit) for verdict in verdicts), default=(0, ""))
     parts = [plural(states, unit)] if states and (verbose or unit == "state") else []

@@ -1,4 +1,11 @@
-"""Formats the lines of the verdicts, and the warnings. What they cover and assume is left to ``show_scope.py``."""
+"""Formats the lines of the verdicts, and the warnings. What they cover and assume is left to ``show_scope.py``.
+
+A line has a mark, the property, the outcome, and its meaning from ``verdict_meanings.py``:
+
+    ✓ termination  holds: a leader is elected
+
+The *minor* properties are the standard ones beside uniqueness, termination and recovery, such as validity.
+"""
 
 from __future__ import annotations
 
@@ -59,7 +66,7 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
     open_minor = [v.property for v in verdicts if v.property in minor and not v.is_final]
     if verbose or len(open_minor) == 1:
         open_minor = []
-    followers = [] if verbose else _failing_with_main(verdicts, minor)
+    followers = [] if verbose else _minor_violations_to_join(verdicts, minor)
     listed = [verdict for verdict in verdicts if verdict.property not in (*open_minor, *followers)]
     width = max(map(len, [*(verdict.property for verdict in listed), *result.unchecked]), default=0)
 
@@ -98,7 +105,7 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
     return "\n".join(lines)
 
 
-def _failing_with_main(verdicts: Collection[Verdict], minor: Collection[str]) -> list[str]:
+def _minor_violations_to_join(verdicts: Collection[Verdict], minor: Collection[str]) -> list[str]:
     """Return the violated minor properties that share a line. Validity is about something else than progress."""
     violated = [verdict.property for verdict in verdicts if verdict.outcome is Outcome.VIOLATED]
     followers = [name for name in violated if name in minor and name != "validity"]

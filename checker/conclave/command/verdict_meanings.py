@@ -35,31 +35,31 @@ def meaning_of_proof(proof: Verdict, model: Model) -> str:
     if name == NO_MODEL_ERROR.name:
         return ""
     if not isinstance(model, Election):
-        return _claim(proof)
+        return _docstring_as_clause(proof)
     if name == "uniqueness":
-        return _uniqueness(model)
+        return _meaning_of_uniqueness(model)
     if name == "termination":
-        return f"a leader is elected{_if_electable(model)}"
+        return f"a leader is elected{_electability_clause(model)}"
     if name == "recovery":
-        return _recovery(model, proof.failover)
+        return _meaning_of_recovery(model, proof.failover)
     if name in election_property_names(type(model)):
         return _MEANINGS[name]
     if name == TIME_LIMIT and "leader_within" in model.parameters:
         return f"a leader within the limit {AFTER_LAST_FAULT}"
     if name in _MEANINGS_ON_REQUEST and not hasattr(model, name.replace(" ", "_")):
         return _MEANINGS_ON_REQUEST[name]
-    return _claim(proof)
+    return _docstring_as_clause(proof)
 
 
 def meaning_of_violation(violation: Verdict) -> str:
     """Return what goes wrong in a counterexample, or "" if there are no short words for it."""
     if headline := headline_of(violation.reason):
         return printable(headline)
-    claim = _claim(violation)
+    claim = _docstring_as_clause(violation)
     return f'"{claim}" is false' if claim else ""
 
 
-def _claim(verdict: Verdict) -> str:
+def _docstring_as_clause(verdict: Verdict) -> str:
     """Return the docstring of a property as a clause."""
     words = verdict.doc.split("\n\n")[0].split()
     if words and words[0][1:] == words[0][1:].lower():  # an abbreviation keeps its capitals
@@ -68,14 +68,14 @@ def _claim(verdict: Verdict) -> str:
     return printable(claim) if len(claim) <= _MAX_CLAIM else ""
 
 
-def _uniqueness(model: Election) -> str:
+def _meaning_of_uniqueness(model: Election) -> str:
     leaders = "never two leaders that are awake" if model.parameters.get("suspends") else "never two leaders"
     if Traits.of(model).holds_objects:
         return f"{leaders} (in one term, if there are terms)"
     return leaders if type(model).term_of is Election.term_of else f"{leaders} in one term"
 
 
-def _if_electable(model: Election) -> str:
+def _electability_clause(model: Election) -> str:
     """No leader is required while ``can_elect`` is false."""
     if type(model).can_elect is Election.can_elect:
         may_be_excused = not 0 <= model.parameters.get("crashes", 0) < model.n
@@ -84,7 +84,7 @@ def _if_electable(model: Election) -> str:
     return ", if enough nodes are available" if may_be_excused else ""
 
 
-def _recovery(model: Election, failover: Failover | None) -> str:
+def _meaning_of_recovery(model: Election, failover: Failover | None) -> str:
     if takes_turns(model):
         turns = ", not always the same"
         outcome = f"a leader again {AFTER_LAST_FAULT}{turns}"

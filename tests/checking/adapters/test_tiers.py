@@ -46,7 +46,7 @@ def comparable(value: Any) -> Any:
 def check(model: Model, patience: float, work_per_state: float = 1e-9, **options: Any) -> tuple[Any, bool]:
     """The result or the refusal, and whether the interpreter has found the states."""
     tables = []
-    original = ExplorerEngine._check
+    original = ExplorerEngine._explore_and_decide
 
     def spy(engine: ExplorerEngine, request: Request, meter: Any = None, tabled: Any = None) -> Any:
         tables.append(tabled)
@@ -56,7 +56,7 @@ def check(model: Model, patience: float, work_per_state: float = 1e-9, **options
         patch.setattr(tiers, "PATIENCE", patience)
         patch.setattr(tiers, "WORK_PER_STATE", work_per_state)
         patch.setattr(tiers, "MAX_INTERPRETED_STATES", 4000)
-        patch.setattr(ExplorerEngine, "_check", spy)
+        patch.setattr(ExplorerEngine, "_explore_and_decide", spy)
         try:
             result = run_engine(Request(model, memory=256 << 20, threads=1, options=options, max_states=5000))
         except ModelMistake as mistake:

@@ -46,14 +46,14 @@ def about_crowd():
 
 
 def test_a_run_that_needs_larger_sizes_survives_the_end_of_sizing(monkeypatch):
-    overflowed = _SizeSearch._overflowed
+    overflowed = _SizeSearch._first_overflow
 
     def end_after_violation(self, result):
         if result.violated:
             raise OutOfTime("out of time")
         return overflowed(self, result)
 
-    monkeypatch.setattr(_SizeSearch, "_overflowed", end_after_violation)
+    monkeypatch.setattr(_SizeSearch, "_first_overflow", end_after_violation)
     request = Request(test_endings.Impatient(), properties=["uniqueness"], ends_growth=False)
     assert "uniqueness" in run_engine(request).violated
 

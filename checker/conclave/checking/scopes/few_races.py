@@ -126,9 +126,9 @@ class _RaceSearch:
 
 def _stages(request: Request) -> Iterator[tuple[int, Run]]:
     """Yield the races and the results of the stages. If an open size overflows, begin again."""
-    from conclave.checking.sizes.sizing import with_guessed_sizes, with_room_after
+    from conclave.checking.sizes.sizing import enlarge_after_overflow, guess_first_sizes
 
-    question = follow_up(request, with_guessed_sizes(request, request.model), request.properties)
+    question = follow_up(request, guess_first_sizes(request, request.model), request.properties)
     question = question.with_listener(on_progress=request.listener.on_progress)
     while True:
         for races, found in engines()[EXPLORER].stages_of_races(question):
@@ -136,7 +136,7 @@ def _stages(request: Request) -> Iterator[tuple[int, Run]]:
         overflowing = next((one.trace for one in found.verdicts if one.overflow and one.overflow.size.is_open), None)
         if overflowing is None:
             return
-        question = question.about(with_room_after(question, overflowing))
+        question = question.about(enlarge_after_overflow(question, overflowing))
 
 
 RACES = SideSearch(

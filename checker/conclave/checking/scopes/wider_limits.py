@@ -23,7 +23,7 @@ from conclave.checking.cutoffs import cutoffs_of
 from conclave.checking.decision import decide, has_run
 from conclave.checking.evidence import Carries, CutShort, Doubt, Evidence, Ran, RelatedAnswer, Widened
 from conclave.checking.questions import has_default_stall, longest_stall, with_longer_stall
-from conclave.checking.sizes.sizing import with_room_for_widening
+from conclave.checking.sizes.sizing import guess_sizes_for_widening
 from conclave.language.data.lifted_bounds import ceilings_of, ignores_bounds, is_widened, lifted_lines
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -186,7 +186,7 @@ class _Widening:
         for copy in copies:
             with suppress(ModelMistake):  # the stall may have too many ticks
                 wider = with_longer_stall(copy, extra_stall) if extra_stall else copy
-                yield with_room_for_widening(wider, model, factor)
+                yield guess_sizes_for_widening(wider, model, factor)
 
     def _with_more_lengths(self, copies: Iterable[Model], factor: int) -> Iterator[Model]:
         from conclave.checking.suspend_lengths import with_more_lengths

@@ -11,7 +11,7 @@ from conclave.base.exact import as_fraction
 from conclave.base.open_time import CannotOpen, Ranges, TooWide
 from conclave.checking.adapters.explorer.dropping import find_obsolete
 from conclave.checking.adapters.explorer.zones.check import require_exact_stalls
-from conclave.checking.sizes.sizing import reject_open_iteration, with_guessed_sizes, with_room_after
+from conclave.checking.sizes.sizing import enlarge_after_overflow, guess_first_sizes, reject_open_iteration
 from conclave.checking.time_method import time_method
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.engines.zones.space import ZoneSpace
@@ -67,7 +67,7 @@ def with_room(opened: ParametricAutomaton, trace: Trace) -> ParametricAutomaton:
     """Return the automaton with room for a run that overflows an open size. Raise ``GaveUp`` if there is none."""
     request = Request(opened.model, properties=[prop.name for prop in opened.properties])
     try:
-        return ParametricAutomaton(with_room_after(request, trace), opened.ranges, opened.properties)
+        return ParametricAutomaton(enlarge_after_overflow(request, trace), opened.ranges, opened.properties)
     except ModelMistake as mistake:
         raise GaveUp(f"the model needs larger sizes, but then {mistake.problem}") from None
 
@@ -87,7 +87,7 @@ def _prepared(request: Request) -> Request:
         raise CannotOpen((), f"open durations need zones, but {cause}: {way_round}")
     reject_open_iteration(request.model)
     with suppress(ModelMistake):  # a message has only so many bits
-        return request.about(with_guessed_sizes(request, request.model))
+        return request.about(guess_first_sizes(request, request.model))
     return request
 
 

@@ -3,6 +3,11 @@
 A search without overflow gives the same verdicts and counts as every larger size would. A search with an overflow
 decides only the violations that it has found. If an ``int`` grows forever, the explorer saturates it
 (``saturation.py``), or else gives it a bound. One that ends too late for a search gets a bound, too.
+
+For example, ``net = Network(Election.Node, carries=None)`` has no ``capacity=``, so its size is *open*. The first
+search guesses 8 messages, say. If a step sends a ninth, it fails with an ``Overflow``, and the next search has room for
+16. But if the run to that step has a *pump*, a loop that can fill the link forever, no size suffices, and whatever is
+not violated stays *unknown*. Start with ``_SizeSearch.check``.
 """
 
 from __future__ import annotations
@@ -126,21 +131,21 @@ def fit_sizes_with_caveat(model: Model) -> tuple[Model, str]:
     return with_whole_loops(result.model), caveat
 
 
-def with_room_for_widening(copy: Model, original: Model, factor: int) -> Model:
+def guess_sizes_for_widening(copy: Model, original: Model, factor: int) -> Model:
     """Guess the sizes of a copy whose limits are ``factor`` times as wide. Each overflow would cost a compilation."""
-    sizes = _values(original)
+    sizes = _sizes_by_name(original)
     backlog = backlog_of_stalls(original) if has_default_stall(original) else {}
     guesses = {name: min(factor * length, MAX_CAPACITY) for name, length in backlog.items() if name in sizes}
     if INT_SIZE in sizes and not is_saturated(copy):
         guesses[INT_SIZE] = factor * sizes[INT_SIZE]
 
-    larger = {name: guesses[name] for name, size in _values(copy).items() if guesses.get(name, 0) > size}
+    larger = {name: guesses[name] for name, size in _sizes_by_name(copy).items() if guesses.get(name, 0) > size}
     with suppress(ModelMistake):  # a message has only so many bits
         return resized(copy, larger)
     return copy
 
 
-def with_guessed_sizes(request: Request, model: Model) -> Model:
+def guess_first_sizes(request: Request, model: Model) -> Model:
     """Return the model with the sizes for a first search."""
     backlog = {}
     sampled = request.tactics.sampled_sizes
@@ -163,7 +168,7 @@ def with_guessed_sizes(request: Request, model: Model) -> Model:
     return with_inherited_sizes(request, guessed)
 
 
-def with_room_after(request: Request, trace: Trace) -> Model:
+def enlarge_after_overflow(request: Request, trace: Trace) -> Model:
     """Return the model with a larger size than a run has overflowed, or with a bound on a number that keeps growing.
 
     The run may have other durations. Raise ``GaveUp`` if no size will do.
@@ -183,7 +188,7 @@ def with_room_after(request: Request, trace: Trace) -> Model:
         if slot is None and size.name == INT_SIZE and _seems_to_grow(request, trace, overflow):
             slot = fullest_slot(trace, size)
         if slot is not None and slot not in chosen_bounds(model):
-            return _with_bound(model, slot, size, overflow.needed)
+            return _bound_number(model, slot, size, overflow.needed)
     return with_inherited_sizes(request, resized(model, {size.name: _round_up(model, size, overflow.needed)}))
 
 
@@ -239,10 +244,10 @@ class _SizeSearch:
         if self._ends_growth and not is_follow_up and is_saturated(inherited := with_inherited_gaps(model)):
             model = with_inherited_sizes(self._request, inherited)
         is_untried = self._ends_growth and not is_follow_up and variant_of(model).gap_limit is None
-        if is_untried and _values(model).get(INT_SIZE, 0) > _LARGE_INT:
+        if is_untried and _sizes_by_name(model).get(INT_SIZE, 0) > _LARGE_INT:
             model = with_gap_limit(model, first_gap(model))
         if self._ends_growth and is_saturated(model):
-            if (saturated := self._saturated(model)) is not None:
+            if (saturated := self._search_saturated(model)) is not None:
                 return saturated
             if replaces_bounds(model):
                 return all_unknown(self._request, EXPLORER, Stop(Cause.UNBOUNDED, "its numbers cannot be saturated"))
@@ -254,13 +259,13 @@ class _SizeSearch:
         except GaveUp as problem:
             is_interrupted = self._request.deadline.is_ctrl_c(problem)
             result = replace(result, interrupted=result.interrupted or is_interrupted)
-            return self._stopped(result, problem)
+            return self._give_up(result, problem)
 
-    def _stopped(self, result: Run, problem: GaveUp) -> Run:
+    def _give_up(self, result: Run, problem: GaveUp) -> Run:
         deadline = self._request.deadline
         if problem.cause is Cause.INTERRUPT and not deadline.is_ctrl_c(problem):
             problem = OutOfTime.after(deadline)
-        return self._unknown(result, stop_with_remedy(problem.cause, f"{problem}, while sizes were being found"))
+        return self._mark_unknown(result, stop_with_remedy(problem.cause, f"{problem}, while sizes were being found"))
 
     def describe_needed(self, failed: Verdict) -> str:
         """Describe the sizes that the model should declare. ``failed`` is the verdict of the first overflow."""
@@ -271,26 +276,26 @@ class _SizeSearch:
         if not result.holds:
             parts = [f"{size.name} needs at least {size.keyword}={self._minimum[size]}" for size in given]
         else:
-            parts = [f"{size.name} needs {size.keyword}={self._smallest(result.model, size)}" for size in given]
+            parts = [f"{size.name} needs {size.keyword}={self._smallest_size(result.model, size)}" for size in given]
         return f"{', '.join(parts)} (or leave {given[0].keyword}= out)"
 
-    def _smallest(self, model: Model, size: Size) -> int:
+    def _smallest_size(self, model: Model, size: Size) -> int:
         """Find the smallest sufficient value of ``size`` by bisection. Its value in ``model`` suffices."""
 
         def suffices(value: int) -> bool:
             result = self._search(resized(model, {size.name: value}))
-            if not result.holds and self._overflowed(result) is None:
+            if not result.holds and self._first_overflow(result) is None:
                 raise GaveUp("no answer")
             return result.holds
 
-        return bisect_left(range(_values(model)[size.name]), True, lo=self._minimum[size], key=suffices)
+        return bisect_left(range(_sizes_by_name(model)[size.name]), True, lo=self._minimum[size], key=suffices)
 
     def _first_search(self) -> Run:
         model = self._request.model
         if self._engine == POR:  # each round would repeat the proof, and longer links cost next to nothing
             links = fifo_networks(model)
             least = _FIRST_CAPACITY * (2 if timing_of(model).has_timeouts else 1)  # a timeout sends its messages again
-            longer = {name: max(size, least) for name, size in _values(model).items() if name in links}
+            longer = {name: max(size, least) for name, size in _sizes_by_name(model).items() if name in links}
             model = resized(model, longer)
         elif self._engine == BDD:  # only its slowest encoding can show an overflow
             with suppress(GaveUp), interruptible(self._request.deadline):
@@ -298,7 +303,7 @@ class _SizeSearch:
 
         if self._engine in (EXPLORER, POR) and _may_guess(self._request):
             with suppress(ModelMistake):  # the larger types may not compile
-                if (guessed := with_guessed_sizes(self._request, model)) is not model:
+                if (guessed := guess_first_sizes(self._request, model)) is not model:
                     return self._search(guessed)
 
         # A search that resumes needs the sizes with which its states were written.
@@ -307,7 +312,7 @@ class _SizeSearch:
             from conclave.engines.search.persistence import checkpoint_sizes
 
             sizes, stored = checkpoint_sizes(directory)
-            kept = {name: value for name, value in sizes.items() if name in _values(model)}
+            kept = {name: value for name, value in sizes.items() if name in _sizes_by_name(model)}
             if kept:
                 model = resized(model, kept)
             if stored.extra_stall:  # version 0.10.0 may have chosen a longer stall
@@ -315,12 +320,12 @@ class _SizeSearch:
         return self._search_or_equalize(model)
 
     def _enlarge_until_enough(self, result: Run) -> Run:
-        while (failed := self._overflowed(result)) is not None and not result.interrupted:
+        while (failed := self._first_overflow(result)) is not None and not result.interrupted:
             overflow = failed.overflow
             trace = failed.trace
             assert overflow is not None and trace is not None
             if overflow.needed == INFINITE_SIZE:
-                return self._probe(result, overflow.problem)
+                return self._probe_infinite_states(result, overflow.problem)
             if is_loop_size(overflow.size.name):
                 result = self._search(with_longer_loops(result.model, trace))
                 continue
@@ -339,15 +344,15 @@ class _SizeSearch:
                 growth = self._growth_beside_gaps(trace, overflow, growth)
             pump = growth.pump
             if is_growing or (may_saturate and pump is not None and pump.size.name == INT_SIZE):
-                saturated = self._saturated(with_gap_limit(result.model, first_gap(result.model)))
+                saturated = self._search_saturated(with_gap_limit(result.model, first_gap(result.model)))
                 if saturated is not None:
                     return saturated
                 result = replace(result, model=with_gap_limit(result.model, 0))
                 continue
             if pump is not None:
                 if pump.size.keyword or not self._may_bound(result.model, pump.slot):
-                    return self._probe(result, describe_growth(pump, result.model))
-                result = self._search(_with_bound(result.model, pump.slot, pump.size, overflow.needed))
+                    return self._probe_infinite_states(result, describe_growth(pump, result.model))
+                result = self._search(_bound_number(result.model, pump.slot, pump.size, overflow.needed))
                 continue
 
             size = overflow.size
@@ -359,8 +364,8 @@ class _SizeSearch:
                 return ended
             if climb is not None and (climb.end or needed) > SHORT_CLIMB and self._may_bound(result.model, climb.slot):
                 needed = max(needed, climb.end or 0)
-                if (bounded := self._bounded_if_too_large(result.model, climb, size, needed)) is not None:
-                    return self._within_bound(bounded)
+                if (bounded := self._search_bounded_if_too_large(result.model, climb, size, needed)) is not None:
+                    return self._add_earlier_runs(bounded)
             self._minimum[key] = needed
 
             place = f" (line {overflow.position.line})" if overflow.position else ""
@@ -368,23 +373,25 @@ class _SizeSearch:
             limit = MAX_CAPACITY if size.keyword else MAX_VALUE
             if needed > limit:
                 remedy = f"give it {f'{size.keyword}=' if size.keyword else 'a Range'} above {limit}"
-                return self._probe(result, with_remedies(too_big, remedy, "bound it with within(...)"), size.name)
+                return self._probe_infinite_states(
+                    result, with_remedies(too_big, remedy, "bound it with within(...)"), size.name
+                )
 
             try:
                 result = self._search_larger(result.model, {**growth.needed, size.name: needed}, size)
             except ModelMistake as mistake:
                 if self._bounded is not None:
-                    return self._within_bound(self._bounded)
+                    return self._add_earlier_runs(self._bounded)
                 reason = with_remedies(f"{too_big}: {mistake.problem}", "use a Range", "bound it with within(...)")
                 if mistake.remedy == WITHOUT_DIVISION:
                     reason = f"{mistake.position}: {mistake.problem}; {mistake.remedy}"
-                return self._unknown(result, Stop(Cause.UNBOUNDED, reason), size.name)
+                return self._mark_unknown(result, Stop(Cause.UNBOUNDED, reason), size.name)
 
         if failed is not None:
-            return self._stopped(result, Interrupted("interrupted"))
+            return self._give_up(result, Interrupted("interrupted"))
         if self._bounded is not None and is_unaffordable(result):
-            return self._within_bound(self._bounded)
-        return self._with_violations(result)
+            return self._add_earlier_runs(self._bounded)
+        return self._add_violations_and_sizes(result)
 
     def _growth_beside_gaps(self, trace: Trace, overflow: Overflow, growth: PumpingResult) -> PumpingResult:
         """Leave out the growth of the saturated numbers. Raise ``CannotSaturate`` if another one needs a bound."""
@@ -409,12 +416,12 @@ class _SizeSearch:
         if climb is None or not self._may_bound(model, climb.slot):
             return None
         may_saturate = size.name == INT_SIZE and variant_of(model).gap_limit is None
-        if may_saturate and (saturated := self._saturated(with_gap_limit(model, first_gap(model)))) is not None:
+        if may_saturate and (saturated := self._search_saturated(with_gap_limit(model, first_gap(model)))) is not None:
             return saturated
-        bounded = _with_bound(with_gap_limit(model, 0), climb.slot, size, climb.first)
+        bounded = _bound_number(with_gap_limit(model, 0), climb.slot, size, climb.first)
         return self._enlarge_until_enough(self._search(bounded))
 
-    def _within_bound(self, bounded: Run) -> Run:
+    def _add_earlier_runs(self, bounded: Run) -> Run:
         """Add to the answer within a bound the runs that the searches without it have found."""
         runs = {name: verdict for name, verdict in self._violated.items() if verdict.trace is not None}
         return replace(bounded, verdicts=tuple(runs.get(verdict.property, verdict) for verdict in bounded.verdicts))
@@ -422,7 +429,7 @@ class _SizeSearch:
     def _may_bound(self, model: Model, slot: str) -> bool:
         return self._ends_growth and not is_lifted(model) and slot not in chosen_bounds(model)
 
-    def _bounded_if_too_large(self, model: Model, climb: Climb, size: Size, needed: int) -> Run | None:
+    def _search_bounded_if_too_large(self, model: Model, climb: Climb, size: Size, needed: int) -> Run | None:
         """Search with a bound on a number. Return None if a search to its end is likely to be affordable."""
         may_be_exact = needed <= MAX_VALUE and not chosen_bounds(model)
         if may_be_exact and self._bounded is not None and climb.end is not None:  # else the end has moved
@@ -430,14 +437,14 @@ class _SizeSearch:
 
         # The proofs of these searches are no answers yet, so nobody is told of them.
         trial = self._request.withholding_verdicts()
-        narrow = _with_bound(with_gap_limit(model, 0), climb.slot, size, climb.first)
+        narrow = _bound_number(with_gap_limit(model, 0), climb.slot, size, climb.first)
         bounded = _SizeSearch(trial.about(narrow), self._engine).check()
         if not may_be_exact or bounded.figures is None or not bounded.is_complete:
             return bounded
 
         bounds = chosen_bounds(bounded.model)
         doubled = variant_of(bounded.model).with_bounds({slot: 2 * bound for slot, bound in bounds.items()})
-        room = max(_values(bounded.model)[size.name], 4 * abs(bounds[climb.slot]))
+        room = max(_sizes_by_name(bounded.model)[size.name], 4 * abs(bounds[climb.slot]))
         doublings = max(1, log2(needed / abs(bounds[climb.slot])))
         # Each doubling of the bound is taken to multiply the states by the same factor.
         factor = (affordable_states(bounded.figures.has_zones) / bounded.figures.states) ** (1 / doublings)
@@ -462,7 +469,7 @@ class _SizeSearch:
         is_first = overflow.size.name in timing.links and overflow.size not in self._minimum
         return is_first and any(timing.stalled_by(entry.rule) for entry in trace)
 
-    def _saturated(self, model: Model) -> Run | None:
+    def _search_saturated(self, model: Model) -> Run | None:
         """The violations that are known have the shorter runs."""
         from conclave.checking.sizes.saturation import CannotSaturate, check_saturated
 
@@ -477,7 +484,7 @@ class _SizeSearch:
 
     def _search_larger(self, model: Model, needed: Mapping[str, int], overflowed: Size) -> Run:
         """Search with headroom, or with the exact sizes if larger types do not compile."""
-        current = _values(model)
+        current = _sizes_by_name(model)
         sizes = {size.name: size for size in (*open_sizes(model), overflowed)}
         exact = {name: n for name, n in needed.items() if name in sizes and n > current.get(name, 0)}
         spare = {name: _round_up(model, sizes[name], number) for name, number in exact.items()}
@@ -530,13 +537,13 @@ class _SizeSearch:
         request = (probe or self._request).about(model).with_tactics(finds_sizes=False).with_listener(on_verdict=report)
         # A search with a budget may end before its overflow.
         may_restart = _may_guess(request) and request.tactics.max_states is None and not is_metered()
-        result = self._ask(request, may_restart and self._engine == EXPLORER)
+        result = self._search_with_restarts(request, may_restart and self._engine == EXPLORER)
         self._violated |= result.violated | {v.property: v for v in result.verdicts if v.has_witness}
         for verdict in result.verdicts:
             report_finding(request, verdict)
         return result
 
-    def _ask(self, request: Request, may_restart: bool = False) -> Run:
+    def _search_with_restarts(self, request: Request, may_restart: bool = False) -> Run:
         """Search. With ``may_restart``, begin again with more room as soon as a random run needs it."""
         attempt = Attempt()
         sizes: dict[str, int] = {}
@@ -553,8 +560,8 @@ class _SizeSearch:
             watched = request.with_listener(on_overflow=restart if may_restart else None)
             return call_engine(watched, self._engine) if self._call is None else self._call(watched)
         with suppress(ModelMistake):  # the larger types may not compile
-            return self._ask(request.about(resized(request.model, sizes)), may_restart=True)
-        return self._ask(request)
+            return self._search_with_restarts(request.about(resized(request.model, sizes)), may_restart=True)
+        return self._search_with_restarts(request)
 
     def _room_for(self, trace: Trace, overflow: Overflow) -> int | None:
         """Return a larger capacity for a random run, or None if none suffices: a small one shows that sooner."""
@@ -576,10 +583,10 @@ class _SizeSearch:
     def _may_grow(self, overflow: Overflow | None) -> bool:
         return overflow is not None and (overflow.size.is_open or self._grows_given)
 
-    def _overflowed(self, result: Run) -> Verdict | None:
+    def _first_overflow(self, result: Run) -> Verdict | None:
         return next((v for v in result.verdicts if self._may_grow(v.overflow)), None)
 
-    def _probe(self, result: Run, reason: str, exceeded: str = "") -> Run:
+    def _probe_infinite_states(self, result: Run, reason: str, exceeded: str = "") -> Run:
         """Handle an infinite state space: search for shallow violations, and report the rest as unknown."""
         self._growth_reason = reason
         requested = {prop.name for prop in self._request.selection.states}
@@ -588,7 +595,7 @@ class _SizeSearch:
         # Only a further question of the plan limits the states of random runs.
         is_sample = self._engine == SIMULATE and self._request.tactics.max_states is not None
         for _ in range(1 if is_sample else _PROBE_ROUNDS):
-            if self._grows_given or requested <= self._violated.keys() or self._overflowed(result) is None:
+            if self._grows_given or requested <= self._violated.keys() or self._first_overflow(result) is None:
                 break
             growing = {size: n for size, n in open_sizes(result.model).items() if size.is_in_state and n}
             sizes = {size.name: _round_up(result.model, size, max(n, 7) + 1) for size, n in growing.items()}
@@ -599,18 +606,18 @@ class _SizeSearch:
             except (ModelMistake, GaveUp):
                 break
 
-        return self._unknown(result, Stop(Cause.UNBOUNDED, reason), exceeded)
+        return self._mark_unknown(result, Stop(Cause.UNBOUNDED, reason), exceeded)
 
-    def _unknown(self, result: Run, stop: Stop, exceeded: str = "") -> Run:
+    def _mark_unknown(self, result: Run, stop: Stop, exceeded: str = "") -> Run:
         """Replace the verdicts that depend on sizes by "unknown"."""
         verdicts = []
         for verdict in result.verdicts:
             if verdict.outcome is Outcome.UNKNOWN or self._may_grow(verdict.overflow):
                 verdict = replace(verdict.as_unknown(stop, keeps_trace=False), exceeded=exceeded)
             verdicts.append(verdict)
-        return self._with_violations(replace(result, verdicts=tuple(verdicts)))
+        return self._add_violations_and_sizes(replace(result, verdicts=tuple(verdicts)))
 
-    def _with_violations(self, result: Run) -> Run:
+    def _add_violations_and_sizes(self, result: Run) -> Run:
         """Add the violations found by earlier searches, and the sizes if they sufficed."""
         from conclave.semantics.traces.replay import replay_in
 
@@ -638,13 +645,13 @@ class _SizeSearch:
 
 def _has_room_of(other: Model, model: Model) -> bool:
     """Return whether no size of ``model`` is smaller than that of ``other``."""
-    sizes = _values(model)
-    return all(value <= sizes.get(name, value) for name, value in _values(other).items())
+    sizes = _sizes_by_name(model)
+    return all(value <= sizes.get(name, value) for name, value in _sizes_by_name(other).items())
 
 
 def _seems_to_grow(request: Request, trace: Trace, overflow: Overflow) -> bool:
     """A term may grow only by ties, which random runs lack. A wrong guess changes only the number of states."""
-    is_round = trace.steps[-1].rule.expiry is not None and overflow.needed == _values(trace.model)[INT_SIZE] + 1
+    is_round = trace.steps[-1].rule.expiry is not None and overflow.needed == _sizes_by_name(trace.model)[INT_SIZE] + 1
     if not ((is_round and request.question.is_single) or overflow.needed > _LARGE_INT or keeps_growing(trace)):
         return False
     from conclave.checking.sizes.growing_numbers import growing_numbers
@@ -690,11 +697,11 @@ def _may_end_growth(request: Request) -> bool:
     )
 
 
-def _with_bound(model: Model, slot: str, size: Size, needed: int) -> Model:
+def _bound_number(model: Model, slot: str, size: Size, needed: int) -> Model:
     """A number that starts high or takes large steps gets room for a few."""
     bound = FIRST_BOUND if needed <= FIRST_BOUND + 1 else 4 * (needed - 1)
     sign = -1 if size.name == NEGATIVE_INT_SIZE else 1
-    room = max(_values(model)[size.name], 1 << bound.bit_length())
+    room = max(_sizes_by_name(model)[size.name], 1 << bound.bit_length())
     variant = variant_of(model).with_bounds({slot: sign * bound})
     return copy_model(model, sizes={size.name: room}, variant=variant)
 
@@ -724,10 +731,12 @@ def _has_timestamps(model: Model, name: str) -> bool:
 
 
 def _unsized_links(model: Model) -> set[str]:
-    return {name for name in fifo_networks(model) if name in _values(model) and name not in size_overrides(model)}
+    return {
+        name for name in fifo_networks(model) if name in _sizes_by_name(model) and name not in size_overrides(model)
+    }
 
 
-def _values(model: Model) -> dict[str, int]:
+def _sizes_by_name(model: Model) -> dict[str, int]:
     return {size.name: value for size, value in open_sizes(model).items()}
 
 

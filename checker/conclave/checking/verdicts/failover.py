@@ -3,6 +3,8 @@
 The path runs through states that are owed a leader and takes no fault, and each tick on it counts. If ties can prolong
 it without end, the figure is about the outages that have none. ``leader within`` holds from this figure on.
 The copy of ``language/isolation.py`` owes a leader in other states, and its path may take faults.
+
+For example, if the leader crashes just after a heartbeat, and its successor waits 550 ms, the path has 550 ms of ticks.
 """
 
 from collections.abc import Callable
@@ -64,7 +66,7 @@ def longest_failover(runs: RunGraph, clock: Timing) -> Failover:
     if excludes_ties and longest.value is not None and outages.have_forced_ties(longest.value):
         return Failover(None, is_exact, has_forced_ties=True)
 
-    trace = with_waits(_replayed(runs, longest, outages.way_without_ties if excludes_ties else outages.shortest_way))
+    trace = with_waits(_replay_path(runs, longest, outages.way_without_ties if excludes_ties else outages.shortest_way))
     counted = final_ticks(trace)
     if counted == longest.value:
         return Failover(counted * clock.resolution, is_exact, trace, excludes_ties)
@@ -208,7 +210,7 @@ class _Outages:
         return Path(before.initial, (*before.steps, graph.step(beginning), *outage.steps))
 
 
-def _replayed(runs: RunGraph, longest: Extremum, way_to: Callable[[int], Path]) -> Trace:
+def _replay_path(runs: RunGraph, longest: Extremum, way_to: Callable[[int], Path]) -> Trace:
     """Return the path or the lasso, after a run to its first state."""
     lasso = longest.lasso
     if lasso is not None and runs.exploration.is_reduced:

@@ -4,6 +4,9 @@ Start with ``exploration_result``. The search knows only the number of the first
 The interpreter replays the path to that state and evaluates the property again, and only then is it *violated*. A
 model error is found again in the same way. Any other property *holds* if the search is complete, perhaps vacuously,
 and is otherwise *unknown*, with the extent and the remedy from ``stop_reason``.
+
+For example, the search reports that state 812 violates uniqueness. ``violation_verdict`` follows the parents of that
+state back to an initial one, has the model's Python take those steps, and sees that two nodes lead.
 """
 
 from collections.abc import Container, Sequence
@@ -101,7 +104,7 @@ def exploration_result(exploration: Exploration) -> Run:
     left_out = inapplicable_properties(exploration.properties, exploration.system)
     model = exploration.model
     name = exploration.request.name
-    verdicts = tuple(_verdicts(exploration, left_out))
+    verdicts = tuple(_state_verdicts(exploration, left_out))
     return Run(
         model,
         name,
@@ -116,7 +119,10 @@ def exploration_result(exploration: Exploration) -> Run:
 
 
 def never_enabled_notes(model: Model, rules: Sequence[RuleStatistics]) -> list[str]:
-    """A timeout is named apart: its guard may well have held, while its timer was always restarted or stopped."""
+    """Return notes such as "never enabled: step_down".
+
+    A timeout is named apart: its guard may well have held, while its timer was always restarted or stopped.
+    """
     timed = {rule.name for rule in model.rules if timing_of(model).has_timer(rule)}
     idle = never_enabled_rules(model, rules)
     groups = {
@@ -153,6 +159,7 @@ def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
 
 
 def violation_verdict(exploration: Exploration, k: int) -> Verdict:
+    """Replay the path to the first state that violates the k-th property, and return its verdict."""
     from conclave.checking.asking.spurious import unless_spurious
 
     builder = verdict_builder_for(exploration)
@@ -248,7 +255,7 @@ def _rule_statistics(exploration: Exploration) -> tuple[RuleStatistics, ...]:
     return tuple(stats)
 
 
-def _verdicts(exploration: Exploration, left_out: Container[str]) -> list[Verdict]:
+def _state_verdicts(exploration: Exploration, left_out: Container[str]) -> list[Verdict]:
     builder = verdict_builder_for(exploration)
     stopped = stop_reason(exploration)
     first_violation = exploration.search.first_violation

@@ -6,6 +6,9 @@ For a claim with probability 1, a loop with random choices or durations counts o
 
 A formula that holds is tested further. It is marked if it holds vacuously, and becomes *unknown* if it holds only
 because the horizon cuts runs off (``horizon.py``), or if a timeout can starve.
+
+For example, take ``eventually(has_leader)``. Its one *atom*, ``has_leader``, is evaluated in each state. A fair cycle
+that a run reaches without ever having a leader refutes the formula: the path and the cycle are the lasso.
 """
 
 import time
@@ -87,7 +90,7 @@ def temporal_verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, b
     """
     started = time.perf_counter()
     with formula_errors(prop):
-        verdict = _verdict(runs, prop, resolve_atoms(runs.model, formula), builder)
+        verdict = _decide_property(runs, prop, resolve_atoms(runs.model, formula), builder)
     # A lasso is judged by itself. Every other verdict is about all runs, of which a starved timeout hides some.
     is_about_all_runs = verdict.outcome is Outcome.HOLDS or (verdict.outcome is Outcome.VIOLATED and is_ctl(formula))
     timing = timing_of(runs.model)
@@ -99,7 +102,7 @@ def temporal_verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, b
         verdict = unless_ties_are_endless(runs, verdict)
     is_own_ltl = not is_ctl(formula) and prop is not NO_STARVED_TIMEOUT
     if verdict.outcome is Outcome.HOLDS and is_own_ltl and timing.random_timeouts(runs.model.rules):
-        verdict = _with_lasting_ties(runs, prop, verdict)
+        verdict = _decide_with_lasting_ties(runs, prop, verdict)
     if verdict.outcome is Outcome.HOLDS and is_own_ltl and not verdict.is_almost_sure:
         formula = resolve_atoms(runs.model, formula)
         choices = assumed_choices(runs, formula, valuation_of(runs, formula))
@@ -115,7 +118,7 @@ def temporal_verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, b
     return replace(verdict, seconds=time.perf_counter() - started)
 
 
-def _with_lasting_ties(runs: RunGraph, prop: TemporalProperty, verdict: Verdict) -> Verdict:
+def _decide_with_lasting_ties(runs: RunGraph, prop: TemporalProperty, verdict: Verdict) -> Verdict:
     """Decide a property that holds if ties stop for the runs in which chance does not stop them."""
     from conclave.checking.verdicts.lasting_ties import states_with_lasting_ties, traps_with_ties
 
@@ -156,7 +159,7 @@ def starving_run(runs: RunGraph) -> Trace | None:
     return _STARVING_RUNS[runs]
 
 
-def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: VerdictBuilder) -> Verdict:
+def _decide_property(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: VerdictBuilder) -> Verdict:
     witness = witness_of(runs, prop)
     formulas = [formula] if witness is None else [formula, witness]
     runs.evaluate([atom for f in formulas for atom in atoms_of(f).values()])
@@ -170,12 +173,12 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
     cut_trap = None
     if prop.is_almost_sure and not result.holds:
         if _has_inexact_gaps(runs):
-            return _without_traps(runs, prop, formula, verdict)
+            return _refute_without_traps(runs, prop, formula, verdict)
         result, cut_trap = _decide_almost_surely(runs, prop, formula, result)
     if not result.holds:
         trace = _replay_result(runs, formula, result)
         if needs_trap(prop, trace) and drawn_timers(runs.model):
-            return _for_any_durations(runs, prop, formula, verdict, trace)
+            return _decide_for_any_durations(runs, prop, formula, verdict, trace)
         return confirm_violation(verdict, trace, prop, formula, is_trapped=prop.is_almost_sure)
 
     verdict = replace(verdict, vacuous=result.vacuous)
@@ -215,7 +218,7 @@ def _has_inexact_gaps(runs: RunGraph) -> bool:
     return gaps is not None and bool(gaps.has_choice)
 
 
-def _without_traps(runs: RunGraph, prop: TemporalProperty, formula: Formula, verdict: Verdict) -> Verdict:
+def _refute_without_traps(runs: RunGraph, prop: TemporalProperty, formula: Formula, verdict: Verdict) -> Verdict:
     """Refute a claim with probability 1 by a loop that chance cannot end, or leave it to zones or to a bound."""
     result = decide(runs, refutable_by_one_run(prop, formula, runs.model))
     if not result.holds and not needs_trap(prop, trace := _replay_result(runs, formula, result)):
@@ -246,7 +249,7 @@ def _decide_almost_surely(
     return TemporalResult(False, lasso=search.lasso()), None
 
 
-def _for_any_durations(
+def _decide_for_any_durations(
     runs: RunGraph, prop: TemporalProperty, formula: Formula, verdict: Verdict, suspect: Trace
 ) -> Verdict:
     """Decide a claim with probability 1 that ``suspect`` would refute if the scheduler picked the random durations."""

@@ -58,7 +58,7 @@ def mark_empty_uniqueness(
     is_asked = any(prop.function is election.uniqueness for prop in properties)
     has_terms = type(model).term_of is not Election.term_of and model.n > 1
 
-    reason = _without_leaders(result, holds_nowhere, warns)
+    reason = _reason_for_no_leaders(result, holds_nowhere, warns)
     if not reason and is_asked and has_terms and holds_nowhere(election.has_equal_terms):
         reason = _NO_EQUAL_TERMS
         remedy = "return a term that rivals share, or delete term_of to allow only one leader at a time"
@@ -73,7 +73,7 @@ def mark_empty_uniqueness(
     return replace(result, verdicts=tuple(verdicts))
 
 
-def _without_leaders(result: Run, holds_nowhere: Callable[[_Condition], bool], warns: bool) -> str:
+def _reason_for_no_leaders(result: Run, holds_nowhere: Callable[[_Condition], bool], warns: bool) -> str:
     """Warn, and return the reason, if no node ever leads."""
     model = result.model
     advice = Advisor.of(model).leaderless_advice()

@@ -3,6 +3,9 @@
 If the states can be enumerated, enumeration is fastest and decides every property. So the explorer starts with all
 cores and all memory, and most checks end before a second process exists. Later, it takes turns with
 each engine that declares a ``PortfolioRole``: see ``portfolio.py``.
+
+For example, ``bully n=3 crashes=1`` is too small for any other engine to start. The explorer also works alone with
+``--threads 1``, with an option of its own such as ``--disk``, or if it searches zones.
 """
 
 from __future__ import annotations
@@ -51,13 +54,14 @@ class AutoEngine(Engine):
         if too_many_initial(request.model):
             return _check_with_solvers(request)
         if request.threads == 1 or time_method(request).is_by_zones:  # the other engines need ticks
-            return _search(request)
+            return _ask_explorer(request)
         if stated_memory(request) < _MIN_BYTES:
-            return _search_alone(request)
-        return Portfolio(request).check(_search_and_look)
+            return _ask_explorer_in_little_memory(request)
+        return Portfolio(request).check(_ask_explorer_and_look_beyond)
 
 
-def _search(request: Request) -> Run:
+def _ask_explorer(request: Request) -> Run:
+    """Search the model, or a copy without its bounds if that may answer sooner."""
     if not _has_unbounded_copy(request):
         return search_with_sizes(request, EXPLORER)
     from conclave.checking.adapters.auto.unbounded_first import UnboundedFirst
@@ -79,23 +83,24 @@ def _has_unbounded_copy(request: Request) -> bool:
     return bool(drifts_apart or has_within(model))
 
 
-def _search_alone(request: Request) -> Run:
-    result = _search(request)
+def _ask_explorer_in_little_memory(request: Request) -> Run:
+    result = _ask_explorer(request)
     if not result.lacked_resources:
         return result
     note = memory_note(request, f"the other engines, which join from {_MIN_BYTES >> 20} MB on")
     return replace(result, notes=(*result.notes, note))
 
 
-def _search_and_look(request: Request) -> Run:
+def _ask_explorer_and_look_beyond(request: Request) -> Run:
     """If the states do not end, look beyond them at once: that may leave nothing to do for the other engines."""
-    result = _search(request)
+    result = _ask_explorer(request)
     if not has_endless_states(result):
         return result
     return revise_beyond_horizon(request, result)
 
 
 def _check_with_solvers(request: Request) -> Run:
+    """Leave out the explorer, since the model has too many initial states to enumerate."""
     remedy = "; choose smaller parameters"
     if not time_method(request).has_fallback:  # the solvers would need ticks
         return all_unknown(request, AUTO, Stop(Cause.UNSUPPORTED, TOO_MANY_INITIAL + remedy))

@@ -105,7 +105,7 @@ class Portfolio:
             return result
         if self._request.deadline.is_over:
             cancel_alarm()  # the workers' verdicts still count
-        return self._merged(result)
+        return self._merge_results(result)
 
     # The explorer.
 
@@ -293,11 +293,11 @@ class Portfolio:
         violated = tuple(dict.fromkeys([*self._progress.violated, *self._answers.violated]))
         self._request.report_progress(replace(progress, violated=violated))
 
-    def _merged(self, searched: Run) -> Run:
+    def _merge_results(self, searched: Run) -> Run:
         from conclave.checking.adapters.auto.account import with_growth_note, with_next_step
 
         result = self._answers.merged_with(searched)
-        verdicts = [self._with_reason(verdict) for verdict in result.verdicts]
+        verdicts = [self._explain_unknown(verdict) for verdict in result.verdicts]
 
         requested = [verdict for verdict in verdicts if verdict.property in self._request.selection.names]
         if all(verdict.outcome is Outcome.HOLDS for verdict in requested):
@@ -306,7 +306,7 @@ class Portfolio:
         result = with_growth_note(replace(result, verdicts=tuple(verdicts)), searched)
         return with_next_step(result, self._policy)
 
-    def _with_reason(self, verdict: Verdict) -> Verdict:
+    def _explain_unknown(self, verdict: Verdict) -> Verdict:
         """Say why the check was stopped. The explorer takes its cancelled deadline for a lack of time."""
         if verdict.is_final or self._stop is None or self._policy.search is SearchState.UNBOUNDED:
             return verdict

@@ -52,7 +52,7 @@ class UnboundedFirst:
         self._request.tactics.budget.drops_messages |= self._budget.drops_messages
         self._request.tactics.budget.has_many_zones |= self._budget.has_many_zones
         self._request.tactics.budget.zone_seconds += self._budget.zone_seconds
-        model = _with_capacities_of(self._unbounded.model, self._request.model)
+        model = _copy_capacities(self._unbounded.model, self._request.model)
         return replace(self._unbounded, model=model, sizes=(), counted=self._unbounded)
 
     def _watch(self, progress: Progress) -> None:
@@ -80,7 +80,7 @@ class UnboundedFirst:
         quiet = request.withholding_verdicts().with_listener(on_progress=self._watch_copy)
         question = quiet.with_tactics(budget=self._budget)
         with suppress(ModelMistake), self._unbounded_search, asking("without bounds"):
-            if (model := unbounded_copy(_with_first_capacities(request))) is not None:
+            if (model := unbounded_copy(_use_first_capacities(request))) is not None:
                 self._take_unbounded(self._search(question.about(model)))
 
     def _take_unbounded(self, found: Run) -> None:
@@ -100,14 +100,14 @@ class UnboundedFirst:
         self._request.report_progress(progress)
 
 
-def _with_first_capacities(request: Request) -> Request:
+def _use_first_capacities(request: Request) -> Request:
     """Give zones their capacities early, so that one compiled copy serves both analyses of its numbers."""
-    from conclave.checking.sizes.sizing import with_guessed_sizes
+    from conclave.checking.sizes.sizing import guess_first_sizes
     from conclave.semantics.traces.widened_model import has_within
 
     if time_method(request).is_by_zones and has_within(request.model):
         with suppress(ModelMistake):  # a message has only so many bits
-            return request.about(with_guessed_sizes(request, request.model))
+            return request.about(guess_first_sizes(request, request.model))
     return request
 
 
@@ -119,7 +119,7 @@ def _stands_for_model(found: Run) -> bool:
     return not has_ranges and all(verdict.is_proof for verdict in decided)
 
 
-def _with_capacities_of(copy: Model, model: Model) -> Model:
+def _copy_capacities(copy: Model, model: Model) -> Model:
     """The walks beyond the horizon need them."""
     names = {size.name for size in open_sizes(model)}
     return resized(model, {name: value for name, value in size_overrides(copy).items() if name in names})

@@ -1,4 +1,8 @@
-"""Starts a long search again without the messages that are ignored; see ``engines/confluence/ignored_messages.py``."""
+"""Starts a long search again without the messages that are ignored; see ``engines/confluence/ignored_messages.py``.
+
+For example, a vote that reaches a candidate after it has won changes nothing, but each moment of its arrival adds
+states. If enough states hold such a message, and a proof shows that it stays ignored, the new search drops it.
+"""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -110,7 +114,7 @@ class DroppingCheck:
 def find_obsolete(request: Request, system: TransitionSystem, wants_idle: bool) -> tuple[IgnoredMessages, ...]:
     """Return the conditions of each link, or nothing if the request needs all messages."""
     clock = timing_of(system.model)
-    if not has_bdd_library() or not _preserves_all(request, system):
+    if not has_bdd_library() or not _preserves_all_properties(request, system):
         return ()
 
     from conclave.engines.bdd.encoding import links_of
@@ -144,13 +148,13 @@ def reduced_system(exploration: Exploration) -> TransitionSystem | None:
     return reduced if _share_with_ignored(exploration, reduced) >= threshold(_MIN_SHARE, low=0) else None
 
 
-def _preserves_all(request: Request, system: TransitionSystem) -> bool:
+def _preserves_all_properties(request: Request, system: TransitionSystem) -> bool:
     if any(prop.is_about_steps for prop in request.selection.states):
         return False
-    return all(_preserves(system, prop, formula) for prop, formula in request.selection.temporal)
+    return all(_preserves_property(system, prop, formula) for prop, formula in request.selection.temporal)
 
 
-def _preserves(system: TransitionSystem, prop: TemporalProperty, formula: Formula) -> bool:
+def _preserves_property(system: TransitionSystem, prop: TemporalProperty, formula: Formula) -> bool:
     model = system.model
     with formula_errors(prop):
         formulas = [resolve_atoms(model, part) for part in (formula, prop.witness(model)) if part is not None]

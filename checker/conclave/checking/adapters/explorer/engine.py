@@ -6,6 +6,9 @@ violation of a state property when it is found. It ends early only if nothing th
 passes the state graph to ``graph_analysis.py`` for temporal properties, costs and probabilities.
 
 A search that runs out of time or memory keeps its counterexamples, and leaves everything else *unknown*.
+
+For example, ``_explore`` finds two leaders in a state of ``heartbeat.py n=3 crashes=1``, and reports that at once. It
+goes on to the last state, because termination and recovery need the whole graph.
 """
 
 from __future__ import annotations
@@ -123,26 +126,27 @@ class ExplorerEngine(Engine):
         return ((staged.stage, result) for result in staged.stages(is_logged=True))
 
     def _check_states(self, request: Request) -> Run:
+        """Search single states, as opposed to zones."""
         from conclave.checking.adapters.explorer.tiers import check_in_tiers
 
         if _may_drop_messages(request):
             from conclave.checking.adapters.explorer.dropping import DroppingCheck
 
-            return DroppingCheck(request, self._check).run(None)
+            return DroppingCheck(request, self._explore_and_decide).run(None)
         is_in_memory = not (request.option(DISK) or request.option(CHECKPOINT) or request.option(CLUSTER))
         if is_in_memory and Traits.of(request.model).has_compiled_steps:
-            return check_in_tiers(request, self._check)
-        return self._check(request)
+            return check_in_tiers(request, self._explore_and_decide)
+        return self._explore_and_decide(request)
 
     def check_compiled(self, request: Request, system: TransitionSystem | None) -> Run:
         """Like ``check``, with the result of ``compile_for_search`` for the request's state properties, if known."""
         if _may_drop_messages(request):
             from conclave.checking.adapters.explorer.dropping import DroppingCheck
 
-            return DroppingCheck(request, self._check).run(system)
-        return self.check(request) if system is None else self._check(request, system=system)
+            return DroppingCheck(request, self._explore_and_decide).run(system)
+        return self.check(request) if system is None else self._explore_and_decide(request, system=system)
 
-    def _check(
+    def _explore_and_decide(
         self,
         request: Request,
         meter: Meter | None = None,
@@ -219,7 +223,7 @@ def _explore(
         request,
         properties=chosen.states,
         stop_when_decided=not needs_all,
-        persistence=_persistence(request),
+        persistence=_choose_persistence(request),
         on_violation=report if request.listener.on_verdict is not None else None,
         may_reduce=is_compiled and not (request.option(NO_SYMMETRY) or has_figures),
         for_graph=needs_graph,
@@ -239,7 +243,7 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
 
     chosen = request.selection
     is_compiled = Traits.of(request.model).has_compiled_steps
-    result = _state_results(exploration)
+    result = _decide_state_properties(exploration)
     for verdict in result.verdicts:  # the search has not reported those of its last slice
         report_finding(request, verdict)
     if exploration.is_complete and tabled is not None:
@@ -268,13 +272,14 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
 
     is_reduced = exploration.system.reduction or exploration.system.ignored
     if request.question.asks_about_starvation and exploration.persistent is None and not is_reduced:
-        result = _with_starvation(exploration, result)
+        result = _add_starvation_verdict(exploration, result)
     if exploration.is_complete and is_compiled and not is_reduced:
         result = result.with_unused_rules()
     return mark_if_trivial(exploration, result)
 
 
-def _with_starvation(exploration: Exploration, result: Run) -> Run:
+def _add_starvation_verdict(exploration: Exploration, result: Run) -> Run:
+    """Decide whether a timeout can starve while the graph is at hand, which saves that question its own search."""
     from conclave.checking.adapters.explorer.graph_analysis import analyze_graph
     from conclave.checking.further.starvation import (
         is_unfinished,
@@ -299,7 +304,7 @@ def _probability_query(request: Request) -> Callable[[RunGraph], Chances]:
     return partial(compute_chances, until=request.option(UNTIL), umb=request.option(UMB))
 
 
-def _persistence(request: Request) -> Persistence | OnCluster | None:
+def _choose_persistence(request: Request) -> Persistence | OnCluster | None:
     """Return where the search stores its states, if not only in local memory. Raise ``UsageError`` on a conflict."""
     disk = request.option(DISK)
     checkpoint = request.option(CHECKPOINT)
@@ -325,7 +330,7 @@ def _persistence(request: Request) -> Persistence | OnCluster | None:
     return Persistence(disk, checkpoint, CHECKPOINT_SECONDS if every is None else every, source)
 
 
-def _state_results(exploration: Exploration) -> Run:
+def _decide_state_properties(exploration: Exploration) -> Run:
     """Return the verdicts on state properties. Ctrl-C only skips the choice of the clearest counterexample."""
     from conclave.checking.verdicts.states import exploration_result
 

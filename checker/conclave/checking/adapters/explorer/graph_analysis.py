@@ -67,7 +67,7 @@ class _GraphAnalysis:
         self._known_so_far = ""
 
         self._interrupted = result.interrupted
-        self._stopped = _stop_before_graph(exploration, result)
+        self._stopped = _obstacle_to_analysis(exploration, result)
 
     def run(self) -> None:
         """Decide as much as the limits allow, and record what stopped the rest."""
@@ -78,7 +78,7 @@ class _GraphAnalysis:
             if not self._stopped:
                 self._analyze_full_graph()
         except MemoryError as problem:
-            self._stopped = _out_of_memory(problem)
+            self._stopped = _stop_for_memory(problem)
         except ModelFault as error:
             self._stopped = Stop(Cause.MODEL_ERROR, error.problem)
         except GaveUp:
@@ -171,7 +171,7 @@ class _GraphAnalysis:
             try:
                 self._decide(runs, prop, formula)
             except MemoryError as problem:  # the next formula may need less
-                self._verdicts[prop.name] = self._builder.unknown(prop, _out_of_memory(problem))
+                self._verdicts[prop.name] = self._builder.unknown(prop, _stop_for_memory(problem))
 
         self._compute_figures(runs)
 
@@ -203,7 +203,7 @@ class _GraphAnalysis:
         return notes
 
 
-def _stop_before_graph(exploration: Exploration, result: Run) -> Stop | None:
+def _obstacle_to_analysis(exploration: Exploration, result: Run) -> Stop | None:
     """Return why the graph cannot be analyzed at all, or None."""
     # The verdict on model errors has the reason already. Computing its advice again takes time, which may be up.
     on_errors = result.verdicts[0]
@@ -233,5 +233,5 @@ def _stop_reason(exploration: Exploration) -> Stop:
     return stop_with_remedy(Cause.INTERRUPT, "interrupted after all states were found")
 
 
-def _out_of_memory(problem: MemoryError) -> Stop:
+def _stop_for_memory(problem: MemoryError) -> Stop:
     return stop_with_remedy(Cause.MEMORY, f"out of memory: {problem}", SMALLER)
