@@ -13,6 +13,9 @@ from tests.toolchains import EXAMPLES
 
 FOLDER = Path(__file__).parents[3] / "examples" / "executables"
 
+FORGETFUL = {"etcd": "timed=false lazy_vote=true", "liferaft": "slow_links=0"}
+"""The search that holds in the suite must find two leaders with these parameters and a restart."""
+
 
 def test_every_example_is_tested() -> None:
     assert {path.parent.name for path in FOLDER.glob("*/check_*.py")} == set(EXAMPLES)
@@ -24,21 +27,12 @@ def test_the_suite_passes(name: str, capsys: pytest.CaptureFixture[str]) -> None
     configurations = tomllib.loads(suite.read_text())["configuration"]
     assert {one.get("expect", {}).get("uniqueness") == "violated" for one in configurations} == {True, False}
 
-    assert main(["check", str(suite), "--processes", "1"]) == 0, capsys.readouterr()
-    assert "all as expected" in capsys.readouterr().out
+    status = main(["check", str(suite), "--processes", "1"])
+    output = "".join(capsys.readouterr())
+    assert status == 0 and "all as expected" in output, output
 
-
-@pytest.mark.parametrize(
-    ("name", "arguments"),
-    [
-        pytest.param("etcd", "timed=false lazy_vote=true", marks=EXAMPLES["etcd"]),
-        pytest.param("liferaft", "slow_links=0", marks=EXAMPLES["liferaft"]),
-    ],
-)
-def test_the_search_that_holds_would_find_a_forgotten_vote(
-    name: str, arguments: str, capsys: pytest.CaptureFixture[str]
-) -> None:
-    model = str(FOLDER / name / f"check_{name}.py")
-    words = f"n=3 crashes=1 restarts=1 {arguments} --engine explorer --property uniqueness --json".split()
-    assert main(["run", model, *words]) == 1
-    assert json.loads(capsys.readouterr().out)["properties"]["uniqueness"]["verdict"] == "violated"
+    # This is part of the same test, because two tests must not build in one folder at the same time.
+    if name in FORGETFUL:
+        words = f"n=3 crashes=1 restarts=1 {FORGETFUL[name]} --engine explorer --property uniqueness --json".split()
+        assert main(["run", str(FOLDER / name / f"check_{name}.py"), *words]) == 1
+        assert json.loads(capsys.readouterr().out)["properties"]["uniqueness"]["verdict"] == "violated"
