@@ -125,3 +125,11 @@ class Waiter(Executable):
     is_timed = Param(False, "see the node")
     restarts_timer = Param(False, "see the node")
     slack = Param(0, "see the node")
+
+
+class Latecomer(Executable):
+    command = (sys.executable, "-S", "nodes/latecomer.py")
+    claims = ("uniqueness",)
+
+    first = Param(30, "see the node")
+    second = Param(40, "see the node")

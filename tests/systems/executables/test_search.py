@@ -103,6 +103,17 @@ def test_a_run_that_does_not_fit_the_real_times_is_no_counterexample():
     assert "601 ms are too many ticks of 1 ms" in verdict.reason
 
 
+@pytest.mark.soundness
+@pytest.mark.parametrize("hold", [{"slow_links": 1}, {"slow_links": 0, "pauses": 1}])
+def test_a_message_that_waits_behind_another_gets_no_second_latency(hold):
+    """One hold from 20 to 30 ms delays the first message until 30 ms, and then the second is due, too."""
+    possible = search("Latecomer", n=2, latency=20, longest_stall=10, second=30, **hold).verdict("uniqueness")
+    assert possible.outcome is Outcome.VIOLATED
+    late = search("Latecomer", n=2, latency=20, longest_stall=10, second=40, **hold).verdict("uniqueness")
+    assert (late.outcome, late.trace) == (Outcome.UNKNOWN, None)
+    assert "too late after a stall or a pause" in late.reason
+
+
 def test_a_run_that_fits_the_real_times_needs_no_ticks():
     """A latency of 1 ms would give too many ticks. No election begins before 150 ms."""
     verdict = search("Voter", n=3, crashes=1, restarts=1, stores_vote=False, latency=1).verdict("uniqueness")

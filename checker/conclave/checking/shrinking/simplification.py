@@ -170,7 +170,8 @@ class _Presentation:
             reordered = _reorder_safety(verdict, verdict.trace, self._states[verdict.property])
             return reordered if _fits_real_times(reordered) else verdict
         if verdict.property in self._temporal:
-            return _reorder_lasso(verdict, verdict.trace, *self._temporal[verdict.property])
+            reordered = _reorder_lasso(verdict, verdict.trace, *self._temporal[verdict.property])
+            return reordered if _fits_real_times(reordered) else verdict
         return verdict
 
     def _described(self, verdict: Verdict) -> Verdict:

@@ -2,7 +2,8 @@
 
 The search without time has all runs of the configuration, and more. So what it proves of states is true, and a run that
 it finds counts if it fits the real times. Its fairness would let every timer expire, so it decides no temporal property
-unless no timer has a length. The search in ticks has the runs of the configuration, but often far more states.
+unless no timer has a length. The search in ticks often has far more states. It has all runs of the configuration, too,
+and further ones only if a stall or a pause holds back several messages.
 """
 
 from __future__ import annotations
@@ -26,11 +27,18 @@ from conclave.systems.actors.checking import ActorCheck
 from conclave.systems.actors.model import ActorSystem
 from conclave.systems.actors.sandbox import Retuned
 from conclave.systems.executables.search.behavior import SearchBehavior, TimingUnfit
-from conclave.systems.executables.search.fit import real_times
+from conclave.systems.executables.search.fit import has_late_message, real_times
 from conclave.systems.executables.search.model import SearchedNodes, bound_for_search
+from conclave.systems.executables.search.timing import has_holds
 from conclave.systems.programs.leaderless import LEADER_WITHIN
 
 _ONLY_RUNS = Stop(Cause.UNSUPPORTED, "only random runs check this property")
+_LATE_MESSAGE = Stop(
+    Cause.UNSUPPORTED,
+    with_remedies(
+        "the search lets a message arrive too late after a stall or a pause", "try latency=0, or slow_links=0 pauses=0"
+    ),
+)
 _ANY_TIMES = Summarized(
     "nothing about timing: timers may have any length, and messages any delay", "nothing about timing"
 )
@@ -66,7 +74,7 @@ class _NodeSearch:
         self._obstacle: TimingUnfit | None = None
         """What has ended the search without time."""
         self._reported: set[str] = set()
-        """The properties for which that search has found a run that fits."""
+        """The properties for which a search has found a run that fits."""
 
     def run(self) -> Run:
         untimed = self._search_without_time()
@@ -104,9 +112,9 @@ class _NodeSearch:
         with interruptible(self._request.deadline):
             return bound_for_search(self._request.model, behavior)
 
-    def _asking(self, model: SearchedNodes, names: Sequence[str], is_timed: bool) -> Request:
+    def _asking(self, model: SearchedNodes, names: Sequence[str], is_exact: bool) -> Request:
         def on_progress(progress: Progress) -> None:
-            violated = {*self._reported, *(progress.violated if is_timed else ())}
+            violated = {*self._reported, *(progress.violated if is_exact else ())}
             self._request.report_progress(replace(progress, violated=tuple(sorted(violated))))
 
         request = self._request.about(model).with_listener(on_progress=on_progress, on_partial_result=None)
@@ -122,7 +130,7 @@ class _NodeSearch:
             names = [name for name in self._names if not (self._lessons.has_lengths and name in temporal)]
             if not names:
                 return None
-            request = self._asking(model, names, is_timed=False)
+            request = self._asking(model, names, is_exact=False)
             return self._check(request.with_listener(on_verdict=self._report), self._engine)
         except TimingUnfit as obstacle:
             self._obstacle = obstacle
@@ -131,9 +139,13 @@ class _NodeSearch:
     def _report(self, untimed: Verdict) -> None:
         verdict = self._fitted(untimed)
         if verdict is not None and verdict.trace is not None:
+            self._pass_on(verdict)
+
+    def _pass_on(self, verdict: Verdict) -> None:
+        if verdict.trace is not None:
             self._reported.add(verdict.property)
-            if self._request.listener.on_verdict is not None:
-                self._request.listener.on_verdict(verdict)
+        if self._request.listener.on_verdict is not None:
+            self._request.listener.on_verdict(verdict)
 
     def _fitted(self, verdict: Verdict) -> Verdict | None:
         """Return the verdict of the search without time, if ticks would not say more."""
@@ -155,9 +167,19 @@ class _NodeSearch:
         while True:
             try:
                 model = self._bound(self._untimed.with_tick(self._lessons.tick))
-                return self._with_timing(self._check(self._asking(model, names, is_timed=True), self._engine))
+                request = self._asking(model, names, is_exact=not has_holds(model.parameters))
+                ticked = self._check(request.with_listener(on_verdict=self._report_ticked), self._engine)
             except Retuned:
                 continue
+            valid = {verdict.property: verdict for verdict in ticked.verdicts if not _is_late(verdict)}
+            if len(valid) < len(ticked.verdicts):
+                valid = {name: verdict for name, verdict in valid.items() if verdict.is_final}
+                ticked = _without_unfit(ticked, valid, _LATE_MESSAGE)
+            return self._with_timing(ticked)
+
+    def _report_ticked(self, verdict: Verdict) -> None:
+        if not _is_late(verdict):
+            self._pass_on(verdict)
 
     def _with_timing(self, ticked: Run) -> Run:
         tick = self._lessons.tick
@@ -193,6 +215,10 @@ class _NodeSearch:
         return result.with_assumptions(lambda proof: [_FAIR_TIMERS] if proof.property in temporal else [])
 
 
+def _is_late(ticked: Verdict) -> bool:
+    return ticked.trace is not None and has_late_message(ticked.trace)
+
+
 def _assuming(result: Run, line: str, subject: str) -> Run:
     return result.assuming({line: subject}) if any(verdict.is_proof for verdict in result.verdicts) else result
 
@@ -205,9 +231,9 @@ def _joined(ticked: Run, valid: Mapping[str, Verdict]) -> Run:
     return replace(ticked, verdicts=(*others, *added)).with_assumptions(lambda _: ())
 
 
-def _without_unfit(untimed: Run, valid: Mapping[str, Verdict], stop: Stop) -> Run:
-    """Take back what the search without time cannot say of the real times."""
-    has_unfit_run = any(v.trace is not None and v.property not in valid for v in untimed.verdicts)
+def _without_unfit(result: Run, valid: Mapping[str, Verdict], stop: Stop) -> Run:
+    """Take back what a search cannot say of the real times."""
+    has_unfit_run = any(v.trace is not None and v.property not in valid for v in result.verdicts)
 
     def revised(verdict: Verdict) -> Verdict:
         if verdict.property in valid:
@@ -218,4 +244,4 @@ def _without_unfit(untimed: Run, valid: Mapping[str, Verdict], stop: Stop) -> Ru
         is_cut_short = has_unfit_run and verdict.cause in (Cause.MODEL_ERROR, Cause.NOT_NEEDED)
         return verdict.as_unknown(stop) if verdict.cause is None or is_cut_short else verdict
 
-    return replace(untimed, verdicts=tuple(map(revised, untimed.verdicts)))
+    return replace(result, verdicts=tuple(map(revised, result.verdicts)))

@@ -1,26 +1,30 @@
-"""Finds real times for the steps of a run in which timers and messages could take any time.
+"""Tests whether a run that a search has found is possible at the real times of the configuration.
 
-Each timer and each message bounds the time between two steps, and Bellman and Ford solve such constraints. They
-are stricter than the configuration, since they leave out stalls and pauses.
+In a run without time, each timer and each message bounds the time between two steps, and Bellman and Ford solve such
+constraints. They are stricter than the configuration, since they leave out stalls and pauses.
+
+A run in ticks has its times. Only the ages of its messages need a test, since the model counts too few ticks for those
+that wait behind a stall or a pause.
 """
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Hashable, Iterator
+from collections import Counter, defaultdict
+from collections.abc import Hashable, Iterator, Mapping
 from contextlib import ExitStack, closing, suppress
 from typing import NamedTuple
 
 from conclave.base.errors import ModelFault
 from conclave.language.network import FIFO
 from conclave.language.tables import ROW_LOCK
+from conclave.language.timeouts.waits import ticks_of
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.systems.actors.model import ActorSystem
 from conclave.systems.actors.process import ActorMove, EventKind
 from conclave.systems.actors.sandbox import capture_output
 from conclave.systems.actors.steps import outcome_of
 from conclave.systems.executables.protocol import Timer
-from conclave.systems.executables.search.model import search_behavior
+from conclave.systems.executables.search.model import TickedNodes, search_behavior, tick
 from conclave.systems.executables.search.process import TimedProcess
 
 
@@ -44,6 +48,41 @@ def real_times(trace: Trace) -> list[int] | None:
         if times == before:
             return times[1:]
     return None
+
+
+def has_late_message(trace: Trace) -> bool:
+    """Return whether time passes in a run in ticks while a message is overdue, and nothing holds it back."""
+    model = trace.model
+    assert isinstance(model, TickedNodes)
+    latency = model._constants.stamps - 1
+    loop = () if trace.loop_start is None else trace[trace.loop_start :]
+    sent: dict[tuple[int, int, int], list[int]] = {}
+    now = 0
+    for step in (*trace, *loop * (latency + 1)):  # later rounds of the loop find the same ages, up to the latency
+        if step.rule.function is tick:
+            now += ticks_of(step.step)
+            model.load(step.before)
+            if any(now - times[0] > latency and not model._is_link_held(i, j) for (i, j, _), times in sent.items()):
+                return True
+        elif step.state is not None:
+            sent = _sending_times(model, step, sent, now)
+    return False
+
+
+def _sending_times(
+    model: TickedNodes, step: TraceStep, before: Mapping[tuple[int, int, int], list[int]], now: int
+) -> dict[tuple[int, int, int], list[int]]:
+    """Return for each link and content when its copies that are in transit after a step were sent, oldest first."""
+    assert step.state is not None
+    model.load(step.state)
+    new = Counter((one.source, one.target, one.content) for one in step.sent if not one.vanished)
+    in_transit = Counter((i, j, one) for i in model.Member for j in model.Member for one in model.net.between(i, j))
+    after = {}
+    for message, count in in_transit.items():
+        old = before.get(message, [])
+        duplicates = old[:1] * (count - new[message] - len(old))
+        after[message] = [*duplicates, *old, *[now] * new[message]][-count:]
+    return after
 
 
 def _at_most(earlier: int, later: int, milliseconds: int) -> _AtLeast:

@@ -65,7 +65,8 @@ class TickConstants(ActorConstants):
 class TickedNodes(SearchedNodes):
     """A timer counts down from its greatest length. A message carries the ``phase`` of its link when it was sent.
 
-    The phase stands still while a stall or a pause holds back a message that is due.
+    The phase stands still while a stall or a pause holds back a message that is due. The messages behind it do not
+    age meanwhile, so the model has some runs too many, which ``fit.has_late_message`` recognizes.
     """
 
     phase = Map(Member, Map(Member, Range(lambda m: m._constants.stamps)), initial=0)
@@ -130,6 +131,9 @@ class TickedNodes(SearchedNodes):
         oldest = (self.phase[i][j] + 1) % self._constants.stamps
         return any(message % self._constants.stamps == oldest for message in self.net.between(i, j))
 
+    def _is_link_held(self, i: int, j: int) -> bool:
+        return self.stalled[i][j] or self.is_paused(j)
+
     def _must_hold_end(self) -> bool:
         is_stall_over = any(
             self.stalled[i][j] and self.stall_ticks[i][j] == 0 for i in self.Member for j in self.Member
@@ -144,7 +148,7 @@ def tick(model: TickedNodes) -> None:
     for i in model.Member:
         for j in model.Member:
             if model._has_due_message(i, j):
-                when(model.stalled[i][j] or model.is_paused(j))
+                when(model._is_link_held(i, j))
             else:
                 model.phase[i][j] = (model.phase[i][j] + 1) % model._constants.stamps
                 model._reset_phase_if_empty(i, j)

@@ -19,7 +19,7 @@ from conclave.systems.actors.subject import (
 )
 from conclave.systems.executables.search.behavior import SearchBehavior
 from conclave.systems.executables.search.checking import search
-from conclave.systems.executables.search.fit import real_times
+from conclave.systems.executables.search.fit import has_late_message, real_times
 from conclave.systems.executables.search.model import SearchedNodes, bound_for_search, search_behavior
 from conclave.systems.programs.checking import search_alone
 
@@ -83,7 +83,9 @@ class SearchReplayer(ActorReplayer):
 
     def fits_real_times(self, trace: Trace) -> bool:
         behavior = search_behavior(self.model)
-        if behavior.tick is not None or not behavior.lessons.has_lengths:
+        if behavior.tick is not None:
+            return not has_late_message(trace)
+        if not behavior.lessons.has_lengths:
             return True
         return trace.loop_start is None and real_times(trace) is not None
 
