@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from functools import cache
 from pathlib import Path
 from typing import NamedTuple
@@ -212,6 +212,45 @@ def test_only_the_decision_revises_the_answer_of_an_engine() -> None:
     editors = {one.file.removeprefix("checking/") for one in files_below("checking") if edits_verdicts(one.text)}
     others = {file for file in editors if not file.startswith(MAKERS_OF_ANSWERS)}
     assert others == {"decision.py", "shrinking/simplification.py", "several/listing.py"}
+
+
+def functions_that_call(is_wanted: Callable[[ast.Call], bool], word: str) -> set[str]:
+    """Return each function of the source that has such a call, as "file::name". The call contains ``word``."""
+    files = (path for path in PACKAGE.rglob("*.py") if word in path.read_text())
+    return {
+        f"{path.relative_to(PACKAGE)}::{function.name}"
+        for path in files
+        for function in ast.walk(ast.parse(path.read_text()))
+        if isinstance(function, ast.FunctionDef)
+        and any(isinstance(node, ast.Call) and is_wanted(node) for node in ast.walk(function))
+    }
+
+
+def test_one_function_changes_the_limits_of_a_proof() -> None:
+    def sets_limits(call: ast.Call) -> bool:
+        may_make_verdict = ast.unparse(call.func).endswith(("replace", "Verdict"))
+        return may_make_verdict and any(keyword.arg == "bounded_by" for keyword in call.keywords)
+
+    assert functions_that_call(sets_limits, "bounded_by") == {
+        "checking/decision.py::revise_limits",
+        "semantics/results/verdict.py::as_unknown",  # what remains is no proof
+        # These copy the limits of proofs into a summary: of several proofs, or of a time without a leader.
+        "checking/settings/answer.py::_add_formula",
+        "regression/faults/rows.py::_weakest",
+        "regression/faults/job.py::_with_proofs",
+        "checking/faults/isolated_failover.py::_measured",
+        "command/show_verdicts.py::_isolated_failover_line",
+    }
+
+
+def test_only_the_decision_exchanges_a_proof_for_a_wider_one() -> None:
+    def exchanges_proof(call: ast.Call) -> bool:
+        return ast.unparse(call.func).endswith(".with_proof") and "revise_limits(" not in ast.unparse(call)
+
+    assert functions_that_call(exchanges_proof, "with_proof") == {
+        "checking/decision.py::_with_evidence",
+        "semantics/results/verdict.py::within_first_limits",  # it goes back to the narrower proof
+    }
 
 
 def test_the_decision_asks_no_engine_and_no_clock() -> None:

@@ -24,8 +24,10 @@ from conclave.language.params import UNLIMITED
 from conclave.semantics.compiler.compile import Compiler
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.widening import WIDENING_SECONDS
 from conclave.semantics.results.verdict import Stop, withheld
 from tests.checking.beyond.elections import SOURCE, election_blanks
+from tests.checking.scopes.test_easier import SOURCE as HEARTBEATS
 from tests.language.own_names import define
 from tests.random_cases import large, middle
 
@@ -230,6 +232,18 @@ def test_the_option_prints_the_searches_beside_the_json(capsys):
     printed = capsys.readouterr()
     states = json.loads(printed.out)["states"]
     assert ["as", "given", "explorer", str(states)] in [row.split()[:4] for row in printed.err.splitlines()]
+
+
+def test_the_plan_says_which_question_last_changed_each_mark(tmp_path, capsys, monkeypatch):
+    """A stall makes a second leader. Recovery holds for the default stall, and then for any."""
+    (tmp_path / "beats.py").write_text(HEARTBEATS.format(guard="True"))
+    monkeypatch.setattr("conclave.checking.scopes.beside.side_searches", lambda _: [])  # they go by the clock
+    monkeypatch.setenv(WIDENING_SECONDS, "0.01")
+    assert main(["run", str(tmp_path / "beats.py"), "crashes=1", "--plan", "--threads", "1", "--json"]) == 1
+    table = capsys.readouterr().err.rpartition("\nproperty")[2]
+    rows = {name: rest for name, *rest in (re.split("  +", row) for row in table.splitlines())}
+    assert rows["recovery"] == ["✓", "any stall", "◐ as given"]
+    assert rows["uniqueness"] == ["✗", "as given"]
 
 
 @pytest.mark.parametrize("resolution", [0, 50])

@@ -10,7 +10,7 @@ Start with ``decision.py``, which says what ✓ and ◐ need, and ``plan.py``, w
    ``verdicts/`` words its findings, and ``quantitative/`` adds bounds and probabilities.
 3. The questions in ``further/`` and ``beyond/`` search variants of the model, with ``asking/`` and ``lifted/``.
    They yield evidence (``evidence.py``), as do ``timing/``, ``knowledge/`` and ``hints/``.
-4. ``decision.py`` turns the answer and the evidence into verdicts, and ``cutoffs.py`` lists the limits of each ◐.
+4. ``decision.py`` turns the answer and the evidence into verdicts, and ``cutoffs.py`` lists the limits of a search.
    ``offsets.py`` finds out whether the offsets of wall clocks are among them, and ``race_limit.py`` whether races are.
    ``suspend_lengths.py`` names the lengths that suspends have had.
    ``scopes/`` repeats all this with other limits: narrower ones beside a long search, and wider ones after a ◐.

@@ -1,4 +1,7 @@
-"""Lists the artificial limits of a proof. This list alone tells a ✓ from a ◐, so a new limit must be added here.
+"""Lists the artificial limits of the search behind a proof. A new limit must be added here, or the proof gets a ✓.
+
+The list is evidence for ``revise_limits`` in ``decision.py``, which makes the proof a ◐ unless the list is empty. That
+function also removes a limit again, once a search with a wider scope has a proof.
 
 A limit is artificial if it belongs to the search. A parameter that the user has given, such as ``longest_stall=``, is a
 part of the question, as ``crashes=1`` is. If an engine cannot tell whether a limit has cut off a step, it is listed.

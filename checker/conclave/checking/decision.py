@@ -4,7 +4,8 @@ A property *holds* if an engine has a proof, of the model or of a variant that h
 ``plan.py`` has a counterexample. The search itself may show that the proof says too little: runs reach the horizon in
 vain, ties go on, or a timeout starves. The property is then *unknown*.
 
-It gets a ✓ if no artificial limit may have cut off a step, and otherwise a ◐ that names each limit (``cutoffs.py``).
+It gets a ✓ if no artificial limit may have cut off a step, and otherwise a ◐ that names each limit. ``cutoffs.py``
+lists the limits of a search, but only ``revise_limits`` changes those of a proof, and so turns a ◐ into a ✓.
 Work beyond a limit may refute with a replayed run, prove, or widen the scope of a ◐. It never casts a doubt.
 
 Both marks name what the questions have assumed. A witness for ``@reachable`` is a run, and needs none of this.
@@ -30,6 +31,7 @@ from conclave.checking.evidence import (
     Doubt,
     Evidence,
     Figure,
+    ForAnyStall,
     Guarded,
     HoldsToHorizon,
     LookedBeyond,
@@ -50,13 +52,14 @@ from conclave.checking.evidence import (
 )
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.covering import withdraw_uncovered
-from conclave.semantics.results.cutoffs import describe_cutoffs
+from conclave.semantics.results.cutoffs import CutoffKind, describe_cutoffs
 from conclave.semantics.results.limits import Limit
 from conclave.semantics.results.missing_run import stop_for_missing_run
 from conclave.semantics.results.notes import NeverEnabledNote
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 if TYPE_CHECKING:
+    from conclave.semantics.results.assumptions import Assumption
     from conclave.semantics.results.outage import Failover
 
 
@@ -68,6 +71,32 @@ def covered(answered: Run) -> Run:
 def decide(result: Run, evidence: Iterable[Evidence]) -> Run:
     """Return the verdicts that follow from ``result`` and further evidence, in its order."""
     return reduce(_with_evidence, evidence, result)
+
+
+def revise_limits(known: Verdict, evidence: BoundedBy | ForAnyStall | Widened | OfStandIn) -> Verdict:
+    """Return the proof with the limits that the evidence leaves. Without any, a ◐ has become a ✓.
+
+    For example, *recovery* holds "for stalls up to 651" after the first search, and ``ForAnyStall`` removes that limit.
+    """
+    match evidence:
+        case BoundedBy(_, cutoffs):
+            return replace(known, bounded_by=cutoffs)
+        case ForAnyStall(folded, assumptions):  # the proof keeps what the other questions have assumed
+            wider = replace(
+                _with_weaker_assumptions(known, assumptions),
+                bounded_by=tuple(cutoff for cutoff in known.bounded_by if cutoff.kind is not CutoffKind.STALL),
+                scope=folded.scope,
+                extent=replace(folded.extent, limits=known.limits),
+                vacuous=folded.vacuous,
+                failover=folded.failover,
+            )
+            return revise_limits(known, Widened(wider, 1))
+        case Widened(wider, factor, is_demanded):  # a whole check has listed the limits of this proof
+            first = known if known.narrower is None else known.narrower
+            return replace(wider, widening=factor, narrower=None if is_demanded else first)
+        case OfStandIn():  # it has more runs, so the proof keeps what the real runs of the known one show
+            wider = carried(evidence)
+            return replace(wider, may_be_vacuous=known.may_be_vacuous, failover=_below(wider.failover, known.failover))
 
 
 def carries_over(answer: RelatedAnswer) -> bool:
@@ -92,9 +121,8 @@ def _with_evidence(result: Run, evidence: Evidence) -> Run:
             # A model error is reported even if nobody has asked for it.
             is_listed = any(verdict.property == found.property for verdict in result.verdicts)
             return result if is_listed else replace(result, verdicts=(found, *result.verdicts))
-        case Widened(proof, factor, is_demanded) if not has_run(known := result.verdict(proof.property)):
-            first = known if known.narrower is None else known.narrower
-            return result.with_proof(replace(proof, widening=factor, narrower=None if is_demanded else first))
+        case Widened(proof) | ForAnyStall(proof) if not has_run(known := result.verdict(proof.property)):
+            return result.with_proof(revise_limits(known, evidence))
         case OfStandIn(verdict=found) if all(verdict.property != found.property for verdict in result.verdicts):
             return replace(result, verdicts=(*result.verdicts, carried(evidence)))
         case OfStandIn(verdict=found):
@@ -103,7 +131,7 @@ def _with_evidence(result: Run, evidence: Evidence) -> Run:
         case CoveredBy(found):
             own = {verdict.property: verdict for verdict in result.verdicts}
             verdicts = tuple(own[verdict.property] for verdict in found.verdicts if verdict.property in own)
-            return replace(found, verdicts=verdicts, interrupted=result.interrupted)
+            return replace(found, verdicts=verdicts, interrupted=result.interrupted, mark_changes=result.mark_changes)
         case Unasked(name):
             return replace(result, verdicts=tuple(verdict for verdict in result.verdicts if verdict.property != name))
         case Ran(found):
@@ -113,10 +141,7 @@ def _with_evidence(result: Run, evidence: Evidence) -> Run:
         case Assumed(name, assumptions):
             return result.with_assumptions(lambda proof: assumptions if proof.property == name else ())
         case Weakened(name, assumptions):
-            proof = result.verdict(name)
-            weaker = {one.kind: one for one in assumptions}
-            weakened = tuple(weaker.get(one.kind, one) for one in proof.assumptions)
-            return result.with_proof(replace(proof, assumptions=weakened))
+            return result.with_proof(_with_weaker_assumptions(result.verdict(name), assumptions))
         case LookedBeyond(names, holding, _, search):
             looked = result.looked_beyond.union(names)
             return replace(result, looked_beyond=looked, holding_with_counters=holding, counted=search)
@@ -149,8 +174,8 @@ def _revised(verdict: Verdict, evidence: Evidence) -> Verdict:
             return replace(proof, extent=verdict.extent, scope=verdict.scope)
         case Guarded(verdict.property, safeguards):
             return replace(verdict, safeguards=verdict.safeguards.union(safeguards))
-        case BoundedBy(verdict.property, cutoffs) if verdict.is_proof:
-            return replace(verdict, bounded_by=cutoffs)
+        case BoundedBy(verdict.property) if verdict.is_proof:
+            return revise_limits(verdict, evidence)
         case BoundedBy(verdict.property, cutoffs) if cutoffs:
             return verdict.as_unknown(stop_for_missing_run(verdict, cutoffs), keeps_trace=False)
         case SkippedNearTies(names) if verdict.property in names:
@@ -168,6 +193,12 @@ def _revised(verdict: Verdict, evidence: Evidence) -> Verdict:
         case Limit() if evidence not in verdict.limits:
             return verdict.with_limit(evidence)
     return verdict
+
+
+def _with_weaker_assumptions(proof: Verdict, assumptions: Iterable[Assumption]) -> Verdict:
+    """Replace each assumption of a proof by the given one of the same kind, if there is one."""
+    weaker = {one.kind: one for one in assumptions}
+    return replace(proof, assumptions=tuple(weaker.get(one.kind, one) for one in proof.assumptions))
 
 
 def _resting_on(verdict: Verdict, *others: Verdict) -> Verdict:
@@ -238,7 +269,7 @@ def _with_stand_in(known: Verdict, evidence: OfStandIn) -> Verdict:
     if known.is_proof and found.is_proof and not (found.vacuous and evidence.has_last_word):
         if Carries.NON_VACUITY in carries_of(evidence.stand_in):
             return _with_real_runs(known, found, evidence.stand_in)
-        return _extended(known, answer) if answer.is_proof and extends(answer, known) else known
+        return revise_limits(known, evidence) if answer.is_proof and extends(answer, known) else known
     is_better = has_run(answer) or (answer.is_final and not known.is_proof)
     return answer if is_better or evidence.has_last_word else known
 
@@ -260,11 +291,6 @@ def _with_real_runs(proof: Verdict, real: Verdict, stand_in: StandIn) -> Verdict
             reason += f", {describe_cutoffs(own_limits)}"
         return replace(proof, vacuous=reason, is_leaderless=real.is_leaderless)
     return proof
-
-
-def _extended(known: Verdict, wider: Verdict) -> Verdict:
-    """Return a proof for more runs, with what the real runs of the known one show."""
-    return replace(wider, may_be_vacuous=known.may_be_vacuous, failover=_below(wider.failover, known.failover))
 
 
 def _below(upper: Failover | None, known: Failover | None) -> Failover | None:

@@ -205,8 +205,17 @@ class Figure(NamedTuple):
 
 
 class BoundedBy(NamedTuple):
+    """All artificial limits that may have cut off a step of the search behind a verdict."""
+
     name: str
     cutoffs: tuple[Cutoff, ...]
+
+
+class ForAnyStall(NamedTuple):
+    """A search with folded links extends a proof to stalls of any length. It needs only these weaker assumptions."""
+
+    folded: Verdict
+    assumptions: Sequence[Assumption]
 
 
 class Widened(NamedTuple):
@@ -236,6 +245,7 @@ class CutShort(NamedTuple):
 Evidence = (
     RelatedAnswer
     | BoundedBy
+    | ForAnyStall
     | Widened
     | SimplerRun
     | Doubt

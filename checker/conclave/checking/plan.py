@@ -19,7 +19,7 @@ from conclave.checking.asking.background import Background
 from conclave.checking.asking.backstops import with_notes_on
 from conclave.checking.asking.findings import cut_short, report_finding, unless_ended
 from conclave.checking.asking.follow_up import Ask
-from conclave.checking.asking.log import asking
+from conclave.checking.asking.log import asking, note_marks
 from conclave.checking.asking.search import Check, FoldedSearch, answer
 from conclave.checking.asking.unknown import with_skipped_properties
 from conclave.checking.beyond.revision import beyond_horizon, start_first_walks
@@ -118,9 +118,9 @@ def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask, folded:
         check = Check(request, engine, ask, background, folded or FoldedSearch())
         with background, reusing_systems(), watching_compiler(request.model) as compiled:
             _start_at_once(check)
-            as_given = check.result = _as_given(check)
+            as_given = check.result = _note_early_marks(check, "as given", _as_given(check))
             _ask_further_questions(check, as_given)
-            check.result = with_cutoffs(decide(check.result, remarks(check, compiled)))
+            check.result = note_marks(with_cutoffs(decide(check.result, remarks(check, compiled))), "remarks")
             if has_default_stall(request.model):
                 from conclave.checking.timing.assumptions import unlimited_stalls
 
@@ -142,10 +142,12 @@ def _ask_further_questions(check: Check, as_given: Run) -> None:
         check.request = without_needless_bound(check.request, as_given)
     for question in plan_of(check):
         with asking(question.name):
-            check.result = _with_valid_certificates(as_given, _decided(check, question.evidence(check)))
-    check.result = _decided(check, shared_counterexamples(check))
+            result = _with_valid_certificates(as_given, _decided(check, question.evidence(check)))
+        if result is not check.result:
+            check.result = _note_early_marks(check, question.name, result)
+    check.result = _note_early_marks(check, "shared counterexamples", _decided(check, shared_counterexamples(check)))
     if (races := check.request.policy.races) is not None:  # any verdict may rest on a question that kept to it
-        check.result = decide(check.result, [limit_of_races(races)])
+        check.result = _note_early_marks(check, "--races", decide(check.result, [limit_of_races(races)]))
 
 
 def _ask_optional_questions(check: Check, run_check: Ask) -> None:
@@ -157,7 +159,7 @@ def _ask_optional_questions(check: Check, run_check: Ask) -> None:
         from conclave.checking.further.changing_leaders import changing_leaders
 
         with asking("changing leaders"):
-            check.result = _decided(check, changing_leaders(check))
+            check.result = note_marks(_decided(check, changing_leaders(check)), "changing leaders")
 
 
 def _decided(check: Check, evidence: Iterable[Evidence]) -> Run:
@@ -168,6 +170,11 @@ def _decided(check: Check, evidence: Iterable[Evidence]) -> Run:
         if isinstance(piece, RelatedAnswer) and any(verdict is piece.verdict for verdict in result.verdicts):
             report_finding(check.request, piece.verdict)
     return result
+
+
+def _note_early_marks(check: Check, question: str, result: Run) -> Run:
+    """Note the marks that the verdicts would have if the check ended here. No proof lists its limits yet."""
+    return note_marks(result, question, with_cutoffs(result).verdicts) if check.request.question.is_single else result
 
 
 def _with_valid_certificates(as_given: Run, result: Run) -> Run:
@@ -206,16 +213,16 @@ def _widen(check: Check, run_check: Ask) -> None:
 
     if check.request.listener.on_partial_result is not None and check.request.question.wider == 1:
         check.request.listener.on_partial_result(check.result)
-    check.result = _decided(check, any_stall(check.request, check.result, check.folded))
+    check.result = note_marks(_decided(check, any_stall(check.request, check.result, check.folded)), "any stall")
     with asking("a silent link"):
         start_silent_link(check)
     vacuous = [verdict.property for verdict in check.result.verdicts if verdict.vacuous]
-    check.result = _decided(check, wider_limits(check, run_check))
+    check.result = note_marks(_decided(check, wider_limits(check, run_check)), "wider limits")
     # A folded proof counts once a real run puts the property to the test, which may take a longer stall.
     if check.folded.result is not None and not all(check.result.verdict(name).vacuous for name in vacuous):
-        check.result = _decided(check, any_stall(check.request, check.result, check.folded))
+        check.result = note_marks(_decided(check, any_stall(check.request, check.result, check.folded)), "any stall")
     with asking("a silent link"):
-        check.result = _decided(check, silent_link(check))
+        check.result = note_marks(_decided(check, silent_link(check)), "a silent link")
 
 
 def _may_start_early(check: Check) -> bool:

@@ -1,4 +1,8 @@
-"""The entry point to all engines: takes a request to its final verdicts. Start with ``_check_in_steps``."""
+"""The entry point to all engines: takes a request to its final verdicts. Start with ``_check_in_steps``.
+
+A single check takes a few first runs, and then follows ``plan.py`` while the side searches of ``scopes/`` run beside
+it. If its clocks drift, ``drift/`` repeats that for copies of the model.
+"""
 
 from dataclasses import replace
 from functools import partial
@@ -10,6 +14,7 @@ from conclave.base.work import recording_backstops
 from conclave.checking.asking.backstops import with_notes_on
 from conclave.checking.asking.findings import Findings
 from conclave.checking.asking.follow_up import Ask
+from conclave.checking.asking.log import note_marks
 from conclave.checking.asking.search import FoldedSearch
 from conclave.checking.asking.supervisor import Supervisor
 from conclave.checking.asking.unknown import with_true_ending
@@ -113,7 +118,7 @@ def _check_in_steps(request: Request, name: str, supervisor: Supervisor) -> Run:
 
     # Decide.
     result = beside.conclude()
-    result = decide(result, first_runs.evidence(result))
+    result = note_marks(decide(result, first_runs.evidence(result)), "first runs")
     return _with_reasons(result, request, name)
 
 

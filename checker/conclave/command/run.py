@@ -106,7 +106,9 @@ def add_to(commands: Subcommands) -> None:
     command.add_argument("--require-proof", action="store_true", help="fail if a property holds only within limits (◐)")
     _add_engine_options(command)
 
-    command.add_argument("--plan", action="store_true", help="list the searches of the check, with states and times")
+    command.add_argument(
+        "--plan", action="store_true", help="list the searches of the check, and which one set each mark"
+    )
     command.add_argument("--json", action="store_true", help="print the result as JSON")
     command.add_argument(
         "--all", action="store_true", help="print all counterexamples, step by step, and all verdicts and statistics"
@@ -170,20 +172,21 @@ def _add_option(command: Any, option: Option[Any]) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    """Check the configuration, print the table of ``--plan`` if it is asked for, and return the exit status."""
+    """Check the configuration, print the tables of ``--plan`` if they are asked for, and return the exit status."""
     begun = time.perf_counter()
+    results: list[Run] = []
     with recording() as entries, recording_activities() as activities, limiting_expressions() as limits:
-        status = _check_and_print(args, limits)
+        status = _check_and_print(args, limits, results.append)
     if args.plan:
-        from conclave.command.show_plan import plan_table
+        from conclave.command.show_plan import marks_table, plan_table
 
         times = {name: lap.seconds for name, lap in activities.items()}
         table = plan_table(entries, {"start-up": begun - args.started, **times}, time.perf_counter() - args.started)
-        print(f"\n{table}", file=sys.stderr if args.json else sys.stdout)
+        print("\n" + "\n\n".join([table, *map(marks_table, results)]), file=sys.stderr if args.json else sys.stdout)
     return status
 
 
-def _check_and_print(args: argparse.Namespace, limits: ExpressionLimits) -> int:
+def _check_and_print(args: argparse.Namespace, limits: ExpressionLimits, on_result: Callable[[Run], None]) -> int:
     """Load the model, check it, complete the result, and write it out. Return the exit status."""
     from conclave.checking.asking.supervisor import Supervisor
     from conclave.checking.loading.find_model import find_model, violated_by_mistake
@@ -266,6 +269,7 @@ def _check_and_print(args: argparse.Namespace, limits: ExpressionLimits) -> int:
         result = unless_ended(partial(_add_further_counterexamples, args, request, display), request, result)
     result = with_total_time(with_choice(result, choice), time.perf_counter() - args.started)
 
+    on_result(result)
     limits.is_interrupted |= result.interrupted
     PreviousCheck(args.last).report_changes({result.title: summarize(result)})
     try:

@@ -1,9 +1,10 @@
-"""The table of ``conclave run --plan``: a row for each search and each batch of random runs, and the other time."""
+"""The tables of ``conclave run --plan``: one of the searches and the time, and one of the marks that they have set."""
 
 from collections.abc import Mapping, Sequence
 
 from conclave.base.numerals import plural
-from conclave.checking.asking.log import PlanEntry
+from conclave.checking.asking.log import PlanEntry, note_marks
+from conclave.semantics.results.verdict import Run
 
 _HEADINGS = ("question", "engine", "searched", "time", "", "answer", "with")
 _ALIGNMENTS = "<<>><<<"
@@ -15,12 +16,27 @@ def plan_table(entries: Sequence[PlanEntry], activities: Mapping[str, float], to
     times = {**activities, "the rest": max(0.0, total - searches - sum(activities.values())), "in all": total}
     rows = [_HEADINGS, *(_row(entry, entries[0]) for entry in entries)]
     rows += ((name, "", "", f"{seconds:.1f} s", "", "", "") for name, seconds in times.items())
-    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    formats = [f"{alignment}{width}" for alignment, width in zip(_ALIGNMENTS, widths, strict=True)]
-    lines = ["  ".join(map(format, row, formats)).rstrip() for row in rows]
+    lines = _align(rows, _ALIGNMENTS)
     if any(entry.is_in_background for entry in entries):
         lines.append(f"{_BACKGROUND} in the background, beside other rows")
     return "\n".join(lines)
+
+
+def marks_table(result: Run) -> str:
+    """Return a row for each property, such as "recovery  ✓  any stall  ◐ as given"."""
+    changes = note_marks(result, "the end of the check").mark_changes
+    rows = [("property", "mark", "last changed by", "earlier marks")]
+    for verdict in result.verdicts:
+        *earlier, last = (change for change in changes if change.property == verdict.property)
+        history = ", ".join(f"{change.sign} {change.question}" for change in earlier)
+        rows.append((verdict.property, last.sign, last.question, history))
+    return "\n".join(_align(rows, "<<<<"))
+
+
+def _align(rows: Sequence[Sequence[str]], alignments: str) -> list[str]:
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    formats = [f"{alignment}{width}" for alignment, width in zip(alignments, widths, strict=True)]
+    return ["  ".join(map(format, row, formats)).rstrip() for row in rows]
 
 
 def _row(entry: PlanEntry, first: PlanEntry) -> tuple[str, ...]:

@@ -1,10 +1,13 @@
-"""The log of a check: an entry for each search and each sample, which ``conclave run --plan`` prints."""
+"""The log of a check: an entry for each search and each sample, and the changes of its marks.
+
+``conclave run --plan`` prints both.
+"""
 
 from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from conclave.base.stopwatch import Lap, timing
 from conclave.checking.cutoffs import with_cutoffs
@@ -13,7 +16,7 @@ from conclave.language.data.sizes import size_overrides
 from conclave.language.data.variant import Variant, variant_of
 from conclave.language.model import Model
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.verdict import Run
+from conclave.semantics.results.verdict import MarkChange, Run, Verdict
 
 
 @dataclass
@@ -95,6 +98,17 @@ def logged(engine: str, model: Model) -> Iterator[PlanEntry]:
 def note_abandoned(reason: str) -> None:
     if entry := _CURRENT.get():
         entry.answer = f"abandoned: {reason}"
+
+
+def note_marks(result: Run, question: str, marked: Iterable[Verdict] | None = None) -> Run:
+    """Return the result with a note that ``question`` has set each mark that differs from the last one noted.
+
+    marked: the verdicts to look at, in place of all those of the result.
+    """
+    last = {change.property: change.sign for change in result.mark_changes}
+    changed = (one for one in (result.verdicts if marked is None else marked) if one.sign != last.get(one.property))
+    changes = tuple(MarkChange(verdict.property, verdict.sign, question) for verdict in changed)
+    return replace(result, mark_changes=result.mark_changes + changes) if changes else result
 
 
 def call_engine(request: Request, engine: str) -> Run:

@@ -15,6 +15,7 @@ from typing import NamedTuple
 from conclave.base.deadline import ENDINGS, Cause, Deadline, GaveUp, interruptible
 from conclave.checking.asking.findings import cut_short, report_finding
 from conclave.checking.asking.follow_up import GRACE_SECONDS, with_grace
+from conclave.checking.asking.log import note_marks
 from conclave.checking.asking.unknown import out_of_time, ran_out_of_memory, stop_for_ending, stop_with_remedy
 from conclave.checking.claims import evidence_of
 from conclave.checking.decision import carried, carried_result, carries_of, decide
@@ -95,6 +96,11 @@ class SearchSequence:
         for verdict in verdicts:
             if search.replay is not None and verdict.trace is not None:
                 self._add_replayed(search.replay, verdict)
+
+    def note_marks(self, question: str) -> None:
+        """Attribute to this question the marks that have changed, for ``--plan``."""
+        if self._known is not None:
+            self._known = note_marks(self._known, question)
 
     @property
     def result(self) -> Run:

@@ -13,7 +13,7 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking import budgets
 from conclave.checking.asking.follow_up import Ask, follow_up
-from conclave.checking.asking.log import asking_all
+from conclave.checking.asking.log import asking_all, note_marks
 from conclave.checking.asking.search import sample
 from conclave.checking.asking.search_sequence import (
     Replay,
@@ -84,13 +84,22 @@ class DriftSearches:
 
     def run_all(self, searches: Iterable[StandInSearch]) -> Run:
         """Return what is known about real clocks after these searches."""
-        result = self.sequence.run_all(searches)
+        result = self.sequence.run_all(self._noting_marks(searches))
         if self._unfinished and self.sequence.stop is None:
             result = decide(result, [Doubt(self.sequence.wanted(self.is_suspect), _TOO_MANY_STATES)])
         if untested := self.sequence.wanted(lambda verdict: verdict.may_be_vacuous and not verdict.vacuous):
             note = f"{join_with_and(untested)} may hold only vacuously: no search with fixed clock rates has ended"
             result = decide(result, [note])
-        return result
+        return note_marks(result, self._last_question)
+
+    def _noting_marks(self, searches: Iterable[StandInSearch]) -> Iterator[StandInSearch]:
+        for search in searches:
+            yield search
+            self.sequence.note_marks(self._last_question)
+
+    @property
+    def _last_question(self) -> str:
+        return "fixed rates" if len(self.sequence.results) > 1 else "widened durations"
 
     @property
     def suspects(self) -> list[Verdict]:

@@ -13,8 +13,8 @@ from conclave.base.deadline import Cause
 from conclave.base.text import map_parts
 from conclave.checking.asking.simplest import supersedes
 from conclave.checking.asking.unknown import NO_STALLS, SMALLER
-from conclave.checking.decision import has_run
-from conclave.checking.evidence import Carries, CoveredBy, Evidence, RelatedAnswer, Tried, Weaker, Widened
+from conclave.checking.decision import has_run, revise_limits
+from conclave.checking.evidence import BoundedBy, Carries, CoveredBy, Evidence, RelatedAnswer, Tried, Weaker, Widened
 from conclave.checking.scopes.sequence import EasierScope, is_within
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
@@ -195,7 +195,8 @@ def _weaker_answer(scope: EasierScope, verdict: Verdict) -> WeakerAnswer:
         others = (one for one in verdict.assumptions if one.kind is not AssumptionKind.EARLY_TIMEOUTS)
         verdict = replace(verdict, assumptions=tuple(others))
     if scope.stall is not None:
-        verdict = replace(verdict, bounded_by=tuple(c for c in verdict.bounded_by if c.kind is not CutoffKind.STALL))
+        limits = tuple(cutoff for cutoff in verdict.bounded_by if cutoff.kind is not CutoffKind.STALL)
+        verdict = revise_limits(verdict, BoundedBy(verdict.property, limits))
     whole = "; ".join(filter(None, (verdict.short_qualifier, _describe_failover(verdict))))
     qualifier = detail(whole, _limits_of(verdict))
     return WeakerAnswer(scope.changes, verdict.outcome is Outcome.HOLDS, qualifier)

@@ -1,4 +1,7 @@
-"""Turns a ◐ that names only its stall into a ✓, by a search with folded links (``engines/zones/folding.py``)."""
+"""Asks whether a ◐ that names only its stall holds for a stall of any length.
+
+The search has folded links (``engines/zones/folding.py``). With its proof, ``decision.py`` turns the ◐ into a ✓.
+"""
 
 from collections.abc import Iterator
 from contextlib import suppress
@@ -12,7 +15,7 @@ from conclave.checking.asking.log import asking, logged
 from conclave.checking.asking.search import FoldedSearch, search
 from conclave.checking.asking.search_sequence import SearchSequence, StandInSearch
 from conclave.checking.engine import engines
-from conclave.checking.evidence import CutShort, Evidence, Ran, Relation, StandIn, Widened
+from conclave.checking.evidence import CutShort, Evidence, ForAnyStall, Ran, Relation, StandIn
 from conclave.checking.questions import asks_about_competition, starves_as_given
 from conclave.checking.time_method import allows_zones
 from conclave.checking.timing.assumptions import assumptions_on_links
@@ -46,7 +49,7 @@ def any_stall(request: Request, result: Run, kept: FoldedSearch, max_zones: int 
         yield CutShort(is_interrupted=True)
     for proof in proofs:
         if (wider := sequence.result.verdict(proof.property)) != proof:  # an equal copy has gained no scope
-            yield Widened(_for_any_stall(result, proof, wider), 1)
+            yield ForAnyStall(wider, [*assumptions_on_links(result.model, has_any_stall=True)])
     yield from (Ran(replace(folded, unreached=result.unreached)) for folded in sequence.results)
 
 
@@ -95,17 +98,3 @@ def _search_folded(request: Request, engine: str) -> Run:
     entry.unit = "zone"
     entry.answer = f"{sum(verdict.is_proof for verdict in found.verdicts)} proved"
     return found
-
-
-def _for_any_stall(result: Run, proof: Verdict, folded: Verdict) -> Verdict:
-    """Return the proof with the scope of the folded search. It keeps what the other questions have assumed."""
-    on_links = {one.kind: one for one in assumptions_on_links(result.model, has_any_stall=True)}
-    return replace(
-        proof,
-        bounded_by=(),
-        scope=folded.scope,
-        extent=replace(folded.extent, limits=proof.limits),
-        vacuous=folded.vacuous,
-        failover=folded.failover,
-        assumptions=tuple(on_links.get(one.kind, one) for one in proof.assumptions),
-    )

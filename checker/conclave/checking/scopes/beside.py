@@ -21,7 +21,7 @@ from conclave.checking import budgets
 from conclave.checking.asking.attempt import Attempt
 from conclave.checking.asking.findings import is_finding, report_finding
 from conclave.checking.asking.follow_up import Ask
-from conclave.checking.asking.log import asking
+from conclave.checking.asking.log import asking, note_marks
 from conclave.checking.asking.search import FoldedSearch
 from conclave.checking.asking.simplest import supersedes
 from conclave.checking.asking.supervisor import Supervisor, detached
@@ -104,6 +104,8 @@ class SideSearches:
         self._replayed: set[bytes] = set()
         self._side_runs: list[RelatedAnswer] = []
         """What the user has seen stands, even if the search ends without it, as within a bound of its own."""
+        self._finders: dict[str, str] = {}
+        """For each property, the name of the search whose run or proof is kept."""
         self._attempt = Attempt()
         self._stop: Stop | None = None
         """Why the user's question was abandoned."""
@@ -133,7 +135,7 @@ class SideSearches:
             if not any(self._values()):
                 raise
             stop = stop_for_ending(ending, self._request.deadline)
-        self._result = all_unknown(self._request, self._engine, stop)
+        self._result = note_marks(all_unknown(self._request, self._engine, stop), "as given")
 
     def go_on_after(self, result: Run) -> None:
         self._result = self._go_on(result)
@@ -142,7 +144,8 @@ class SideSearches:
         """Return the result of the block in ``running``, with the answers of the searches."""
         assert self._result is not None
         with deferring_first_ctrl_c():
-            result = self._with_simplest_runs(self._with_side_answers(self._result))
+            result = self._note_finders(self._with_side_answers(self._result))
+            result = self._with_simplest_runs(result)
             result = self._with_next_step(self._with_goals(result))
             for verdict in result.verdicts:
                 report_finding(self._request, verdict)
@@ -161,6 +164,11 @@ class SideSearches:
         self._include_reports()
         return decide(result, [*self._found.evidence(result), *self._side_runs])
 
+    def _note_finders(self, result: Run) -> Run:
+        for verdict in result.verdicts:
+            result = note_marks(result, self._finders.get(verdict.property, "as given"), [verdict])
+        return result
+
     def _with_goals(self, result: Run) -> Run:
         """A proof that the user has seen stands, whatever the user's question has met after the goal."""
         if not self._reports():
@@ -171,6 +179,7 @@ class SideSearches:
             if search in (ALL_UNTIL_GOAL, SOME_UNTIL_GOAL):
                 proofs = self._read(report.answers).of_goals
                 result = decide(result, proofs_of_goals(self._request, result, proofs, self._found.proofs))
+                result = note_marks(result, search.name)
         return result
 
     def _with_simplest_runs(self, result: Run) -> Run:
@@ -179,8 +188,13 @@ class SideSearches:
         return decide(result, [SimplerRun(run) for run, verdict in pairs if supersedes(run, verdict)])
 
     def _include_reports(self) -> None:
-        for report in reversed(self._reports().values()):
-            self._found.include(self._read(report.answers))
+        for search, report in reversed(self._reports().items()):
+            answers = self._read(report.answers)
+            self._found.include(answers)
+            kept = self._found.proofs | self._found.runs
+            for name, verdict in (answers.proofs | answers.runs).items():
+                if verdict is kept[name]:
+                    self._finders[name] = search.name
 
     # Beside the user's question.
 
@@ -439,11 +453,12 @@ class SideSearches:
                 show(line)
 
     def _replay_violations(self) -> None:
-        for _, value in self._values():
+        for search, value in self._values():
             if isinstance(value, bytes) and value not in self._replayed:
                 violation = self._read(value)
                 if supersedes(violation, self._found.runs.get(violation.property)):
                     self._side_runs.append(RelatedAnswer(violation, Carries.RUNS))
+                    self._finders[violation.property] = search.name
                     self._keep(violation)
                 self._replayed.add(value)
 

@@ -13,7 +13,9 @@ from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.text import Text
 from conclave.checking.cutoffs import with_cutoffs
+from conclave.checking.decision import revise_limits
 from conclave.checking.engine import engines
+from conclave.checking.evidence import Widened
 from conclave.checking.run_engine import run_engine
 from conclave.engines.smt.effort import INDUCTION
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
@@ -67,7 +69,7 @@ def _with_tested_proofs(request: Request, result: Run, engine: str) -> Run:
     tested = with_empty_proofs_marked(request, with_cutoffs(result.within_first_limits()), engine)
     for wider in result.verdicts:
         if wider.narrower is not None and (first := tested.verdict(wider.property)).is_proof:
-            tested = tested.with_proof(replace(wider, narrower=first))
+            tested = tested.with_proof(revise_limits(first, Widened(wider, wider.widening)))
     return tested
 
 

@@ -608,6 +608,14 @@ class Cost:
     most_in_vain: Bound
 
 
+class MarkChange(NamedTuple):
+    """A question of a check has given a property this mark, such as ◐."""
+
+    property: str
+    sign: str
+    question: str
+
+
 @dataclass(frozen=True, repr=False)
 class Run:
     """The result of checking one configuration of a model: a verdict for each property, and statistics."""
@@ -664,6 +672,8 @@ class Run:
     """The result of ``Checker.durations``, if a suite asks for it."""
     example: Example | None = None
     """The run that a picture or a report shows in place of a counterexample."""
+    mark_changes: tuple[MarkChange, ...] = field(default=(), compare=False)
+    """How the marks of a single check came about, in order. ``--plan`` prints them."""
 
     def with_assumptions(self, assumptions_of: Callable[[Verdict], Iterable[Assumption]]) -> Run:
         """Add assumptions to each proof, and have the reports show them."""
