@@ -3,7 +3,7 @@
 It needs Go 1.25 or later, and the library from Debian: ``apt install golang-github-hashicorp-raft-dev``.
 
     conclave run ./check_hashicorp.py n=3 crashes=1 restarts=1 latency=30
-    conclave run ./check_hashicorp.py n=3 crashes=1 restarts=1 latency=30 volatile_vote=true
+    conclave run ./check_hashicorp.py n=3 crashes=1 restarts=1 volatile_vote=true
 """
 
 from conclave import Executable, Param
