@@ -4,6 +4,10 @@ Each further question yields evidence, from which ``decision.py`` revises the ve
 properties that it can still change, and starts with the sizes that the first question has found. If a ◐ remains, the
 same plan is followed again in wider scopes (``scopes/``).
 
+For example, a model with a timeout that has no duration is first searched with one early timeout. If uniqueness holds,
+the question "more early timeouts" searches a variant with any number of them. A counterexample there is evidence that
+turns the proof into a ✗.
+
 The strongest question does not come first, though its *holds* would settle the others. It has ten times the states or
 no end at all, and most drafts have a bug that the user's question shows at once, with the simplest run.
 """
@@ -82,11 +86,11 @@ def plan_of(check: Check) -> Iterator[PlannedQuestion]:
         # Can a loop keep a timeout from expiring, so that the model lacks what would follow?
         yield PlannedQuestion("starved timeouts", starved_timeouts)
         # Does a CTL formula fail only because a default limit leaves out a run?
-        yield PlannedQuestion("missing runs", _missing_runs)
+        yield PlannedQuestion("missing runs", _ask_about_missing_runs)
         # On which timing do the remaining proofs rest?
         yield PlannedQuestion("timing", assumed_timing)
         # Does what holds without ties also hold if timers miss a tie by less than a tick?
-        yield PlannedQuestion("near ties", _near_ties)
+        yield PlannedQuestion("near ties", _ask_about_near_ties)
 
     if asks_about_competition(request):
         from conclave.checking.further.competing_candidates import competing_candidates, start_competing_candidates
@@ -95,14 +99,14 @@ def plan_of(check: Check) -> Iterator[PlannedQuestion]:
         yield PlannedQuestion("competing candidates", competing_candidates, start_competing_candidates)
 
 
-def _missing_runs(check: Check) -> Iterator[Evidence]:
+def _ask_about_missing_runs(check: Check) -> Iterator[Evidence]:
     if check.result.violated.keys() & check.request.selection.temporal_names:
         from conclave.checking.further.missing_runs import missing_runs
 
         yield from missing_runs(check)
 
 
-def _near_ties(check: Check) -> Iterator[Evidence]:
+def _ask_about_near_ties(check: Check) -> Iterator[Evidence]:
     model = check.request.model
     if timing_of(model).has_durations and any(rule.is_clocked_tie for rule in model.rules):
         from conclave.checking.further.near_ties import near_ties
@@ -111,14 +115,19 @@ def _near_ties(check: Check) -> Iterator[Evidence]:
 
 
 def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask, folded: FoldedSearch | None = None) -> Run:
-    """``ask`` answers one question. ``run_check`` takes another configuration to its final verdicts."""
+    """Ask the user's question and the further ones, and return the verdicts.
+
+    ``ask`` answers one question. It is ``dispatch`` (``dispatch.py``), which a single check reaches through
+    ``SideSearches.ask`` (``scopes/beside.py``). ``run_check`` is ``run_engine``, which takes another configuration,
+    such as one with wider limits, to its final verdicts.
+    """
     # A side search has its own process, and so takes its own notes on backstops.
     with recording_backstops() as overdue, activity("between searches"):
         background = Background.of(request)
         check = Check(request, engine, ask, background, folded or FoldedSearch())
         with background, reusing_systems(), watching_compiler(request.model) as compiled:
             _start_at_once(check)
-            as_given = check.result = _note_early_marks(check, "as given", _as_given(check))
+            as_given = check.result = _note_early_marks(check, "as given", _ask_as_given(check))
             _ask_further_questions(check, as_given)
             check.result = note_marks(with_cutoffs(decide(check.result, remarks(check, compiled))), "remarks")
             if has_default_stall(request.model):
@@ -126,12 +135,12 @@ def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask, folded:
 
                 check.result = decide(check.result, unlimited_stalls(check.result))
             if request.question.wider > 1:
-                _widen(check, run_check)
+                _widen_limits(check, run_check)
             try:
                 _ask_optional_questions(check, run_check)
             except ENDINGS as ending:
                 check.result = cut_short(request, check.result, ending)
-        result = _with_valid_certificates(as_given, check.result)
+        result = _drop_overturned_certificates(as_given, check.result)
     return with_notes_on(overdue, result)
 
 
@@ -142,10 +151,12 @@ def _ask_further_questions(check: Check, as_given: Run) -> None:
         check.request = without_needless_bound(check.request, as_given)
     for question in plan_of(check):
         with asking(question.name):
-            result = _with_valid_certificates(as_given, _decided(check, question.evidence(check)))
+            result = _drop_overturned_certificates(as_given, _apply_evidence(check, question.evidence(check)))
         if result is not check.result:
             check.result = _note_early_marks(check, question.name, result)
-    check.result = _note_early_marks(check, "shared counterexamples", _decided(check, shared_counterexamples(check)))
+    check.result = _note_early_marks(
+        check, "shared counterexamples", _apply_evidence(check, shared_counterexamples(check))
+    )
     if (races := check.request.policy.races) is not None:  # any verdict may rest on a question that kept to it
         check.result = _note_early_marks(check, "--races", decide(check.result, [limit_of_races(races)]))
 
@@ -154,15 +165,15 @@ def _ask_optional_questions(check: Check, run_check: Ask) -> None:
     """The verdicts are true of their stated scopes without these answers."""
     request = check.request
     if request.question.wider == 1 and (check.result.bounded or any(map(may_lack_run, check.result.verdicts))):
-        _widen(check, run_check)
+        _widen_limits(check, run_check)
     if "recovery" in request.selection.names and not request.question.is_follow_up:
         from conclave.checking.further.changing_leaders import changing_leaders
 
         with asking("changing leaders"):
-            check.result = note_marks(_decided(check, changing_leaders(check)), "changing leaders")
+            check.result = note_marks(_apply_evidence(check, changing_leaders(check)), "changing leaders")
 
 
-def _decided(check: Check, evidence: Iterable[Evidence]) -> Run:
+def _apply_evidence(check: Check, evidence: Iterable[Evidence]) -> Run:
     """Like ``decide``, but report each finding before its question goes on."""
     result = check.result
     for piece in evidence:
@@ -177,7 +188,7 @@ def _note_early_marks(check: Check, question: str, result: Run) -> Run:
     return note_marks(result, question, with_cutoffs(result).verdicts) if check.request.question.is_single else result
 
 
-def _with_valid_certificates(as_given: Run, result: Run) -> Run:
+def _drop_overturned_certificates(as_given: Run, result: Run) -> Run:
     """A proof stays overturned, even if a later question has another one."""
     if not any(verdict.certificate for verdict in as_given.verdicts):
         return result
@@ -186,7 +197,8 @@ def _with_valid_certificates(as_given: Run, result: Run) -> Run:
     return without_overturned_certificates(as_given, result)
 
 
-def _as_given(check: Check) -> Run:
+def _ask_as_given(check: Check) -> Run:
+    """Put the user's own question to the engine, and report its violations."""
     request = check.request
 
     def report(of_states: Run) -> None:
@@ -205,7 +217,7 @@ def _as_given(check: Check) -> Run:
         return unless_ended(explain, request, result)
 
 
-def _widen(check: Check, run_check: Ask) -> None:
+def _widen_limits(check: Check, run_check: Ask) -> None:
     """Does a ◐ hold for any stall? Else, does it fail with wider limits, or while a link is silent for however long?"""
     from conclave.checking.scopes.any_stall import any_stall
     from conclave.checking.scopes.silent_link import silent_link, start_silent_link
@@ -213,16 +225,18 @@ def _widen(check: Check, run_check: Ask) -> None:
 
     if check.request.listener.on_partial_result is not None and check.request.question.wider == 1:
         check.request.listener.on_partial_result(check.result)
-    check.result = note_marks(_decided(check, any_stall(check.request, check.result, check.folded)), "any stall")
+    check.result = note_marks(_apply_evidence(check, any_stall(check.request, check.result, check.folded)), "any stall")
     with asking("a silent link"):
         start_silent_link(check)
     vacuous = [verdict.property for verdict in check.result.verdicts if verdict.vacuous]
-    check.result = note_marks(_decided(check, wider_limits(check, run_check)), "wider limits")
+    check.result = note_marks(_apply_evidence(check, wider_limits(check, run_check)), "wider limits")
     # A folded proof counts once a real run puts the property to the test, which may take a longer stall.
     if check.folded.result is not None and not all(check.result.verdict(name).vacuous for name in vacuous):
-        check.result = note_marks(_decided(check, any_stall(check.request, check.result, check.folded)), "any stall")
+        check.result = note_marks(
+            _apply_evidence(check, any_stall(check.request, check.result, check.folded)), "any stall"
+        )
     with asking("a silent link"):
-        check.result = note_marks(_decided(check, silent_link(check)), "a silent link")
+        check.result = note_marks(_apply_evidence(check, silent_link(check)), "a silent link")
 
 
 def _may_start_early(check: Check) -> bool:

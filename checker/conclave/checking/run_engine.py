@@ -2,6 +2,14 @@
 
 A single check takes a few first runs, and then follows ``plan.py`` while the side searches of ``scopes/`` run beside
 it. If its clocks drift, ``drift/`` repeats that for copies of the model.
+
+For example, ``run_engine(Request(Bully(n=3, crashes=1)), "auto").verdict("uniqueness")`` is a proof. The functions on
+the way there each add one thing:
+
+    run_engine               rejects options that the engine lacks, and opens a checkpoint
+    _check_under_supervisor  keeps the violations, even after Ctrl-C or the deadline
+    _check_all_clocks        checks several copies of the model if its clocks drift
+    _check_in_steps          takes the first runs, and follows ``plan.py`` with side searches beside it
 """
 
 from dataclasses import replace
@@ -48,16 +56,16 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
         from conclave.checking.race_limit import with_zones_for_races
 
         request = with_zones_for_races(request, name)
-    request = _with_reductions(request, name)
+    request = _allow_reductions(request, name)
     if not request.options.get("checkpoint"):
-        return _check(request, name)
+        return _check_under_supervisor(request, name)
     from conclave.checking.zone_checkpoint import check_with_checkpoint
 
-    return check_with_checkpoint(request, name, _check)
+    return check_with_checkpoint(request, name, _check_under_supervisor)
 
 
 @on_large_stack
-def _check(request: Request, name: str) -> Run:
+def _check_under_supervisor(request: Request, name: str) -> Run:
     """Find the verdicts, and keep the findings however that ends."""
     findings = Findings(request)
     with Supervisor.of(request).supervising() as supervisor:
@@ -68,7 +76,7 @@ def _check(request: Request, name: str) -> Run:
                 else:
                     result = _check_all_clocks(findings.request, name, supervisor)
             result = with_notes_on(overdue, result)
-            result = _with_warnings(result, findings.request)
+            result = _add_warnings(result, findings.request)
             return findings.added_to(result)
         except ENDINGS as ending:
             return findings.after(ending, name)
@@ -100,7 +108,7 @@ def _check_all_clocks(request: Request, name: str, supervisor: Supervisor) -> Ru
 def _check_in_steps(request: Request, name: str, supervisor: Supervisor) -> Run:
     """Check a model with the clocks that it has."""
     if not request.question.is_single:  # a suite or a table gets exactly its question
-        return _with_reasons(follow_plan(request, name, dispatch, run_engine), request, name)
+        return _explain_unknowns(follow_plan(request, name, dispatch, run_engine), request, name)
 
     # Sample.
     first_runs = take_first_runs(request, name)
@@ -119,7 +127,7 @@ def _check_in_steps(request: Request, name: str, supervisor: Supervisor) -> Run:
     # Decide.
     result = beside.conclude()
     result = note_marks(decide(result, first_runs.evidence(result)), "first runs")
-    return _with_reasons(result, request, name)
+    return _explain_unknowns(result, request, name)
 
 
 def _check_scope(name: str, scope: Request, ask: Ask, folded: FoldedSearch) -> Run:
@@ -152,7 +160,7 @@ def _validate_options(request: Request, name: str) -> None:
         raise UsageError("--checkpoint-every goes with --checkpoint DIR")
 
 
-def _with_reductions(request: Request, name: str) -> Request:
+def _allow_reductions(request: Request, name: str) -> Request:
     """Return the request with the reductions that the choice of this engine allows."""
     if name == AUTO and request.question.is_single:  # suites and comparisons record exact failover times
         request = request.with_policy(may_use_hulls=True, may_postpone_proofs=True)
@@ -174,13 +182,13 @@ def _require_zones_for_instants(request: Request, name: str) -> None:
 # After the search.
 
 
-def _with_reasons(result: Run, request: Request, name: str) -> Run:
+def _explain_unknowns(result: Run, request: Request, name: str) -> Run:
     """Say why a verdict is missing."""
-    result = _with_reasons_for_ticks(result, request, name)
+    result = _explain_use_of_ticks(result, request, name)
     return with_true_ending(result, request.deadline)
 
 
-def _with_reasons_for_ticks(result: Run, request: Request, name: str) -> Run:
+def _explain_use_of_ticks(result: Run, request: Request, name: str) -> Run:
     method = time_method(request, name)
     if not method.are_ticks_fine or name in (SIMULATE, EVERY_N):  # these two do not search every tick
         return result
@@ -189,13 +197,15 @@ def _with_reasons_for_ticks(result: Run, request: Request, name: str) -> Run:
     return with_tick_features(result, method.obstacles)
 
 
-def _with_warnings(result: Run, request: Request) -> Run:
+def _add_warnings(result: Run, request: Request) -> Run:
     warnings = sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)])
     lints = [note for note in faults_without_super(request.model) if note not in result.notes]
-    return replace(result, notes=(*lints, *result.notes), unchecked=_unchecked(request, result), warnings=warnings)
+    return replace(
+        result, notes=(*lints, *result.notes), unchecked=_unchecked_properties(request, result), warnings=warnings
+    )
 
 
-def _unchecked(request: Request, result: Run) -> tuple[str, ...]:
+def _unchecked_properties(request: Request, result: Run) -> tuple[str, ...]:
     """Return the properties that are left out although the request names them, or the model claims nothing else."""
     if request.properties:
         return tuple(result.left_out)

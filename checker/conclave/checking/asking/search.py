@@ -1,4 +1,8 @@
-"""Searches a variant within a budget, or else samples it. A lack of time or memory is an answer, and no exception."""
+"""Searches a variant within a budget, or else samples it. A lack of time or memory is an answer, and no exception.
+
+For example, if ``--seconds 10`` ends while the explorer analyzes its graph, ``answer`` still returns a ``Run``: it has
+the verdicts on state properties, and the temporal ones are *unknown*.
+"""
 
 from collections.abc import Iterable
 from dataclasses import dataclass, field, replace

@@ -1,5 +1,9 @@
 """Runs the ``side_searches`` beside the user's question, and adds what they find, however the check ends.
 
+For example, if the search of a model with stalls takes more than 2 s, a side search checks it without a stall, and then
+with short ones. A violation that it finds is one of the user's model, and is shown at once. If the user's question runs
+out of time, the proofs for short stalls remain, each with a ◐. Start with ``SideSearches.ask``.
+
 To add one, describe it as a ``SideSearch`` and put it into the list. The supervisor gives it a core and memory.
 
 A cluster gets a *copy* of each search at once, and of random runs one for each seed. The search on this machine pauses
@@ -79,7 +83,7 @@ class _Copy(NamedTuple):
 
 
 class SideSearches:
-    """Those of one check. ``ask`` puts one question to an engine."""
+    """The side searches of one check. ``ask`` puts one question to an engine, and ``plan`` checks a whole scope."""
 
     def __init__(self, request: Request, engine: str, plan: Plan, ask: Ask, supervisor: Supervisor) -> None:
         self._request = request
@@ -92,7 +96,7 @@ class SideSearches:
         self._all = side_searches(request)
         self._searches = [search for search in self._all if applies and search.applies(request)]
 
-        self.request = request.with_listener(on_verdict=self._keep)
+        self.request = request.with_listener(on_verdict=self._keep_finding)
         self.folded = FoldedSearch()
         self._result: Run | None = None
         self._tasks: dict[SideSearch, Task] = {}
@@ -132,26 +136,26 @@ class SideSearches:
             assert self._stop is not None
             stop = self._stop
         except ENDINGS as ending:
-            if not any(self._values()):
+            if not any(self._yielded_values()):
                 raise
             stop = stop_for_ending(ending, self._request.deadline)
         self._result = note_marks(all_unknown(self._request, self._engine, stop), "as given")
 
     def go_on_after(self, result: Run) -> None:
-        self._result = self._go_on(result)
+        self._result = self._use_remaining_time(result)
 
     def conclude(self) -> Run:
         """Return the result of the block in ``running``, with the answers of the searches."""
         assert self._result is not None
         with deferring_first_ctrl_c():
-            result = self._note_finders(self._with_side_answers(self._result))
-            result = self._with_simplest_runs(result)
-            result = self._with_next_step(self._with_goals(result))
+            result = self._note_finders(self._add_side_answers(self._result))
+            result = self._prefer_simplest_runs(result)
+            result = self._add_note_on_longer_stalls(self._add_proofs_up_to_goals(result))
             for verdict in result.verdicts:
                 report_finding(self._request, verdict)
         return result
 
-    def _with_side_answers(self, result: Run) -> Run:
+    def _add_side_answers(self, result: Run) -> Run:
         self._replay_violations()
         if self._stop is ALL_DECIDED:
             self._include_reports()
@@ -169,7 +173,7 @@ class SideSearches:
             result = note_marks(result, self._finders.get(verdict.property, "as given"), [verdict])
         return result
 
-    def _with_goals(self, result: Run) -> Run:
+    def _add_proofs_up_to_goals(self, result: Run) -> Run:
         """A proof that the user has seen stands, whatever the user's question has met after the goal."""
         if not self._reports():
             return result
@@ -177,19 +181,19 @@ class SideSearches:
 
         for search, report in self._reports().items():
             if search in (ALL_UNTIL_GOAL, SOME_UNTIL_GOAL):
-                proofs = self._read(report.answers).of_goals
+                proofs = self._deserialize(report.answers).of_goals
                 result = decide(result, proofs_of_goals(self._request, result, proofs, self._found.proofs))
                 result = note_marks(result, search.name)
         return result
 
-    def _with_simplest_runs(self, result: Run) -> Run:
+    def _prefer_simplest_runs(self, result: Run) -> Run:
         runs = self._found.runs
         pairs = ((runs[verdict.property], verdict) for verdict in result.verdicts if verdict.property in runs)
         return decide(result, [SimplerRun(run) for run, verdict in pairs if supersedes(run, verdict)])
 
     def _include_reports(self) -> None:
         for search, report in reversed(self._reports().items()):
-            answers = self._read(report.answers)
+            answers = self._deserialize(report.answers)
             self._found.include(answers)
             kept = self._found.proofs | self._found.runs
             for name, verdict in (answers.proofs | answers.runs).items():
@@ -198,7 +202,7 @@ class SideSearches:
 
     # Beside the user's question.
 
-    def _keep(self, verdict: Verdict) -> None:
+    def _keep_finding(self, verdict: Verdict) -> None:
         if self._request.listener.on_verdict is not None:
             self._request.listener.on_verdict(verdict)
         if is_finding(self._request, verdict):
@@ -222,7 +226,7 @@ class SideSearches:
                 self._cluster.stop()
             for report in self._reports().values():
                 if self.folded.result is None:
-                    self.folded.result = self._read(report.folded)
+                    self.folded.result = self._deserialize(report.folded)
         return found
 
     def _on_progress(self, progress: Progress) -> None:
@@ -240,7 +244,7 @@ class SideSearches:
         if not progress.has_all_states:
             self._searching_at = situation.elapsed
         if situation.elapsed > budgets.SECONDS_ALONE:
-            self._spread()
+            self._spread_to_cluster()
         for search in self._searches:
             if search not in self._tasks and self._need(search, situation) in (Need.SOON, Need.NOW):
                 self._add_task(search, int(search.memory_share * self._request.memory))
@@ -264,7 +268,7 @@ class SideSearches:
         return search.need(situation)
 
     def _situation(self, progress: Progress | None) -> Situation:
-        reporting = Counter(search.name for search, value in self._values() if isinstance(value, Report))
+        reporting = Counter(search.name for search, value in self._yielded_values() if isinstance(value, Report))
         silent = {search.name for search in self._searches} - reporting.keys()
         time_limit = self._request.deadline.seconds
         has_violation = bool(self._found.refuted or self._sampled)
@@ -298,10 +302,10 @@ class SideSearches:
 
     def _refuted_beside(self) -> set[str]:
         """Return what the side searches have refuted. The replay in this process may have to wait for a compilation."""
-        sampled = {verdict.property for verdict in self._late_sampled()}
+        sampled = {verdict.property for verdict in self._sampled_if_slow()}
         return sampled.union(*(report.refuted for report in self._reports().values()))
 
-    def _late_sampled(self) -> Sequence[Verdict]:
+    def _sampled_if_slow(self) -> Sequence[Verdict]:
         """A short search has shorter counterexamples, so it is left to end by itself."""
         return self._sampled if self._supervisor.elapsed > budgets.SECONDS_ALONE else ()
 
@@ -324,7 +328,7 @@ class SideSearches:
 
     # On a cluster.
 
-    def _spread(self) -> None:
+    def _spread_to_cluster(self) -> None:
         cluster = self._supervisor.cluster
         if cluster is None or not cluster.is_unused or not self._searches:
             return
@@ -344,14 +348,14 @@ class SideSearches:
         if copy.seed is not None:
             request = request.with_options({**request.options, SEED.name: copy.seed})
         with asking(search.name):
-            yield from cls(request, engine, plan, ask, Supervisor(request))._work(search, request.memory)
+            yield from cls(request, engine, plan, ask, Supervisor(request))._run_search(search, request.memory)
 
     def _is_running_elsewhere(self, search: SideSearch) -> bool:
         return self._cluster is not None and self._cluster.is_running_elsewhere(_Copy(self._all.index(search)))
 
     # After it.
 
-    def _go_on(self, result: Run) -> Run:
+    def _use_remaining_time(self, result: Run) -> Run:
         """If the memory has ended before the time, give the rest of that to the side searches."""
         deadline = self._request.deadline
         is_open = any(one.lacked_resources and one.property not in self._found.runs for one in result.verdicts)
@@ -383,7 +387,7 @@ class SideSearches:
         self._supervisor.finish([self._tasks[search]], until=show_and_test)
         self._show_lines()
 
-    def _with_next_step(self, result: Run) -> Run:
+    def _add_note_on_longer_stalls(self, result: Run) -> Run:
         easier = {proof.bounded_by for proof in self._found.proofs.values()}
         if not any(verdict.bounded_by in easier for verdict in result.bounded.values()):
             return result
@@ -399,9 +403,9 @@ class SideSearches:
 
     def _add_task(self, search: SideSearch, memory: int) -> None:
         with asking(search.name):
-            self._tasks[search] = self._supervisor.task(partial(self._work, search, memory), self._request.model)
+            self._tasks[search] = self._supervisor.task(partial(self._run_search, search, memory), self._request.model)
 
-    def _work(self, search: SideSearch, memory: int) -> Iterator[Report | bytes]:
+    def _run_search(self, search: SideSearch, memory: int) -> Iterator[Report | bytes]:
         from conclave.base.coroutine import end_turn
         from conclave.checking.asking.serialization import to_bytes
 
@@ -426,7 +430,7 @@ class SideSearches:
             for finding in search.work(request, check_scope):
                 yield finding if isinstance(finding, Report) else to_bytes(finding)
 
-    def _values(self) -> Iterator[tuple[SideSearch, Report | bytes]]:
+    def _yielded_values(self) -> Iterator[tuple[SideSearch, Report | bytes]]:
         copies = {} if self._cluster is None else self._cluster.collect()
         for search in self._searches:
             own = self._tasks[search].collect() if search in self._tasks else []
@@ -441,28 +445,28 @@ class SideSearches:
 
     def _reports(self) -> dict[SideSearch, Report]:
         """Return the latest report of each search that has one."""
-        return {search: value for search, value in self._values() if isinstance(value, Report)}
+        return {search: value for search, value in self._yielded_values() if isinstance(value, Report)}
 
     def _show_lines(self) -> None:
         show = self._request.listener.on_easier_answer
-        lines = [*map(describe_random_violation, self._late_sampled())]
-        lines += (value.line for _, value in self._values() if isinstance(value, Report))
+        lines = [*map(describe_random_violation, self._sampled_if_slow())]
+        lines += (value.line for _, value in self._yielded_values() if isinstance(value, Report))
         for line in lines:
             if show is not None and line and line not in self._shown_lines:
                 self._shown_lines.add(line)
                 show(line)
 
     def _replay_violations(self) -> None:
-        for search, value in self._values():
+        for search, value in self._yielded_values():
             if isinstance(value, bytes) and value not in self._replayed:
-                violation = self._read(value)
+                violation = self._deserialize(value)
                 if supersedes(violation, self._found.runs.get(violation.property)):
                     self._side_runs.append(RelatedAnswer(violation, Carries.RUNS))
                     self._finders[violation.property] = search.name
-                    self._keep(violation)
+                    self._keep_finding(violation)
                 self._replayed.add(value)
 
-    def _read(self, data: bytes) -> Any:
+    def _deserialize(self, data: bytes) -> Any:
         from conclave.checking.asking.serialization import from_bytes
 
         return from_bytes(data, lambda: copy_model(self._request.model))
