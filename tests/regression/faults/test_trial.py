@@ -1,15 +1,17 @@
 """The shares of a row's jobs follow what is known of the row."""
 
 from dataclasses import replace
-from itertools import permutations
+from itertools import count, permutations
 
 import pytest
 
+from conclave.base.scheduler import Scheduler
 from conclave.checking.faults.faults import NO_FAULT
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.regression.faults.job import Report
 from conclave.regression.faults.rows import FaultRow, Violation, caveat_of
+from conclave.regression.faults.schedule import without_long_starts
 from conclave.regression.faults.trial import SWEEP_SHARE, Job, RowState, RowTrial
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.engine_names import SIMULATE
@@ -25,6 +27,18 @@ def test_live_runs_come_first_only_for_the_last_turn_of_their_row(outcome, comes
     refuted = replace(unknown, outcome=outcome, violations=(Violation("uniqueness", outcome, 9, "9 steps", "", ""),))
     trial.take(runs, Report(row=refuted, swept="a pause at 1 place"))
     assert (runs.rank < Job("runs of another row", SWEEP_SHARE).rank) == comes_first
+
+
+def test_each_row_begins_although_the_first_turns_take_longer_than_the_limit():
+    """On a busy machine, a job gets a tenth of a core, so its first turn would last 10 s."""
+    unknown = FaultRow("fault", {}, {}, Outcome.UNKNOWN, "")
+    jobs = [Job(f"runs {k}", SWEEP_SHARE, engine=SIMULATE, clock=lambda: 0.0) for k in range(11)]
+    ready = {job: RowTrial(NO_FAULT, [job], unknown) for job in jobs}
+    scheduler = Scheduler(2, clock=count(step=0.1).__next__)
+    for _ in range(150):
+        for job in scheduler.give_turns(without_long_starts(ready, cores=2, seconds=15)):
+            job.note_report("1 random run")
+    assert min(job.wall_seconds for job in jobs) >= 1
 
 
 def test_a_row_that_holds_has_its_answer_while_it_waits_for_its_sweep():

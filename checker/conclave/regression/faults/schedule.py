@@ -18,7 +18,7 @@ from conclave.base.channel import Channel
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interruptible
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
-from conclave.base.scheduler import Scheduler
+from conclave.base.scheduler import FIRST_TURN_SECONDS, Scheduler
 from conclave.base.worker import Worker, wait_for_message
 from conclave.checking.faults import faults
 from conclave.checking.faults.isolated_failover import isolated_failover
@@ -44,6 +44,8 @@ _PROVING_PART = 0.3
 """After this part of the time, the proofs of a program wait for the sweeps. With more, some rows get no sweep."""
 _FIRST_PROOF_PART = 0.25
 """The search without faults has this part of the time all the same. With less, it is cut off, and no row is proved."""
+_STARTING_PART = 0.5
+"""Every row should begin within this part of the time. With more, slow start-ups leave the last rows no time."""
 
 _VIOLATION_WAIT_SECONDS = 10.0
 """A violated row waits so long for the rows above it, which may take all the time, and then is shown out of turn."""
@@ -51,6 +53,20 @@ _VIOLATION_WAIT_SECONDS = 10.0
 
 def default_seconds(pairs: bool) -> float:
     return 300.0 if pairs else 60.0
+
+
+def without_long_starts(ready: dict[Job, RowTrial], cores: int, seconds: float) -> dict[Job, RowTrial]:
+    """While some row has hardly begun, leave out the jobs that have had their share of the time limit.
+
+    Turns count processor time, so the first turns of all rows may take longer than the limit.
+    """
+    rows = {*ready.values()}
+    share = _STARTING_PART * seconds * cores / max(len(rows), 1)
+    if all(row.wall_seconds >= min(share, FIRST_TURN_SECONDS) for row in rows):
+        return ready
+
+    wanted = [job for job, row in ready.items() if row.is_refuted or not job.covered or job.wall_seconds < share]
+    return {job: ready[job] for job in wanted}
 
 
 class FaultSchedule:
@@ -124,6 +140,8 @@ class FaultSchedule:
         # A pair says more if each of its faults alone is survived.
         trials = sorted(self.plan.open_trials(), key=lambda trial: any(part.is_refuted for part in trial.parts))
         ready = {job: trial for trial in trials for job in self._ready_jobs(trial)}
+        if self._has_live_runs and deadline.seconds:
+            ready = without_long_starts(ready, self._cores, deadline.seconds)
         for job in self._scheduler.give_turns(self._competing_jobs(ready, deadline)):
             if job.worker is None:
                 self._start(ready[job], job, rows=len(trials))

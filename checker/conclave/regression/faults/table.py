@@ -10,6 +10,7 @@ from conclave.base.numerals import plural
 from conclave.base.text import Summarized
 from conclave.checking.faults import faults
 from conclave.checking.faults.faults import NO_FURTHER_FAULT
+from conclave.checking.questions import default_timing
 from conclave.language.diagnostics.warnings import sorted_warnings
 from conclave.language.timeouts.competition import competing_timing
 from conclave.regression.faults.job import RECORD
@@ -73,10 +74,11 @@ def _faults_without_switch(plan: FaultPlan) -> list[str]:
 
 def _notes_on_timing(plan: FaultPlan) -> Iterator[str]:
     again = [trial for trial in plan.trials if trial.is_final and not trial.is_listed]
+    added = " or ".join(name.replace("_", " ") for name, value in default_timing(plan.question.cls).items() if value)
     for outcome, words in ((Outcome.HOLDS, "no violation"), (Outcome.UNKNOWN, "not decided")):
         if names := [trial.awaited[0].fault.name for trial in again if trial.row.outcome is outcome]:
             note = f"{words} with the faults of timing that conclave run adds: {', '.join(names)}"
-            yield Summarized(note, f"with slow links or early timeouts added, {words} in {plural(len(names), 'row')}")
+            yield Summarized(note, f"with {added} added, {words} in {plural(len(names), 'row')}")
     for name, value in competing_timing(plan.model).items():
         setting = f"{name}={plan.model.declared_parameters[name].show(value)}"
         yield f"conclave run also lets candidates compete; for that in every row, add {setting}"

@@ -140,6 +140,10 @@ class RowTrial:
         return sum(job.seconds for job in self.jobs)
 
     @property
+    def wall_seconds(self) -> float:
+        return sum(job.wall_seconds for job in self.jobs)
+
+    @property
     def search(self) -> Job:
         return self.jobs[-1]
 
