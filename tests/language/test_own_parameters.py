@@ -8,6 +8,7 @@ from operator import attrgetter
 import pytest
 
 from conclave import Election, Instant, Map, Network, Param, Party, Var, check, invariant, receive, rule, timeout, when
+from conclave.language.classes.parameter_reads import OWN_PARAMETERS, WatchedValues
 from conclave.language.data.variant import copy_model
 from conclave.language.faults.skew import has_skew_parameter
 from conclave.language.parameter_text import parse_parameters
@@ -117,6 +118,24 @@ def test_only_an_unread_parameter_sets_the_fault(name):
 @pytest.mark.parametrize("way", READS)
 def test_an_indirect_read_is_seen(way):
     assert not has_fault("drift_rate", READS[way]("drift_rate"))
+
+
+@pytest.mark.parametrize(
+    ("module", "code", "counts"),
+    [
+        ("my_model", "model.parameters['drift_rate']", True),
+        ("my_model", "model.drift_rate", True),
+        ("conclave.models.raft", "model.drift_rate", True),
+        ("conclave.language.parameter_text", "model.parameters['drift_rate']", False),
+        (Election.__module__, "model.drift_rate", False),
+    ],
+)
+def test_only_a_read_by_the_author_counts(module, code, counts):
+    cls = type("Own", (Lease,), {"drift_rate": Param(0.01), OWN_PARAMETERS: frozenset({"drift_rate"})})
+    model = object.__new__(cls)
+    vars(model)["parameters"] = WatchedValues(cls, {"drift_rate": 5})
+    assert eval(code, {"__name__": module, "model": model}) == 5
+    assert cls.drift_rate.was_read == counts
 
 
 def test_a_read_that_needs_a_given_value_is_seen():
