@@ -41,5 +41,5 @@ def observer_logs(model: Model, names: Iterable[str], changing: Container[str]) 
             arguments = [SelfReference(), constant(compiler.terms, nodes, node)]
             with suppress(ModelMistake):  # then no property that was checked reads it
                 result = evaluator.rvalue(execute_function(evaluator, function, arguments, {}, None), lower(function))
-                parts = result.leaves if isinstance(result, Value) else [*context.reads.values()]
-                yield StepLog(rule, Argument("i", nodes, node), context.accesses, parts, {})
+                parts = result.leaves if isinstance(result, Value) else [*context.usage.reads.values()]
+                yield StepLog(rule, Argument("i", nodes, node), context.usage.accesses, parts, {})

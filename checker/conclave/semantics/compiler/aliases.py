@@ -27,12 +27,12 @@ class Aliases:
         """Pairs of places that Python would treat as one object, with the path condition of the assignment."""
 
     def create(self, place: Place) -> Alias:
-        return Alias(place, self.context.load(place), len(self.context.history))
+        return Alias(place, self.context.load(place), len(self.context.aliasing.history))
 
     def part(self, whole: Alias, place: Place, copy: Value) -> Alias:
         """Return an alias for a part of ``whole``. ``copy`` is that part of its ``current_value``."""
         is_live = self.is_live(whole) is self.terms.true
-        return Alias(place, copy, len(self.context.history), None if is_live else whole)
+        return Alias(place, copy, len(self.context.aliasing.history), None if is_live else whole)
 
     def make_live(self, alias: Alias) -> None:
         terms = self.terms
@@ -61,10 +61,10 @@ class Aliases:
             return alias.copy
 
         # This load must stay out of a loop's footprint: the parts that are used are loaded separately.
-        footprints = self.context.footprints
-        self.context.footprints = []
+        footprints = self.context.recorder.footprints
+        self.context.recorder.footprints = []
         current = self.context.load(self.place(alias, node))
-        self.context.footprints = footprints
+        self.context.recorder.footprints = footprints
 
         pairs = zip(current.leaves, alias.copy.leaves, strict=True)
         return Value(current.type, tuple(self.terms.ite(live, new, old) for new, old in pairs))
@@ -73,13 +73,13 @@ class Aliases:
         """Return the current value, and a warning if Python may see a different one."""
         value = self.current_value(alias, node)
         context = self.context
-        if context.footprints:
+        if context.recorder.footprints:
             context.load(alias.place)
 
         first = alias
         while first.parent is not None:
             first = first.parent
-        if len(context.history) == first.since or self.is_live(alias) is self.terms.true:
+        if len(context.aliasing.history) == first.since or self.is_live(alias) is self.terms.true:
             return value, None
 
         # Once an assignment has replaced the object, Python's variable would not see later changes either.
@@ -105,12 +105,12 @@ class Aliases:
     def share(self, target: Place, value: Alias | Box) -> None:
         """Record that a mutable object was assigned to ``target``."""
         context = self.context
-        source = value.place if isinstance(value, Alias) else context.stored.get(value)
+        source = value.place if isinstance(value, Alias) else context.aliasing.stored.get(value)
         if isinstance(value, Box):
-            context.stored[value] = target
+            context.aliasing.stored[value] = target
 
         if source is not None and source.rows != target.rows:
-            since = len(context.history)
+            since = len(context.aliasing.history)
             empty = Value(target.type, ())
             first = Alias(source, empty, value.since if isinstance(value, Alias) else since)
             self._shared.append((first, Alias(target, empty, since), context.path))
@@ -118,7 +118,7 @@ class Aliases:
     def record(self, change: Change, node: Node) -> ModelWarning | None:
         """Add a change to the history. Return a warning if Python would also change another variable."""
         context = self.context
-        context.history.append(change)
+        context.aliasing.history.append(change)
 
         for *pair, path in self._shared:
             changes = [entry for side in pair for entry in self._changes(side)]
@@ -132,7 +132,7 @@ class Aliases:
 
     def _changes(self, alias: Alias) -> Iterator[tuple[Change, bool]]:
         """Yield each change to the alias's cells since it was read, and whether it replaces the object."""
-        history = self.context.history
+        history = self.context.aliasing.history
         chain = [alias]
         while chain[-1].parent is not None:
             chain.append(chain[-1].parent)

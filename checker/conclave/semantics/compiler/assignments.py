@@ -163,7 +163,7 @@ def update(evaluator: Evaluator, node: core.Update, frame: Frame) -> None:
         return
 
     read, write = _accessors(evaluator, target, frame)
-    with context.commuting(_COMMUTATION_CLASSES.get(node.operator)):
+    with context.recorder.commuting(_COMMUTATION_CLASSES.get(node.operator)):
         obj = read()
         old = evaluator.to_object(obj, target)
     _reject_custom_update(evaluator, node, old)
@@ -172,10 +172,10 @@ def update(evaluator: Evaluator, node: core.Update, frame: Frame) -> None:
         value = evaluator.eval_pure(node.value, "what is assigned", frame)
     else:
         value = evaluator.eval_object(node.value, frame)
-    if context.footprints:  # reading the operand is not part of the commuting update
+    if context.recorder.footprints:  # reading the operand is not part of the commuting update
         evaluator.snapshot(value, node)
 
-    with context.commuting(_commutation_class(evaluator, node.operator, value)):
+    with context.recorder.commuting(_commutation_class(evaluator, node.operator, value)):
         if isinstance(old, Alias) and has_type(old, types.FifoType):
             _apply_operator(evaluator, node, old, value)
             return
@@ -262,7 +262,9 @@ def _update_in_place(evaluator: Evaluator, node: core.Update, old: Box | Alias, 
     else:
         target = evaluator.lvalue(old, node)
         operand = evaluator.rvalue(value, node)
-        with evaluator.context.commuting(None if is_list or is_dict(content) else _COMMUTATION_CLASSES.get(symbol)):
+        with evaluator.context.recorder.commuting(
+            None if is_list or is_dict(content) else _COMMUTATION_CLASSES.get(symbol)
+        ):
             result = operators.binary(evaluator, symbol, old, operand, node)
             evaluator.write(target, evaluator.rvalue(result, node), node)
     return old

@@ -171,7 +171,7 @@ def _model_attribute(evaluator: Evaluator, base: SelfReference, name: str, node:
     if member is None:
         member = cache[key] = _resolve_member(evaluator, base, name, node)
     if type(member) in (Place, NetworkReference):
-        evaluator.context.accesses.append(Mention(name, node))
+        evaluator.context.usage.accesses.append(Mention(name, node))
     return evaluator.apply(member.getter, [], {}, node) if type(member) is BoundProperty else member
 
 

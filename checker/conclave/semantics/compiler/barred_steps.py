@@ -35,14 +35,14 @@ def bar_message(model: Model, context: Context, rule: Rule, message: Value) -> N
 
 def disable_without_effect(model: Model, context: Context, rule: Rule) -> None:
     """At the end of a barred step, keep it from delaying timeouts that it would not delay in the original."""
-    if BARRED not in context.horizon or not needs_effect(rule):
+    if BARRED not in context.result.horizon or not needs_effect(rule):
         return
     terms = context.terms
     cells = context.cells
-    awaited = (sent for sent in context.sent if not model.networks[sent.network].is_monotonic)
+    awaited = (sent for sent in context.result.sent if not model.networks[sent.network].is_monotonic)
     effects = [terms.and_(sent.guard, sent.arrives) for sent in awaited]
     variables = variables_with_effect(model)
     for cell, value in context.changes.items():
         if cells.cells[cell].variable in variables:
-            effects.append(differ(terms, cells.read(cell, context.used), value))
-    context.horizon[BARRED] = terms.and_(context.horizon[BARRED], terms.or_(*effects))
+            effects.append(differ(terms, cells.read(cell, context.usage.assumed), value))
+    context.result.horizon[BARRED] = terms.and_(context.result.horizon[BARRED], terms.or_(*effects))

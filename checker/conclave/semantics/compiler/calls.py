@@ -178,7 +178,7 @@ def table_field(context: Context, table: Table, key: Expr, field: int, position:
     terms = context.terms
     if not table.is_total:
         # Machine code also evaluates unused keys, such as the head of an empty link. Python must not see them.
-        key = terms.ite(terms.and_(context.enabled, context.path), key, terms.int(NO_KEY))
+        key = terms.ite(terms.and_(context.result.enabled, context.path), key, terms.int(NO_KEY))
 
     column, shift = table.field_offsets[field]
     word = terms.entry(column, key)

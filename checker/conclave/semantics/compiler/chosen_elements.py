@@ -145,11 +145,13 @@ class _UpToTest(Context):
 
     def guard(self, condition: Expr) -> None:
         terms = self.terms
-        if self.writes or self.footprints:  # a write may fail later, and a loop over a set may only be a trial
+        if (
+            self.result.writes or self.recorder.footprints
+        ):  # a write may fail later, and a loop over a set may only be a trial
             raise _NoTest
         with suppress(Disabled):  # which implies any test
             super().guard(condition)
-        cases = [self.enabled, *(terms.and_(check.path, check.guard) for check in self.checks)]
+        cases = [self.result.enabled, *(terms.and_(check.path, check.guard) for check in self.result.checks)]
         for test, collection in self._tests.items():
             if all(self.are_disjoint(case, terms.not_(test)) for case in cases):
                 raise _Tested(collection)

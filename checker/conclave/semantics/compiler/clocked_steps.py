@@ -81,7 +81,7 @@ class ClockedSteps:
         return self._place(name, indices).rows[0][0]
 
     def _old(self, context: Context, name: str, indices: Sequence[int]) -> Expr:
-        return self._cells.read(self._cell(name, indices), context.used)
+        return self._cells.read(self._cell(name, indices), context.usage.assumed)
 
     # Guards.
 
@@ -262,7 +262,7 @@ class ClockedSteps:
             return is_flowing
 
         place = self._place(links.older[-1], link)
-        oldest = Value(place.type, tuple(self._cells.read(cell, context.used) for cell in place.rows[0]))
+        oldest = Value(place.type, tuple(self._cells.read(cell, context.usage.assumed) for cell in place.rows[0]))
         is_old = terms.truth(oldest.leaf) if message is None else bag_remove(terms, oldest, message)[1]
         return terms.and_(is_flowing, is_old)
 
@@ -273,7 +273,7 @@ class ClockedSteps:
         for timer in self._timers:
             waits.setdefault(timer.node, []).append(self._conditions.runs_before(timer, context))
 
-        waits[None] += (terms.truth(self._cells.read(cell, context.used)) for cell in self._countdowns())
+        waits[None] += (terms.truth(self._cells.read(cell, context.usage.assumed)) for cell in self._countdowns())
         for network, links in self._clock.links.items():
             if links.older:
                 pairs = zip(self._all_old(context, links.older[-1]), self._in_transit(context, network), strict=True)
@@ -296,7 +296,7 @@ class ClockedSteps:
         """Return the condition under which time without a leader counts, in the state before a step."""
         terms = self._terms
         before = Context(self._cells, writable=False)
-        before.used = context.used
+        before.usage.assumed = context.usage.assumed
         evaluator = self._evaluator(before)
         lacks_leader = leaderless_predicate(self._model)
         is_lacking = evaluator.truth(evaluator.call(lacks_leader, [SelfReference()], {}, None), lower(lacks_leader))
@@ -313,7 +313,7 @@ class ClockedSteps:
         return (cell for name in names for cell in self._cells.places[name].rows[0])
 
     def _all_old(self, context: Context, name: str) -> list[Expr]:
-        return [self._cells.read(cell, context.used) for cell in self._cells.places[name].rows[0]]
+        return [self._cells.read(cell, context.usage.assumed) for cell in self._cells.places[name].rows[0]]
 
     def _in_transit(self, context: Context, network: str) -> list[Expr]:
         links = self._model.networks[network]
@@ -329,7 +329,7 @@ class ClockedSteps:
     def update(self, context: Context, rule: Rule, step: Candidate, message: Expr | None) -> None:
         """Add what a finished step does to the clock."""
         arguments = step.arguments
-        if context.enabled is self._terms.false:
+        if context.result.enabled is self._terms.false:
             return
         if rule.timing is Pace.TICK:
             self._pass_time(context)
@@ -437,5 +437,5 @@ class ClockedSteps:
         has_changed = terms.not_(terms.eq(fresh, conditions.fresh_code_before(timer, context)))
         started_with = self._code(context, timer)
         to_keep = terms.ite(terms.eq(started_with, fresh), nothing, started_with)
-        goes_on = terms.ite(terms.and_(has_run, has_changed), to_keep, self._cells.read(kept, context.used))
+        goes_on = terms.ite(terms.and_(has_run, has_changed), to_keep, self._cells.read(kept, context.usage.assumed))
         context.put(kept, terms.ite(starts_anew, nothing, goes_on))

@@ -109,7 +109,7 @@ def entries_of(evaluator: Evaluator, value: Any) -> Entries:
     if isinstance(value, Aggregate):
         return value.entries(evaluator.terms)
     if not isinstance(value.type, types.SetType):
-        evaluator.context.record_element_read(value)
+        evaluator.context.narrowing.note_element_read(value)
     return elements_of(evaluator.terms, value)
 
 

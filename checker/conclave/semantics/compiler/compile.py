@@ -301,7 +301,7 @@ class Compiler:
             else:
                 k, execution = unfinished.popitem(last=False)
                 meter.begin(None)
-                used = execution.context.used
+                used = execution.context.usage.assumed
                 changed = None
 
             if execution is None:
@@ -426,8 +426,8 @@ class Compiler:
         except ModelMistake:  # it may need a constant argument
             return None
 
-        outcomes = context.enabled, context.error(), *context.horizon.values()
-        return context.used if all(outcome is terms.false for outcome in outcomes) else None
+        outcomes = context.result.enabled, context.error(), *context.result.horizon.values()
+        return context.usage.assumed if all(outcome is terms.false for outcome in outcomes) else None
 
     def _check_sample(self, candidates: Sequence[Candidate], properties: list[Property]) -> None:
         """Raise a mistake that a few instances of each rule, or the properties, reveal.
@@ -709,7 +709,12 @@ class Compiler:
         self.dead_counters.check([result.leaf, error], self.terms.false, {})
         python = (lambda model: function(model, *arguments)) if arguments else function
         return Predicate(
-            name=name, value=result.leaf, checks=tuple(context.checks), error=error, python=python, log=context.log
+            name=name,
+            value=result.leaf,
+            checks=tuple(context.result.checks),
+            error=error,
+            python=python,
+            log=context.result.log,
         )
 
     # Instances.
@@ -739,18 +744,18 @@ class Compiler:
                 return None, {cell}
 
         execution = self._executions.get(candidate)
-        if execution is None or not execution.context.used <= self.constants.keys():
+        if execution is None or not execution.context.usage.assumed <= self.constants.keys():
             defer_range_checks = execution is not None and execution.context.defer_range_checks
             execution = self._execute_rule(candidate, defer_range_checks)
-            if execution.context.has_late_guard and not defer_range_checks:
+            if execution.context.narrowing.has_late_guard and not defer_range_checks:
                 execution = self._execute_rule(candidate, defer_range_checks=True)
             self._executions[candidate] = execution
 
         context = execution.context.clone()
         if self._clocked is not None:
             self._clocked.update(context, rule, candidate, execution.message_code)
-        self.horizons[candidate] = context.horizon, execution.message_code
-        return _Execution(candidate, context, execution.message_code), context.used
+        self.horizons[candidate] = context.result.horizon, execution.message_code
+        return _Execution(candidate, context, execution.message_code), context.usage.assumed
 
     def _surely_changed(self, execution: _Execution) -> set[int] | None:
         """Return the constants that a step with unbounded counters changes, or None if normalizing may undo a change.
@@ -759,10 +764,14 @@ class Compiler:
         """
         model = self.model
         context = execution.context
-        if not model.counting or context.enabled is self.terms.false:
+        if not model.counting or context.result.enabled is self.terms.false:
             return None
         written = context.changes.keys() & self.constants.keys()
-        changed = {number for number in written if context.changes[number] is not self.cells.read(number, context.used)}
+        changed = {
+            number
+            for number in written
+            if context.changes[number] is not self.cells.read(number, context.usage.assumed)
+        }
         may_shift = {variable.name for variable in model.counting} - model.networks.keys()
         return None if any(self.cells.cells[number].variable in may_shift for number in changed) else changed
 
@@ -810,8 +819,8 @@ class Compiler:
                 budget = terms.int(1) if counter is None else context.load(counter).leaf
                 context.guard(terms.lt(terms.int(0), budget))
                 args = [as_rule_value(terms, value) for value in values]
-                context.accesses = accesses  # so far, all was the environment's work
-                context.guards.clear()
+                context.usage.accesses = accesses  # so far, all was the environment's work
+                context.result.guards.clear()
                 evaluator.loop_limits.while_sizes = while_sizes_in(self.model, rule)
                 returned = execute_function(evaluator, rule.function, [SelfReference(), *args], {}, rule.position)
                 evaluator.loop_limits.while_sizes = {}
@@ -828,7 +837,7 @@ class Compiler:
                 partial_sends.check_crash(evaluator, rule, candidate.arguments)
             if has_bars:
                 barred_steps.disable_without_effect(self.model, context, rule)
-            if context.guard_reads_truncated:
+            if context.narrowing.guard_reads_truncated:
                 raise _late_guard_mistake(rule)
             if chosen_bounds(self.model):
                 from conclave.semantics.compiler.chosen_bounds import apply_chosen_bounds
@@ -836,7 +845,7 @@ class Compiler:
                 apply_chosen_bounds(self.model, context)
         except Disabled:  # disabled in every state, but earlier checks still count
             pass
-        context.accesses = []
+        context.usage.accesses = []
         if not is_group:
             self._step_logs[candidate] = _step_log(rule, candidate, context, accesses)
         if self._clocked is not None and not is_group:
@@ -854,43 +863,45 @@ class Compiler:
 
         advances = None
         raw_updates = None
-        if self.model.counting and context.enabled is not terms.false:
-            observed = [context.error(), *context.horizon.values()]
+        if self.model.counting and context.result.enabled is not terms.false:
+            observed = [context.error(), *context.result.horizon.values()]
             if message_code is not None:
                 observed.append(message_code)
-            self.dead_counters.check(observed, context.enabled, context.changes)
+            self.dead_counters.check(observed, context.result.enabled, context.changes)
             advances, raw_updates = normalize_counters(self._evaluator(context))
 
-        self._logged[candidate] = RuleExecution(candidate.rule, candidate.arguments, context.enabled, context.log)
+        self._logged[candidate] = RuleExecution(
+            candidate.rule, candidate.arguments, context.result.enabled, context.result.log
+        )
         error = context.error()
-        if context.enabled is terms.false and error is terms.false:
+        if context.result.enabled is terms.false and error is terms.false:
             return None
 
-        updates = {} if context.enabled is terms.false else context.updates()
+        updates = {} if context.result.enabled is terms.false else context.updates()
         return Instance(
             rule=candidate.rule,
             label=0,
             arguments=candidate.arguments,
-            guard=context.enabled,
-            checks=tuple(context.checks),
+            guard=context.result.enabled,
+            checks=tuple(context.result.checks),
             error=error,
             updates=updates,
             sends=context.current(Context.SENT),
             message_code=message_code,
             advances=advances,
-            sent=tuple(context.sent),
-            shifts=context.shifts,
+            sent=tuple(context.result.sent),
+            shifts=context.result.shifts,
             raw_updates=raw_updates,
-            log=context.log,
+            log=context.result.log,
         )
 
 
 def _step_log(rule: Rule, candidate: Candidate, context: Context, accesses: AccessLog) -> StepLog:
     actor = None if rule.actor is None else candidate.arguments[rule.actor]
-    if context.enabled is context.terms.false:
+    if context.result.enabled is context.terms.false:
         return StepLog(rule, actor, accesses, (), {})
-    messages = [part for sent in context.sent for part in (sent.guard, sent.source, sent.target, sent.content)]
-    return StepLog(rule, actor, accesses, context.guards + messages, context.changes)
+    messages = [part for sent in context.result.sent for part in (sent.guard, sent.source, sent.target, sent.content)]
+    return StepLog(rule, actor, accesses, context.result.guards + messages, context.changes)
 
 
 def _late_guard_mistake(rule: Rule) -> ModelMistake:

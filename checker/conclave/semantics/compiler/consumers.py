@@ -19,7 +19,7 @@ from typing import Any, NamedTuple
 from conclave.language.data.values import STOP_WHEN_COVERED
 from conclave.semantics.compiler import dicts
 from conclave.semantics.compiler.comparison import equal
-from conclave.semantics.compiler.context import Footprint, interferes, recording
+from conclave.semantics.compiler.context import Footprint, interferes
 from conclave.semantics.compiler.conversion import NO_ORDER, SORT_REMEDY
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.iteration import Filler, is_ordered, to_list, visit
@@ -149,8 +149,8 @@ def fill(evaluator: Evaluator, receiver: Any, source: Any, add: Callable[[Any], 
     def take(item: Any, is_present: Expr) -> None:
         nonlocal writes
         produced = dict(footprint)
-        first_change = len(context.history)
-        writes_before = context.writes
+        first_change = len(context.aliasing.history)
+        writes_before = context.result.writes
         footprint.clear()
         evaluator.eval_under(is_present, lambda: add(Aggregate((item,))))
         iterations.append((produced, dict(footprint)))
@@ -158,13 +158,13 @@ def fill(evaluator: Evaluator, receiver: Any, source: Any, add: Callable[[Any], 
         entries.append((item, is_present))
 
         # A generator over a set must have no side effects, but these changes belong to its consumer.
-        evaluator.consumer_changes.update(range(first_change, len(context.history)))
-        writes += context.writes - writes_before
-        context.writes = writes_before
+        evaluator.consumer_changes.update(range(first_change, len(context.aliasing.history)))
+        writes += context.result.writes - writes_before
+        context.result.writes = writes_before
 
-    with context.commuting(None), recording(context) as footprint:
+    with context.recorder.commuting(None), context.recorder.recording() as footprint:
         has_order = visit(evaluator, source, node, Filler(take))
-    context.writes += writes
+    context.result.writes += writes
     if has_order or len(entries) < 2:
         return
 

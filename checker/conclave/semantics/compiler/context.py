@@ -3,7 +3,24 @@
 ``Cells`` holds what all executions of a model share. A ``Context`` is one execution: it maps each written cell to an
 expression over the state before the step, and collects the guards, bounds and checks on the way. Paths are not
 enumerated. ``branch`` executes both sides from the same store, which is copied on write, and ``join`` merges what
-differs into if-then-else expressions. At the end, ``enabled``, ``error`` and ``updates`` describe the step.
+differs into if-then-else expressions. At the end, ``result``, ``error`` and ``updates`` describe the step.
+
+For example, ``when(p); if q: x = 1`` is executed like this, where ``x`` is the number of a cell::
+
+    context = Context(cells, writable=True)
+    context.guard(p)
+    context.branch(q, lambda: context.put(x, terms.int(1)), lambda: None)
+    context.finish()
+    context.result.enabled  # p
+    context.updates()  # {x: ite(q, 1, the old value of x)}
+
+The attributes of a context are grouped by their lifetime:
+
+* ``cells``, ``terms`` and the settings are never replaced. A clone shares them.
+* ``path``, ``base``, ``changes`` and ``heap`` belong to the current branch: ``fork`` saves them, and ``join`` merges.
+* ``result``, ``narrowing``, ``aliasing`` and ``recorder`` go on through both sides of a branch. As with the attributes
+  of the branch, ``discarding`` undoes their changes, and a clone owns a copy. It starts a new ``aliasing.history``.
+* ``usage`` outlasts ``discarding``. A clone starts a new one, with a copy of the assumptions.
 
 A *footprint* records what a piece of code reads and writes, to show that the order of evaluation does not matter.
 """
@@ -15,7 +32,7 @@ from contextlib import contextmanager
 from copy import copy
 from dataclasses import dataclass, field, replace
 from operator import is_
-from typing import Any, NamedTuple, Protocol
+from typing import Any, Final, NamedTuple, Protocol, Self
 
 from conclave.base.errors import Disabled, ModelMistake, Position
 from conclave.base.work import COMPILED_NODE, spend
@@ -138,9 +155,140 @@ Footprint = dict[Any, set[Any]]
 READ = "read"
 WRITE = "write"
 
+_CONTAINERS = (list, dict, set)
+
+
+class _Group:
+    """Fields of a ``Context`` that have the same lifetime. Subclasses are dataclasses."""
+
+    def copy(self) -> Self:
+        """Return a copy with lists, dictionaries and sets of its own. It shares their elements."""
+        fields = vars(self).items()
+        return type(self)(**{name: value.copy() if type(value) in _CONTAINERS else value for name, value in fields})
+
+
+@dataclass
+class ExecutionResult(_Group):
+    """What an execution has collected on all of its paths. Each entry includes its own path condition."""
+
+    enabled: Expr
+    """The condition that all guards so far hold."""
+    in_bounds: Expr
+    """The condition that no bound has been exceeded so far."""
+    horizon: dict[Limit, Expr] = field(default_factory=dict)
+    """For the text of each bound, the condition under which the step exceeds it."""
+    checks: list[Check] = field(default_factory=list)
+    """The possible model errors."""
+    guards: list[Expr] = field(default_factory=list)
+    """The condition of each guard, and its path condition."""
+    sent: list[SentMessage] = field(default_factory=list)
+    shifts: tuple[Expr, ...] = ()
+    """For each type of unbounded counter, the amount that ``normal_form.py`` subtracts after the step."""
+    log: list[Reached | ReachedCall] = field(default_factory=list)
+    """The nodes and calls that the execution has reached."""
+    writes: int = 0
+    """The number of writes to cells and to ``nonlocal`` names."""
+
+
+@dataclass
+class Narrowing(_Group):
+    """Tracks whether a guard depends on a number that was narrowed to fit its cell."""
+
+    may_overflow: bool = False
+    """Whether a number that may be out of range has been stored."""
+    has_late_guard: bool = False
+    """Whether a guard follows a possible overflow, and therefore needs the exact number."""
+    truncated: set[Expr] = field(default_factory=set)
+    """Unbounded counters that were narrowed to their spread when packed into a queue, bag or message."""
+    reads_truncated: bool = False
+    """Whether an element with such a counter has been read."""
+    guard_reads_truncated: bool = False
+    """Whether a guard follows such a read."""
+
+    def note_guard(self) -> None:
+        self.has_late_guard |= self.may_overflow
+        self.guard_reads_truncated |= self.reads_truncated
+
+    def note_element_read(self, collection: Value) -> None:
+        """Note that the elements of a queue or bag are read, and not just its length."""
+        if self.truncated and not self.reads_truncated:
+            self.reads_truncated = not self.truncated.isdisjoint(subterms(collection.leaves))
+
+
+@dataclass
+class Aliasing(_Group):
+    """What ``aliases.py`` needs to tell whether a local name still refers to a part of the state."""
+
+    history: list[Change] = field(default_factory=list)
+    """All writes to places and boxes, in their order."""
+    stored: dict[Box, Place] = field(default_factory=dict)
+    """The boxes whose content was copied into the state, each with its latest destination."""
+
+
+@dataclass
+class FootprintRecorder(_Group):
+    """Records the footprints of the enclosing blocks. Each block restores the fields that it has set."""
+
+    footprints: list[Footprint] = field(default_factory=list)
+    """The footprints being recorded, for example for the current iterations of loops over sets."""
+    loop_start: int = 0
+    """The number of the first box allocated inside the innermost loop over a set."""
+    commutation_class: Any = None
+    """If set, accesses are recorded as updates of this class, which commute with each other."""
+
+    def record(self, location: Any, access: Any) -> None:
+        for footprint in self.footprints:
+            footprint.setdefault(location, set()).add(self.commutation_class or access)
+
+    def is_shared(self, box: Box) -> bool:
+        """Return whether a box was allocated before the current loop over a set."""
+        return box.number < self.loop_start
+
+    @contextmanager
+    def recording(self) -> Iterator[Footprint]:
+        """Yield the footprint of the block, which grows while the block runs."""
+        footprint: Footprint = {}
+        self.footprints.append(footprint)
+        try:
+            yield footprint
+        finally:
+            self.footprints.pop()
+
+    @contextmanager
+    def unrecorded(self) -> Iterator[None]:
+        """Exclude the block from the innermost footprint."""
+        footprints = self.footprints
+        self.footprints = footprints[:-1]
+        try:
+            yield
+        finally:
+            self.footprints = footprints
+
+    @contextmanager
+    def commuting(self, kind: str | None) -> Iterator[None]:
+        """Record the accesses in the block as updates that commute with their own class, such as adding to a set."""
+        before = self.commutation_class
+        self.commutation_class = kind
+        try:
+            yield
+        finally:
+            self.commutation_class = before
+
+
+@dataclass
+class Usage:
+    """What an execution has looked at. Discarded code counts, too, since the result may depend on it."""
+
+    assumed: set[int] = field(default_factory=set)
+    """The cells whose assumed values it relies on. If an assumption falls, the execution must be repeated."""
+    reads: dict[int, Expr] = field(default_factory=dict)
+    """The value of each cell when it was last read."""
+    accesses: AccessLog = field(default_factory=list)
+    """The reads, writes and calls of the current function, in their order."""
+
 
 class Context:
-    """One symbolic execution of a rule or property.
+    """One symbolic execution of a rule or property. The module's docstring has the lifetimes of the attributes.
 
     ``path`` is the path condition of the current statement. ``base`` is the condition under which ``changes`` describes
     the state. They differ after a branch has returned early, and a write is then conditional on ``path``.
@@ -150,92 +298,65 @@ class Context:
     """The pseudo cell that counts the messages sent."""
 
     def __init__(self, cells: Cells, writable: bool, defer_range_checks: bool = False) -> None:
-        self.cells = cells
-        self.terms = cells.terms
-        self.writable = writable
+        self.cells: Final = cells
+        self.terms: Final = cells.terms
+        self.writable: Final = writable
+        self.defer_range_checks: Final = defer_range_checks
+        """Whether an out-of-range number is stored unchanged, and checked only at the end of the step."""
 
+        # The current branch. A ``Fork`` saves exactly these attributes.
         self.path = self.terms.true
         self.base = self.terms.true
-        self.enabled = self.terms.true
-        """The condition that all guards so far hold."""
-        self.in_bounds = self.terms.true
-        """The condition that no bound has been exceeded so far."""
         self.changes: dict[int, Expr] = {}
         self._is_borrowed = False
         """Whether ``changes`` is shared with an enclosing fork, and must be copied before a write."""
-        self.horizon: dict[Limit, Expr] = {}
-        """For the text of each bound, the condition under which the step exceeds it."""
-
-        self.defer_range_checks = defer_range_checks
-        """Whether an out-of-range number is stored unchanged, and checked only at the end of the step."""
-        self.may_overflow = False
-        self.has_late_guard = False
-        """Whether a guard follows a possible overflow, and therefore needs the exact number."""
-        self.truncated: set[Expr] = set()
-        """Unbounded counters that were narrowed to their spread when packed into a queue, bag or message."""
-        self.reads_truncated = False
-        self.guard_reads_truncated = False
-
-        self.checks: list[Check] = []
-        self.log: list[Reached | ReachedCall] = []
-        self.accesses: AccessLog = []
-        self.guards: list[Expr] = []
-        """The condition of each guard, and its path condition."""
-        self.sent: list[SentMessage] = []
-        self.shifts: tuple[Expr, ...] = ()
-        self.used: set[int] = set()
-        self.reads: dict[int, Expr] = {}
-        """The value of each cell when it was last read."""
-        self.writes = 0
-
         self.heap: Mapping[Box, Any] = {}
         """The current content of each box that has changed. The mapping is replaced, never mutated."""
-        self.history: list[Change] = []
-        self.stored: dict[Box, Place] = {}
-        """The boxes whose content was copied into the state, each with its latest destination."""
 
-        self.footprints: list[Footprint] = []
-        """The footprints being recorded, for example for the current iterations of loops over sets."""
-        self.loop_start = 0
-        """The number of the first box allocated inside the innermost loop over a set."""
-        self._commutation_class: Any = None
+        self.result = ExecutionResult(enabled=self.terms.true, in_bounds=self.terms.true)
+        self.narrowing = Narrowing()
+        self.aliasing = Aliasing()
+        self.recorder = FootprintRecorder()
+        self.usage = Usage()
 
     def clone(self) -> Context:
         """Return a copy in which a finished execution can continue without affecting this context."""
         duplicate = copy(self)
-        duplicate.changes = dict(self.changes)
-        duplicate.checks = list(self.checks)
-        duplicate.used = set(self.used)
-        duplicate.horizon = dict(self.horizon)
-        duplicate.reads = {}
-        duplicate.history = []
-        duplicate.accesses = []
+        duplicate._stop_sharing()
+        duplicate.aliasing.history.clear()
+        duplicate.usage = Usage(assumed=set(self.usage.assumed))
         return duplicate
 
     @contextmanager
     def discarding(self) -> Iterator[None]:
-        """Undo all that the block does, except that its reads stay recorded."""
+        """Undo all that the block does, except that it adds to ``usage`` and to the enclosing footprints."""
         saved = dict(vars(self))
-        for name, value in saved.items():
-            if isinstance(value, list | dict | set) and name not in ("used", "reads", "accesses"):
-                setattr(self, name, copy(value))
+        self._stop_sharing()
         try:
             yield
         finally:
             vars(self).update(saved)
 
+    def _stop_sharing(self) -> None:
+        """Replace all that an execution mutates with a copy, except for ``cells`` and ``usage``."""
+        self.changes = dict(self.changes)
+        self.result = self.result.copy()
+        self.narrowing = self.narrowing.copy()
+        self.aliasing = self.aliasing.copy()
+        self.recorder = self.recorder.copy()
+
     @property
     def effects(self) -> tuple[int, Expr, Expr]:
         """A summary that changes with every side effect: a write, a guard or a bound."""
-        return self.writes, self.enabled, self.in_bounds
+        return self.result.writes, self.result.enabled, self.result.in_bounds
 
     # Cells.
 
     def current(self, number: int) -> Expr:
         value = self.changes.get(number)
         if value is None:
-            value = self.terms.int(0) if number == self.SENT else self.cells.read(number, self.used)
-        self.reads[number] = value
+            value = self.terms.int(0) if number == self.SENT else self.cells.read(number, self.usage.assumed)
+        self.usage.reads[number] = value
         return value
 
     def reads_match(self, reads: Mapping[int, Expr]) -> bool:
@@ -246,21 +367,21 @@ class Context:
         """Write a cell, under the path condition and ``condition``."""
         if number in self.cells.frozen:
             return
-        if self.footprints and number != self.SENT:
-            self.record_access(number, WRITE)
+        if self.recorder.footprints and number != self.SENT:
+            self.recorder.record(number, WRITE)
 
         if self.path is not self.base:
             condition = self.path if condition is None else self.terms.and_(self.path, condition)
         if condition is not None:
             value = self.terms.ite(condition, value, self.current(number))
         self._writable_changes()[number] = value
-        self.writes += 1
+        self.result.writes += 1
 
     def updates(self) -> dict[int, Expr]:
         """Return the new value of each cell that changes, narrowed to the cell's range."""
         updates = {}
         for number, value in self.changes.items():
-            if number != self.SENT and value is not self.cells.read(number, self.used):
+            if number != self.SENT and value is not self.cells.read(number, self.usage.assumed):
                 leaf = self.cells.cells[number].leaf
                 if value.kind is Sort.INT and isinstance(leaf, ScalarLeaf):
                     value = self.terms.narrow(value, leaf.low, leaf.high)
@@ -274,11 +395,11 @@ class Context:
         return self.changes
 
     def load(self, place: Place) -> Value:
-        self.accesses.append(Access(place, self.path, self.enabled))
-        if self.footprints:
+        self.usage.accesses.append(Access(place, self.path, self.result.enabled))
+        if self.recorder.footprints:
             for row in place.rows:
                 for number in row:
-                    self.record_access(number, READ)
+                    self.recorder.record(number, READ)
 
         if place.selector is None:
             return Value(place.type, tuple(map(self.current, place.rows[0])))
@@ -293,10 +414,10 @@ class Context:
         flags = bool_leaves(place.type)
         for k, leaf in enumerate(value.leaves):
             typed = self.terms.truth(leaf) if flags[k] else leaf
-            before = self._commutation_class
-            self._commutation_class = before or typed  # writes of the same value commute
+            before = self.recorder.commutation_class
+            self.recorder.commutation_class = before or typed  # writes of the same value commute
             self.update(place, k, lambda _, typed=typed: typed, position)  # type: ignore[misc]
-            self._commutation_class = before
+            self.recorder.commutation_class = before
 
     def update(self, place: Place, k: int, change: Callable[[Expr], Expr], position: Position) -> None:
         """Replace leaf ``k`` of a place with ``change(old_value)``."""
@@ -307,7 +428,7 @@ class Context:
                 position,
             )
 
-        self.accesses.append(Access(place, self.path, self.enabled, position))
+        self.usage.accesses.append(Access(place, self.path, self.result.enabled, position))
         for r, row in enumerate(place.rows):
             condition = None
             if place.selector is not None:
@@ -320,56 +441,35 @@ class Context:
 
     def load_box(self, box: Box, part: Any = None) -> Any:
         """Return the content of a box. ``part`` is the index or key being accessed, if it is a constant."""
-        if self.footprints:
-            self.record_access((box, part), READ)
+        if self.recorder.footprints:
+            self.recorder.record((box, part), READ)
         return self.heap.get(box, box.first)
 
     def store_box(self, box: Box, content: Any, part: Any = None) -> None:
-        self.record_access((box, part), WRITE)
+        self.recorder.record((box, part), WRITE)
         if self.path is not self.base and self.path is not box.allocated_on:
             content = choose(self.terms, self.path, content, self.heap.get(box, box.first))
         self.heap = {**self.heap, box: content}
 
-    # Footprints.
-
-    def record_access(self, location: Any, access: Any) -> None:
-        for footprint in self.footprints:
-            footprint.setdefault(location, set()).add(self._commutation_class or access)
-
     def record_nonlocal_write(self, name: str) -> None:
         """Record an assignment to a ``nonlocal`` name, which is a side effect like a write to the state."""
-        self.writes += 1
-        self.record_access(name, WRITE)
-
-    def is_shared(self, box: Box) -> bool:
-        """Return whether a box was allocated before the current loop over a set."""
-        return box.number < self.loop_start
-
-    @contextmanager
-    def commuting(self, kind: str | None) -> Iterator[None]:
-        """Record the accesses in the block as updates that commute with their own class, such as adding to a set."""
-        before = self._commutation_class
-        self._commutation_class = kind
-        try:
-            yield
-        finally:
-            self._commutation_class = before
+        self.result.writes += 1
+        self.recorder.record(name, WRITE)
 
     # Guards, bounds and checks.
 
     def guard(self, condition: Expr) -> None:
         """Execute ``when(condition)``. Raise ``Disabled`` if the step is then disabled in every state."""
         terms = self.terms
-        self.guards += self.path, condition
-        self.has_late_guard |= self.may_overflow
-        self.guard_reads_truncated |= self.reads_truncated
-        if self.horizon:  # Python stops at a model error beyond a bound, so later guards disable nothing
-            errors = (check for check in self.checks if not check.is_assertion)
+        self.result.guards += self.path, condition
+        self.narrowing.note_guard()
+        if self.result.horizon:  # Python stops at a model error beyond a bound, so later guards disable nothing
+            errors = (check for check in self.result.checks if not check.is_assertion)
             failed = (terms.and_(check.path, terms.not_(check.holds)) for check in errors)
             condition = terms.or_(condition, *failed)
 
-        self.enabled = terms.and_(self.enabled, terms.or_(terms.not_(self.path), condition))
-        if self.enabled is terms.false:
+        self.result.enabled = terms.and_(self.result.enabled, terms.or_(terms.not_(self.path), condition))
+        if self.result.enabled is terms.false:
             raise Disabled
 
     def bound(self, condition: Expr, limit: Limit) -> None:
@@ -377,57 +477,56 @@ class Context:
         terms = self.terms
         if terms.ignores_bound(condition):
             return
-        exceeded = terms.and_(self.path, self.in_bounds, terms.not_(condition))
-        self.horizon[limit] = terms.or_(self.horizon.get(limit, terms.false), exceeded)
-        self.in_bounds = terms.and_(self.in_bounds, terms.or_(terms.not_(self.path), condition))
-
-    def record_element_read(self, collection: Value) -> None:
-        """Record that the elements of a queue or bag are read, and not just its length."""
-        if self.truncated and not self.reads_truncated:
-            self.reads_truncated = not self.truncated.isdisjoint(subterms(collection.leaves))
+        exceeded = terms.and_(self.path, self.result.in_bounds, terms.not_(condition))
+        self.result.horizon[limit] = terms.or_(self.result.horizon.get(limit, terms.false), exceeded)
+        self.result.in_bounds = terms.and_(self.result.in_bounds, terms.or_(terms.not_(self.path), condition))
 
     def check(
         self, holds: Expr, problem: str, position: Position | None, path: Expr | None = None, is_assertion: bool = False
     ) -> None:
         """Add a model error for the states in which ``holds`` is false. Assertions do not count in a disabled step."""
         path = self.path if path is None else self.terms.and_(self.path, path)
-        if holds is self.terms.true or path is self.terms.false or self.enabled is self.terms.false:
+        if holds is self.terms.true or path is self.terms.false or self.result.enabled is self.terms.false:
             return
-        guard = self.in_bounds if is_assertion else self.terms.and_(self.enabled, self.in_bounds)
-        self.checks.append(Check(path, guard, holds, problem, position, is_assertion))
+        guard = self.result.in_bounds if is_assertion else self.terms.and_(self.result.enabled, self.result.in_bounds)
+        self.result.checks.append(Check(path, guard, holds, problem, position, is_assertion))
 
     def check_capacity(self, queue: Expr, problem: str, position: Position | None) -> None:
         """Check that a queue has a free slot, and record the queue as the origin of that check."""
         terms = self.terms
-        count = len(self.checks)
+        count = len(self.result.checks)
         self.check(terms.lt(terms.length(queue), terms.int(terms.shape(queue)[1])), problem, position)
-        self.checks[count:] = [replace(check, capacity_of=queue) for check in self.checks[count:]]
+        self.result.checks[count:] = [replace(check, capacity_of=queue) for check in self.result.checks[count:]]
 
     def error(self) -> Expr:
         """Return the condition under which some check fails."""
         terms = self.terms
-        return terms.or_(*(terms.and_(check.path, check.guard, terms.not_(check.holds)) for check in self.checks))
+        return terms.or_(
+            *(terms.and_(check.path, check.guard, terms.not_(check.holds)) for check in self.result.checks)
+        )
 
     def finish(self) -> None:
         """End the step: restrict assertions and exceeded bounds to the states in which all guards hold."""
         terms = self.terms
-        enabled = self.enabled
-        self.checks = [
+        enabled = self.result.enabled
+        self.result.checks = [
             replace(check, guard=terms.and_(check.guard, enabled)) if check.is_assertion else check
-            for check in self.checks
+            for check in self.result.checks
             if not check.is_assertion or enabled is not terms.false
         ]
-        if self.horizon:
+        if self.result.horizon:
             no_error = terms.not_(self.error())
-            self.horizon = {limit: terms.and_(exceeded, enabled, no_error) for limit, exceeded in self.horizon.items()}
+            self.result.horizon = {
+                limit: terms.and_(exceeded, enabled, no_error) for limit, exceeded in self.result.horizon.items()
+            }
 
-        self.enabled = terms.and_(enabled, self.in_bounds)
+        self.result.enabled = terms.and_(enabled, self.result.in_bounds)
 
     # Branches.
 
     def reach(self, node: Node, value: Expr | None = None) -> None:
         """Log that execution reaches a node. ``value`` is given for a condition."""
-        self.log.append(Reached(node, self.path, self.enabled, value))
+        self.result.log.append(Reached(node, self.path, self.result.enabled, value))
 
     def branch(self, condition: Expr, then: Callable[[], Any], otherwise: Callable[[], Any]) -> None:
         """Execute both sides of a branch and merge the resulting states."""
@@ -549,27 +648,6 @@ def _partial_eval(expr: Expr, assumed: set[Expr], cache: dict[Expr, bool | None]
             result = not result
         cache[expr] = result
     return cache[expr]
-
-
-@contextmanager
-def recording(context: Context) -> Iterator[Footprint]:
-    footprint: Footprint = {}
-    context.footprints.append(footprint)
-    try:
-        yield footprint
-    finally:
-        context.footprints.pop()
-
-
-@contextmanager
-def unrecorded(context: Context) -> Iterator[None]:
-    """Exclude the block from the innermost footprint."""
-    footprints = context.footprints
-    context.footprints = footprints[:-1]
-    try:
-        yield
-    finally:
-        context.footprints = footprints
 
 
 def interferes(writer: Footprint, reader: Footprint) -> bool:

@@ -70,11 +70,11 @@ class ControlSteps(ClockedSteps):
 
     def update(self, context: Context, rule: Rule, step: Candidate, message: Expr | None) -> None:
         super().update(context, rule, step, message)
-        if (network := self._clock.stalled_by(rule)) is not None and context.enabled is not self._terms.false:
+        if (network := self._clock.stalled_by(rule)) is not None and context.result.enabled is not self._terms.false:
             stall = self._cell(self._clock.links[network].stall, indices_of(step.arguments))
             context.put(stall, self._terms.int(BEGUN))
         for timer in filter(self._clock.stops_in_suspend, self._timers):
-            if context.enabled is not self._terms.false:
+            if context.result.enabled is not self._terms.false:
                 self._update_postponed(context, timer, rule, step)
 
     def _update_postponed(self, context: Context, timer: RuleTimer, rule: Rule, step: Candidate) -> None:

@@ -103,7 +103,7 @@ def assign(evaluator: Evaluator, base: Any, key: Any, value: Any, node: Node) ->
     assert isinstance(box, Box)
     old = _load_table(evaluator, box, key)
     new = with_entry(evaluator, old, key, value, evaluator.terms.true, node)
-    if len(new.items) > len(old.items) and evaluator.context.is_shared(box):
+    if len(new.items) > len(old.items) and evaluator.context.recorder.is_shared(box):
         new = replace(new, is_ordered=False)
     evaluator.store_item(box, new, constant_key(key))
 

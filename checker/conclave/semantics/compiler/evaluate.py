@@ -224,10 +224,10 @@ def _call(evaluator: Evaluator, node: core.Call, frame: Frame) -> Any:
 
 
 def _builtin(evaluator: Evaluator, node: core.Builtin, frame: Frame) -> Any:
-    logged = len(evaluator.context.accesses)
+    logged = len(evaluator.context.usage.accesses)
     arguments = [evaluator.eval_object(arg, frame) for arg in node.arguments]
     if node.name == "within":  # a bound is no part of the algorithm, and the verdict names it anyway
-        del evaluator.context.accesses[logged:]
+        del evaluator.context.usage.accesses[logged:]
     return BUILTINS[node.name](evaluator, node, *arguments)
 
 

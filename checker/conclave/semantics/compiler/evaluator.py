@@ -81,7 +81,7 @@ class Evaluator(ABC):
         self.is_past_exit = False
         """Whether the code runs for an element of a set that only another order would get to."""
         self.consumer_changes: set[int] = set()
-        """The indices in ``Context.history`` of the changes by which an iterator fills a collection."""
+        """The indices in ``Aliasing.history`` of the changes by which an iterator fills a collection."""
         self.names_read: list[tuple[Frame, str]] | None = None
         """The local variables read while ``zip`` computes the elements of an iterator in advance."""
 
@@ -277,7 +277,7 @@ class Evaluator(ABC):
         def require(holds: Expr, problem: str) -> None:
             if isinstance(problem, SpreadExceeded) and holds is not self.terms.true:
                 self.context.bound(holds, Limit(LimitKind.SPREAD, str(problem)))
-                self.context.truncated.add(problem.truncated)
+                self.context.narrowing.truncated.add(problem.truncated)
             else:
                 self.check(holds, problem, node)
 
@@ -308,9 +308,9 @@ class Evaluator(ABC):
 
         has_range = isinstance(source_type, types.IntType) and not isinstance(value_type, types.InstantType)
         if not context.defer_range_checks or not has_range:
-            before = len(context.checks)
+            before = len(context.result.checks)
             result = self.convert(value, value_type, node)
-            context.may_overflow |= len(context.checks) > before
+            context.narrowing.may_overflow |= len(context.result.checks) > before
             return result
 
         # Keep the exact number. Like an assertion, the check counts only if no later guard disables the step.
@@ -503,7 +503,7 @@ class Evaluator(ABC):
 
         if obj.constant is not None:
             raise constant_changed(obj.constant, node)
-        if obj in self.context.stored:
+        if obj in self.context.aliasing.stored:
             problem = f"{node.text} changes {describe(obj)} that a variable has been given a copy of"
             raise node.refuse(problem, "assign it to the variable after the last change, or assign a .copy()")
         return obj
@@ -547,7 +547,7 @@ class Evaluator(ABC):
 
     def store_item(self, box: Box, content: Any, part: Any) -> None:
         """Store a list or dict that differs only at the index or key ``part``. See ``Context.load_box``."""
-        self.context.history.append(Change(box, self.context.path, False))
+        self.context.aliasing.history.append(Change(box, self.context.path, False))
         self.context.store_box(box, content, part)
 
     def map_objects(self, obj: Any, compute: Callable[[Any], Any], node: Node) -> Any:
@@ -571,7 +571,7 @@ class Evaluator(ABC):
         """Record that boxes were copied into a state variable, where Python would see their later changes."""
         if type(obj) is not Value and isinstance(target, Place):
             for box in self.boxes_in(obj):
-                self.context.stored.setdefault(box, target)
+                self.context.aliasing.stored.setdefault(box, target)
 
     def boxes_in(self, obj: Any) -> Iterator[Any]:
         content = self.peek(obj)

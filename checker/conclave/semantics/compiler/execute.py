@@ -89,7 +89,7 @@ def execute_function(
     frame = Frame(function, names, evaluator.context.path, callee.enclosing if is_inner else None)
     evaluator.call_stack.append(frame)
     try:
-        writes = evaluator.context.writes
+        writes = evaluator.context.result.writes
         with nullcontext() if len(evaluator.call_stack) > 1 else deep_stack():
             result = Executor(evaluator, frame).result(function.body[:statements])
 
@@ -97,7 +97,7 @@ def execute_function(
             return NOTHING  # the result is unknown, and must not cause further mistakes
         if not has_type(result, BoolType) and is_predicate(evaluator, callee):
             check_result(evaluator, function, result)
-        did_nothing = is_none(result) and writes == evaluator.context.writes
+        did_nothing = is_none(result) and writes == evaluator.context.result.writes
         return NO_RESULT if did_nothing and forgets_return(function) else result
     except RecursionError:
         if len(evaluator.call_stack) > 1:
@@ -164,7 +164,7 @@ class Executor:
                 context.path = path
                 context.base = base
                 # Mistakes are being collected, so the statements after this one must stay reachable.
-                context.enabled = self.terms.true
+                context.result.enabled = self.terms.true
                 if isinstance(problem, ModelMistake):
                     self._recover(statement, problem, evaluator.mistakes)
 

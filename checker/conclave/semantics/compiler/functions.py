@@ -85,7 +85,7 @@ def _is_under_ceilings(evaluator: Evaluator) -> Expr:
     terms = evaluator.terms
     cells = evaluator.context.cells
     are_under = [
-        terms.le(cells.read(cells.places[name].rows[0][leaf], evaluator.context.used), terms.int(limit))
+        terms.le(cells.read(cells.places[name].rows[0][leaf], evaluator.context.usage.assumed), terms.int(limit))
         for (name, leaf), limit in ceilings_of(evaluator.model).items()
     ]
     return terms.and_(*are_under) if are_under else terms.false

@@ -257,7 +257,7 @@ class InstantUses:
         return self._reads_constant_instant(evaluator) or not self._from_zero.isdisjoint(subterms(numbers))
 
     def _reads_constant_instant(self, evaluator: Evaluator) -> bool:
-        return not self.zeros.keys().isdisjoint(evaluator.context.used)
+        return not self.zeros.keys().isdisjoint(evaluator.context.usage.assumed)
 
     # The places of what is found after the execution.
 

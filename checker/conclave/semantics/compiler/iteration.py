@@ -21,7 +21,6 @@ from conclave.base.deadline import check_deadlines
 from conclave.language.data import types
 from conclave.language.data.counters import counters_in
 from conclave.semantics.compiler.comparison import Entries, entries_of, equals_any
-from conclave.semantics.compiler.context import unrecorded
 from conclave.semantics.compiler.conversion import SORT_REMEDY, ConversionError, as_set, count_present, singleton
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.kinds import (
@@ -121,7 +120,7 @@ def _visit_elements(evaluator: Evaluator, collection: Any, node: Node, on_item: 
     context = evaluator.context
     terms = evaluator.terms
     elements = to_list(evaluator, collection, node)
-    since = len(context.history)
+    since = len(context.aliasing.history)
     entries = elements.entries(terms)
 
     evaluator.loop_limits.enter(len(entries))
@@ -131,7 +130,7 @@ def _visit_elements(evaluator: Evaluator, collection: Any, node: Node, on_item: 
             is_over = wants_more is not None and wants_more() is terms.false
             if is_over and not (k and _may_have_come_first(evaluator, collection, node)):
                 return elements.is_ordered
-            if len(context.history) > since and has_item_writes(evaluator, collection, since, node):
+            if len(context.aliasing.history) > since and has_item_writes(evaluator, collection, since, node):
                 current = to_list(evaluator, collection, node)
                 if len(current.items) != len(entries) and not is_dict(evaluator.peek(collection)):
                     raise node.refuse(f"{node.text} changes while a loop goes through it", f"write list({node.text})")
@@ -155,15 +154,15 @@ def scanning(evaluator: Evaluator, collection: Any, node: Node, is_quantified: b
         return
 
     context = evaluator.context
-    since = len(context.history)
-    writes = context.writes
+    since = len(context.aliasing.history)
+    writes = context.result.writes
     first_box = next(BOX_NUMBERS)
     with evaluator.terms.quantifying():
         elements = to_list(evaluator, collection, node)
     yield elements
 
-    boxes = (change.target for change in context.history[since:] if isinstance(change.target, Box))
-    if context.writes != writes or any(box.number < first_box for box in boxes):
+    boxes = (change.target for change in context.aliasing.history[since:] if isinstance(change.target, Box))
+    if context.result.writes != writes or any(box.number < first_box for box in boxes):
         # Read the queue as usual, since the loop's side effects may depend on how many elements it has.
         to_list(evaluator, collection, node)
 
@@ -198,7 +197,7 @@ def has_item_writes(evaluator: Evaluator, collection: Any, since: int, node: Nod
 
     has_writes = False
     objects = [case for case, _ in collection.cases] if isinstance(collection, Cases) else [collection]
-    for change in context.history[since:]:
+    for change in context.aliasing.history[since:]:
         for case in objects:
             place = case.place if isinstance(case, Alias) else case
             if place is change.target and isinstance(place, Box) and not change.in_place:
@@ -301,7 +300,7 @@ def _is_singleton(evaluator: Evaluator, mask: Value) -> bool:
     terms = evaluator.terms
     context = evaluator.context
     not_single = terms.not_(terms.eq(terms.popcount(mask.leaf), terms.int(1)))
-    return context.are_disjoint(context.path, not_single) or context.are_disjoint(context.enabled, not_single)
+    return context.are_disjoint(context.path, not_single) or context.are_disjoint(context.result.enabled, not_single)
 
 
 def _distinct(evaluator: Evaluator, entries: Entries, node: Node) -> Entries:
@@ -443,7 +442,7 @@ class _GeneratorUnroller:
                 self.unroll(k + 1, holds)
                 return
             is_order_free = isinstance(self.on_item, Filler) and _tests_element(clause.conditions[i], node.element)
-            with unrecorded(context) if is_order_free else nullcontext():
+            with context.recorder.unrecorded() if is_order_free else nullcontext():
                 condition = evaluator.condition(clause.conditions[i], frame)
             context.branch(condition, lambda: test(i + 1, terms.and_(holds, condition)), lambda: None)
 
@@ -476,7 +475,7 @@ class _GeneratorUnroller:
 
     def _is_order_free(self, before: tuple[Any, ...], first_box: int) -> bool:
         """Return whether the order of visiting a set, possibly with an early exit, had no effect."""
-        changes = enumerate(self.evaluator.context.history[before[0] :], before[0])
+        changes = enumerate(self.evaluator.context.aliasing.history[before[0] :], before[0])
         changed = (change.target for index, change in changes if index not in self.evaluator.consumer_changes)
         changes_older_box = any(isinstance(target, Box) and target.number < first_box for target in changed)
         return not changes_older_box and self._effects()[1:] == before[1:]
@@ -486,8 +485,8 @@ class _GeneratorUnroller:
         outside = self.frame
         while outside.is_generator and outside.enclosing is not None:
             outside = outside.enclosing
-        changed = len(context.history), context.writes, outside.user_names
-        return changed if self.wants_more is None else (*changed, *context.effects, len(context.checks))
+        changed = len(context.aliasing.history), context.result.writes, outside.user_names
+        return changed if self.wants_more is None else (*changed, *context.effects, len(context.result.checks))
 
     def _quantify_generic(self, clause: core.Clause, collection: Any, is_all: bool) -> Expr | None:
         """Evaluate ``any`` or ``all`` over a queue or bag, or return None to fall back to unrolling.
@@ -513,18 +512,18 @@ class _GeneratorUnroller:
 
         generic = terms.cell(GENERIC_ELEMENT, 0, max(packed.high for packed, _ in slots), Sort.INT)
         effects = context.effects
-        checks = len(context.checks)
-        logged = len(context.log)
+        checks = len(context.result.checks)
+        logged = len(context.result.log)
         element = evaluator.to_object(unpack(terms, container.type.element_type, generic), clause)
         evaluator.assign(clause.target, element, clause, self.frame)
         holds = evaluator.truth(evaluator.evaluate(predicate, self.frame), predicate)
-        del context.log[logged:]  # these entries refer to the generic element
+        del context.result.log[logged:]  # these entries refer to the generic element
         context.reach(predicate, slots[0][1])  # a branch on whether there is any element
-        if (context.effects, len(context.checks)) != (effects, checks):  # unroll, to blame the right element
-            del context.checks[checks:]
+        if (context.effects, len(context.result.checks)) != (effects, checks):  # unroll, to blame the right element
+            del context.result.checks[checks:]
             return None
 
-        context.record_element_read(container)
+        context.narrowing.note_element_read(container)
         result = context.cells.scans.get((holds, container.leaves, is_all))
         if result is None:
             instances = substitute_each(terms, holds, GENERIC_ELEMENT, (packed for packed, _ in slots))

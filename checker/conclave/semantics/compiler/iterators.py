@@ -18,7 +18,7 @@ from functools import partial
 from typing import Any
 
 from conclave.semantics.compiler.comparison import Entries
-from conclave.semantics.compiler.context import interferes, recording
+from conclave.semantics.compiler.context import interferes
 from conclave.semantics.compiler.conversion import count_present
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.iteration import (
@@ -116,19 +116,19 @@ def _prefetched(evaluator: Evaluator, sources: Sequence[Any], node: Node) -> Ite
     """Yield the elements of iterables that Python would read lazily during the block. Reject it if that matters."""
     context = evaluator.context
     outer_names = evaluator.names_read
-    since = len(context.history)
+    since = len(context.aliasing.history)
     first_box = next(BOX_NUMBERS)
     remedy = "write a list in place of the generator: [... for ...], or list(...)"
 
     def effects() -> tuple[Any, ...]:
-        return context.effects, len(context.checks), [frame.user_names for frame in evaluator.call_stack]
+        return context.effects, len(context.result.checks), [frame.user_names for frame in evaluator.call_stack]
 
     is_stream = [isinstance(source, Stream) or is_iterator(source) for source in sources]
     columns = {k: to_list(evaluator, source, node) for k, source in enumerate(sources) if not is_stream[k]}
 
     before = effects()
     evaluator.names_read = []
-    with recording(context) as produced:
+    with context.recorder.recording() as produced:
         try:
             elements = [columns.get(k) or to_list(evaluator, source, node) for k, source in enumerate(sources)]
         finally:
@@ -138,7 +138,7 @@ def _prefetched(evaluator: Evaluator, sources: Sequence[Any], node: Node) -> Ite
         outer_names += names_read
 
     # Reading early is invisible only if it has no effects, and if the block changes nothing that was read.
-    changed = (change.target for change in context.history[since:])
+    changed = (change.target for change in context.aliasing.history[since:])
     if effects() != before or any(isinstance(box, Box) and box.number < first_box for box in changed):
         raise node.refuse(f"a generator in {node.text} may go wrong or change the state", remedy)
 
@@ -146,7 +146,7 @@ def _prefetched(evaluator: Evaluator, sources: Sequence[Any], node: Node) -> Ite
         produced = {location: uses for location, uses in produced.items() if isinstance(location, tuple)}
     names = [(frame, name, frame.names.get(name)) for frame, name in names_read if not frame.is_generator]
     with ExitStack() as stack:
-        consumed = stack.enter_context(recording(context)) if produced else {}
+        consumed = stack.enter_context(context.recorder.recording()) if produced else {}
         yield elements
 
     if interferes(consumed, produced) or any(frame.names.get(name) is not value for frame, name, value in names):
@@ -226,7 +226,7 @@ def _transpose(evaluator: Evaluator, rows: Aggregate, is_strict: Expr, node: Nod
     read_rows()  # None fails when the zip is created
 
     def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
-        since = len(evaluator.context.history)
+        since = len(evaluator.context.aliasing.history)
         columns = []
         fits = terms.true
         uneven = terms.false
@@ -270,7 +270,7 @@ def _reversed(evaluator: Evaluator, node: Builtin, collection: Any) -> Stream:
             f"{node.arguments[0].text} cannot be reversed", "write sorted(..., reverse=True), or make a list of it"
         )
 
-    created = len(evaluator.context.history)
+    created = len(evaluator.context.aliasing.history)
 
     def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
         has_item_writes(evaluator, collection, created, node)  # rejects a list whose length has changed

@@ -52,8 +52,8 @@ def extend(evaluator: Evaluator, receiver: Any, node: Node, more: Any, /) -> Any
     added = to_list(evaluator, more, node)
     target = evaluator.lvalue(receiver, node)
 
-    loses_order = _is_local_list(target, evaluator) and evaluator.context.is_shared(target)
-    with evaluator.context.commuting("append" if loses_order else None):
+    loses_order = _is_local_list(target, evaluator) and evaluator.context.recorder.is_shared(target)
+    with evaluator.context.recorder.commuting("append" if loses_order else None):
         old = to_list(evaluator, target, node)
         entries = old.entries(terms) + added.entries(terms)
         return _write(evaluator, target, old.with_entries(entries, added.is_ordered and not loses_order), node)

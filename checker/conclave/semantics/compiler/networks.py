@@ -108,8 +108,8 @@ def _send(evaluator: Evaluator, name: str, values: Sequence[Any], node: Node) ->
     source, target = (evaluator.convert(end, links.node, node) for end in values[:2])
     evaluator.check(_has_link(evaluator, links, source, target), links.missing_link_message(name), node)
 
-    context.accesses.append(Access(place, context.path, context.enabled, node.position, is_send=True))
-    logged = len(context.accesses)
+    context.usage.accesses.append(Access(place, context.path, context.result.enabled, node.position, is_send=True))
+    logged = len(context.usage.accesses)
 
     # A message counts as sent even if it cannot arrive.
     arrives = is_deliverable(evaluator, source, target, node)
@@ -120,13 +120,13 @@ def _send(evaluator: Evaluator, name: str, values: Sequence[Any], node: Node) ->
         message = strip(terms, links.timestamps, message)
     context.put(context.SENT, terms.add(context.current(context.SENT), terms.int(1)))
     from_, to = (scalar_index(terms, links.node, end.leaf) for end in (source, target))
-    context.sent.append(SentMessage(context.path, name, from_, to, pack(terms, message), arrives))
+    context.result.sent.append(SentMessage(context.path, name, from_, to, pack(terms, message), arrives))
     context.branch(arrives, lambda: _enqueue(evaluator, place, message, name, node), lambda: None)
     if links.last_sent:
         copy = link(evaluator, links.last_sent, source, target, node)
         is_noted = terms.and_(arrives, may_crash(evaluator, source))
         context.branch(is_noted, lambda: _enqueue(evaluator, copy, message, name, node), lambda: None)
-    del context.accesses[logged:]  # delivery is the environment's work
+    del context.usage.accesses[logged:]  # delivery is the environment's work
     return NONE
 
 
@@ -137,7 +137,7 @@ def _enqueue(evaluator: Evaluator, place: Place, message: Value, name: str, node
         packed = pack(evaluator.terms, message)
         for k, candidate in enumerate(place.type.keys):
             is_sent = evaluator.terms.eq(packed, evaluator.terms.int(links.carries.pack(candidate)))
-            with evaluator.context.commuting("|"):
+            with evaluator.context.recorder.commuting("|"):
                 evaluator.context.update(place, k, partial(evaluator.terms.or_, is_sent), node.position)
         return
 

@@ -48,7 +48,7 @@ def normalize_counters(evaluator: Evaluator) -> tuple[Expr, Mapping[int, Expr] |
 
     # The state before the step is normal, and stays so unless a counter changes or a node dies.
     if not any(number in context.changes for row in rows for number in row) and dead == _dead_nodes(before):
-        context.used |= before.context.used
+        context.usage.assumed |= before.context.usage.assumed
         return evaluator.terms.int(0), None
 
     raw_updates = context.updates()
@@ -177,8 +177,8 @@ def _shift_variables(
             if leaf is not context.current(cell):
                 context.put(cell, leaf)
 
-    context.shifts = tuple(minima[kind] for kind in counter_types(evaluator.model))
-    return terms.concat([(terms.number(terms.lt(terms.int(0), number)), 1) for number in context.shifts])
+    context.result.shifts = tuple(minima[kind] for kind in counter_types(evaluator.model))
+    return terms.concat([(terms.number(terms.lt(terms.int(0), number)), 1) for number in context.result.shifts])
 
 
 def check_initial_counters(model: Model) -> None:

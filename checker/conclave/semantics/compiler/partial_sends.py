@@ -39,7 +39,7 @@ def begin_step(evaluator: Evaluator, rule: Rule, arguments: Sequence[Argument]) 
 
 def check_crash(evaluator: Evaluator, rule: Rule, arguments: Sequence[Argument]) -> None:
     """Refuse a crash that has sent timestamps. A bare copy of the last step could not tell its messages from these."""
-    for sent in evaluator.context.sent:
+    for sent in evaluator.context.result.sent:
         links = evaluator.model.networks[sent.network]
         if links.last_sent and links.timestamps is not None and crashing_node(rule, arguments) is not None:
             problem = f"with partial_sends, a crash cannot send on {sent.network}, which carries an Instant"

@@ -30,7 +30,7 @@ def size_of(evaluator: Evaluator, value: Value) -> Expr:
 
 def element(evaluator: Evaluator, base: Any, index: Any, node: Node) -> Value:
     queue = evaluator.rvalue(base, node)
-    evaluator.context.record_element_read(queue)
+    evaluator.context.narrowing.note_element_read(queue)
     k = _checked_index(evaluator, queue, index, node)
     return unpack(evaluator.terms, queue.type.element_type, evaluator.terms.item(queue.leaf, k))
 
@@ -75,7 +75,7 @@ def push(evaluator: Evaluator, target: Place | Box, packed: Expr, problem: str, 
 
 def put(evaluator: Evaluator, target: Place | Box, item: Value, problem: str, node: Node) -> None:
     """Add an element to a bag. Overflow is a model error."""
-    with evaluator.context.commuting("put"):
+    with evaluator.context.recorder.commuting("put"):
         bag, has_space = bag_add(evaluator.terms, evaluator.rvalue(target, node), item)
         evaluator.check(has_space, problem, node)
         evaluator.write(target, bag, node)
@@ -94,7 +94,7 @@ def _popleft(evaluator: Evaluator, receiver: Any, node: Node) -> Value:
     terms = evaluator.terms
     target = evaluator.lvalue(receiver, node)
     queue = evaluator.rvalue(target, node)
-    evaluator.context.record_element_read(queue)
+    evaluator.context.narrowing.note_element_read(queue)
     evaluator.check(terms.lt(terms.int(0), terms.length(queue.leaf)), "an empty queue has no head", node)
 
     head = unpack(terms, queue.type.element_type, terms.item(queue.leaf, terms.int(0)))

@@ -15,7 +15,7 @@ from itertools import combinations, product
 from typing import Any
 
 from conclave.base.errors import Disabled, ModelMistake
-from conclave.semantics.compiler.context import READ, WRITE, Footprint, recording
+from conclave.semantics.compiler.context import READ, WRITE, Footprint
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.iteration import visit
 from conclave.semantics.compiler.kinds import is_set, is_string
@@ -68,12 +68,12 @@ class OrderCheck:
         self.frame = frame
         self.footprints: list[Footprint] = []
         self.first_box = next(BOX_NUMBERS)
-        self.before = evaluator.context.effects, len(evaluator.context.checks)
+        self.before = evaluator.context.effects, len(evaluator.context.result.checks)
         self.remedy = f"give it an order: for {loop.target.text} in sorted({loop.over.text})"
         self.accumulators = {name: frame.names.get(name) for name in _accumulators(loop, frame.function)}
         self.updates: Counter[str] = Counter()
         """For each accumulator, the number of iterations that change it."""
-        self.start = evaluator.context.path, evaluator.context.enabled, dict(frame.names)
+        self.start = evaluator.context.path, evaluator.context.result.enabled, dict(frame.names)
         self.determined = core.assigned(*loop.otherwise)
         """The variables that have the same value whichever iteration breaks."""
 
@@ -83,14 +83,14 @@ class OrderCheck:
         self._poison_locals()
         self.footprints.append({})
 
-        before = context.footprints, context.loop_start
-        context.footprints = [*context.footprints, self.footprints[-1]]
-        context.loop_start = self.first_box
+        before = context.recorder.footprints, context.recorder.loop_start
+        context.recorder.footprints = [*context.recorder.footprints, self.footprints[-1]]
+        context.recorder.loop_start = self.first_box
         old = {name: self.frame.names.get(name) for name in self.accumulators}
         try:
             yield
         finally:
-            context.footprints, context.loop_start = before
+            context.recorder.footprints, context.recorder.loop_start = before
         self.updates.update(name for name in old if self.frame.names.get(name) is not old[name])
 
     def leave(self) -> None:
@@ -141,7 +141,7 @@ class OrderCheck:
 
         with self._trial(trials):
             context.path = path
-            context.enabled = enabled
+            context.result.enabled = enabled
             self.frame.names = dict(names)
             unused = replace(collection, used=[]) if isinstance(collection, Stream) else collection
             visit(self.evaluator, unused, self.loop.over, attempt)
@@ -155,17 +155,17 @@ class OrderCheck:
         saved = self.frame.names, evaluator.mistakes, evaluator.is_past_exit, set(evaluator.consumer_changes)
         evaluator.mistakes = None
         evaluator.is_past_exit = True
-        with context.discarding(), recording(context) as footprint:
+        with context.discarding(), context.recorder.recording() as footprint:
             try:
                 yield
             except (ModelMistake, Disabled):
                 trials.may_fail = True
             effects, checks = self.before
             trials.has_effect |= context.effects != effects or self._changes_older_box(footprint)
-            trials.may_fail |= len(context.checks) > checks
+            trials.may_fail |= len(context.result.checks) > checks
             trials.must_fail |= any(
                 check.holds is evaluator.terms.false and check.path is self.start[0]
-                for check in context.checks[checks:]
+                for check in context.result.checks[checks:]
             )
         self.frame.names, evaluator.mistakes, evaluator.is_past_exit, evaluator.consumer_changes = saved
 
@@ -245,7 +245,7 @@ class OrderCheck:
         writes = (node for node in core.walk(*self.loop.body) if isinstance(node, core.Assign | core.Update))
         assigned = {name for node in writes if node not in exits[0] for name in core.assigned(node)}
         assigns_only_at_exit = has_constant_exit and assigned.isdisjoint(self.accumulators)
-        return is_read_only and assigns_only_at_exit and self.before == (context.effects, len(context.checks))
+        return is_read_only and assigns_only_at_exit and self.before == (context.effects, len(context.result.checks))
 
 
 def are_same(a: Any, b: Any) -> bool:

@@ -120,7 +120,7 @@ def _add(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
         return change(evaluator, receiver, "|", literal(evaluator, [(item, terms.true)], node), node)
 
     converted = evaluator.convert(item, content.type.element_type, node)
-    with evaluator.context.commuting("|"):
+    with evaluator.context.recorder.commuting("|"):
         if isinstance(content.type, WideSetType):
             for k, matches in possible_ordinals(terms, converted):
                 evaluator.update(target, k, lambda old, matches=matches: terms.or_(old, matches), node)  # type: ignore[misc]
@@ -140,14 +140,14 @@ def _discard(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> A
 
     converted, fits = _try_element(evaluator, item, content.type, node)
     bit = terms.ite(fits, terms.bit(ordinal_of(terms, converted)), terms.int(0))
-    with evaluator.context.commuting("-"):
+    with evaluator.context.recorder.commuting("-"):
         evaluator.update(target, 0, lambda old: terms.bitxor(old, terms.bitand(old, bit)), node)
     return NONE
 
 
 def change(evaluator: Evaluator, receiver: Any, operator: str, operand: Any, node: Node) -> Any:
     target = evaluator.lvalue(receiver, node)
-    with evaluator.context.commuting(operator):
+    with evaluator.context.recorder.commuting(operator):
         evaluator.write(target, combine(evaluator, operator, evaluator.rvalue(target, node), operand, node), node)
     return NONE
 

@@ -30,9 +30,9 @@ def _key_of(evaluator: Evaluator, key: Any, item: Any, present: Expr, node: Node
     if callable(key):  # a key function supplied by the compiler
         return key(item)
 
-    writes = evaluator.context.writes
+    writes = evaluator.context.result.writes
     result = evaluator.apply_under(present, key, [item], node)
-    if evaluator.context.writes != writes:
+    if evaluator.context.result.writes != writes:
         raise node.refuse(f"the key of {node.text} changes the state", "compute the key without assigning")
     return result
 

@@ -142,7 +142,7 @@ def dispatch(
     methods = [custom_method(evaluator, arg, hooks) for arg, hooks in zip(operands, names, strict=True)]
     if not any(methods) and not any(map(is_opaque, compress(operands, names))):
         return None
-    if evaluator.context.loop_start and any(methods) and _may_accumulate(evaluator, operation, operands):
+    if evaluator.context.recorder.loop_start and any(methods) and _may_accumulate(evaluator, operation, operands):
         problem = f"{node.text} calls {next(filter(None, methods))} in a loop over a set, whose order may matter then"
         raise node.refuse(problem, SORT_REMEDY)
 

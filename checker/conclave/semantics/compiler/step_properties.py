@@ -131,8 +131,8 @@ def step_predicate(
 
         taken = terms.and_(step.guard, terms.not_(step.error))
         parts.append(terms.or_(terms.not_(taken), allowed))
-        checks += [replace(check, path=terms.and_(taken, check.path)) for check in context.checks]
-        log.append(ReachedCall(context.log, taken, terms.true))
+        checks += [replace(check, path=terms.and_(taken, check.path)) for check in context.result.checks]
+        log.append(ReachedCall(context.result.log, taken, terms.true))
 
     error = terms.or_(*(terms.and_(check.path, check.guard, terms.not_(check.holds)) for check in checks))
     return Predicate(name, terms.and_(*parts), tuple(checks), error, function, log)
@@ -163,7 +163,7 @@ class _RefinementCheck:
         self._model = model
         self._cells = cells
         self._start, context = self._image({})
-        self.checks = context.checks
+        self.checks = context.result.checks
 
         # After a forbidden step, the image may differ even in a cell that the abstract model never changes.
         fixed = {cell: evaluate([leaf], ())[0] for cell, leaf in enumerate(self._start) if not cells_in([leaf])}

@@ -111,7 +111,7 @@ class Survey(Compiler):
 
             is_cut = any(evaluator.loop_limits.is_cut for evaluator in self._evaluators)
             seen: set[int] = set()
-            self._visited.update(node for e in self._evaluators for node in _nodes_in(e.context.log, seen))
+            self._visited.update(node for e in self._evaluators for node in _nodes_in(e.context.result.log, seen))
             self._evaluators.clear()
             if not is_cut or self._visited.issuperset(nodes):
                 return result

@@ -83,15 +83,15 @@ class SymbolicExecution(Evaluator):
 
     def call(self, function: Any, arguments: Sequence[Any], keywords: dict[str, Any], position: Position | None) -> Any:
         context = self.context
-        outer = context.accesses
+        outer = context.usage.accesses
         path = context.path
-        enabled = context.enabled
-        context.accesses = []
+        enabled = context.result.enabled
+        context.usage.accesses = []
         try:
             return self._call(function, arguments, keywords, position)
         finally:
-            outer.append(Call(function, position, path, enabled, context.accesses))
-            context.accesses = outer
+            outer.append(Call(function, position, path, enabled, context.usage.accesses))
+            context.usage.accesses = outer
 
     def _call(
         self, function: Any, arguments: Sequence[Any], keywords: dict[str, Any], position: Position | None
@@ -128,14 +128,14 @@ class SymbolicExecution(Evaluator):
                 return execute_function(self, *call)
 
         # The memo was made without a path condition, so its reads and checks are repeated under the caller's.
-        if context.footprints:
+        if context.recorder.footprints:
             for number in memo.reads:
-                context.record_access(number, READ)
+                context.recorder.record(number, READ)
         for check in memo.checks:
             context.check(check.holds, check.problem, check.position, check.path, check.is_assertion)
         result = memo.value.leaves if isinstance(memo.value, Value) else ()
-        context.log.append(ReachedCall(memo.log, context.path, context.enabled, result))
-        context.accesses = memo.accesses
+        context.result.log.append(ReachedCall(memo.log, context.path, context.result.enabled, result))
+        context.usage.accesses = memo.accesses
         return self.box(memo.value) if memo.is_new else memo.value
 
     def _memo_key(self, obj: Any) -> Any:
@@ -143,7 +143,7 @@ class SymbolicExecution(Evaluator):
         context = self.context
         if isinstance(obj, Alias):
             is_fresh = self.aliases.is_live(obj) is self.terms.false and context.load(obj.place) == obj.copy
-            return obj.copy if is_fresh and not context.footprints else None
+            return obj.copy if is_fresh and not context.recorder.footprints else None
         content = context.load_box(obj) if isinstance(obj, Box) else obj
         return content if _is_immutable(content) else None
 
@@ -163,10 +163,14 @@ class SymbolicExecution(Evaluator):
         is_new = bool(objects) and all(isinstance(obj, Box) and obj.constant is None for obj in objects)
         value = evaluator.rvalue(result, lower(call[0])) if is_new else result
 
-        is_pure = context.writes == 0 and context.enabled is context.terms.true and not context.horizon
+        is_pure = (
+            context.result.writes == 0 and context.result.enabled is context.terms.true and not context.result.horizon
+        )
         if not is_pure or not _is_immutable(value):
             return None
-        return PureCall(context.reads, value, context.checks, is_new, context.log, context.accesses)
+        return PureCall(
+            context.usage.reads, value, context.result.checks, is_new, context.result.log, context.usage.accesses
+        )
 
 
 _IMMUTABLE = (Value, SelfReference, Static)

@@ -170,7 +170,7 @@ class Alias:
     """A local variable's reference to a part of the state. See ``aliases.py``.
 
     ``copy``: its value when it was read.
-    ``since``: the length of ``Context.history`` at that time.
+    ``since``: the length of ``Aliasing.history`` at that time.
     ``parent``: the alias that it was selected from.
     """
 

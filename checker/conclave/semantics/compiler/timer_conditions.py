@@ -46,16 +46,16 @@ class _Answer(NamedTuple):
 def passes_guards(context: Context) -> Expr:
     """Return the condition that no guard disables an unfinished step. Python stops at an error before a guard."""
     terms = context.terms
-    errors = (check for check in context.checks if not check.is_assertion)
-    before_a_guard = (check for check in errors if terms.and_(check.guard, context.enabled) is not check.guard)
+    errors = (check for check in context.result.checks if not check.is_assertion)
+    before_a_guard = (check for check in errors if terms.and_(check.guard, context.result.enabled) is not check.guard)
     failures = (terms.and_(check.path, check.guard, terms.not_(check.holds)) for check in before_a_guard)
-    return terms.or_(context.enabled, *failures)
+    return terms.or_(context.result.enabled, *failures)
 
 
 def _guarding_statements(body: Block, context: Context) -> int | None:
     """Return after how many statements of an executed body no guard disables the step; None if it takes all."""
-    entries = (entry for entry in context.log if isinstance(entry, Reached))
-    unguarded = {entry.node for entry in entries if entry.enabled is context.enabled}
+    entries = (entry for entry in context.result.log if isinstance(entry, Reached))
+    unguarded = {entry.node for entry in entries if entry.enabled is context.result.enabled}
     return next((k for k, statement in enumerate(body) if statement in unguarded), None)
 
 
@@ -87,8 +87,8 @@ class TimerConditions:
         if answer is None or not answer.used <= step.cells.constants.keys():
             state = Context(step.cells, writable=False)
             value = question(timer, state)
-            answer = self._answers[question, timer] = _Answer(value, cells_in([value]), state.used)
-        step.used |= answer.used
+            answer = self._answers[question, timer] = _Answer(value, cells_in([value]), state.usage.assumed)
+        step.usage.assumed |= answer.used
         return answer
 
     def _after(self, question: _Question, timer: RuleTimer, step: Context) -> Expr:
@@ -100,7 +100,7 @@ class TimerConditions:
         """Return an evaluator that starts from a state, and leaves it unchanged."""
         context = Context(state.cells, writable, defer_range_checks=True)
         context.changes = dict(state.changes)
-        context.used = state.used
+        context.usage.assumed = state.usage.assumed
         return self._evaluator(context)
 
     def _runs(self, timer: RuleTimer, state: Context) -> Expr:
@@ -178,7 +178,9 @@ class TimerConditions:
         else:
             code = evaluator.number(evaluator.map_cases(compute(), encode, node), node)
         if not state.changes:
-            self.duration_logs[timer] = StepLog(timeout.rule, timer.process, evaluator.context.accesses, [code], {})
+            self.duration_logs[timer] = StepLog(
+                timeout.rule, timer.process, evaluator.context.usage.accesses, [code], {}
+            )
         return terms.ite(evaluator.context.error(), terms.int(NO_DURATION), code)
 
 
