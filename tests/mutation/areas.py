@@ -66,7 +66,12 @@ AREAS = {
     "saturation": Area(("checking/sizes/saturation.py",), "saturat"),
     "any_stall": Area(("checking/scopes/any_stall.py", "engines/zones/folding.py::can_fold"), "any_stall|fold"),
     "checkpoints": Area(
-        ("checking/adapters/explorer/zones/resuming.py", "checking/zone_checkpoint.py", "engines/zones/snapshots.py"),
+        (
+            "checking/adapters/explorer/zones/resuming.py",
+            "checking/zone_checkpoint.py",
+            "engines/zones/snapshots.py",
+            "engines/zones/space.py::move_heap",
+        ),
         "checkpoints|snapshots|saved_zones",
     ),
     "packing": Area(("engines/zones/kernels_packing.py",), "packing|stand_ins/test_hulls"),

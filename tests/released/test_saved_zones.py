@@ -12,7 +12,8 @@ from pathlib import Path
 import pytest
 
 from conclave.command.main import main
-from conclave.engines.zones.snapshots import FORMAT, ResumableSpace
+from conclave.engines.zones.snapshots import FORMAT
+from conclave.engines.zones.space import ZoneSpace
 from tests.released.saved_zones import ARCHIVE, CHECKS, FIELDS, command, fields_of_records, save
 
 FOLDER = Path(__file__).parent / f"saved-zones-{FORMAT}"
@@ -54,8 +55,8 @@ def test_stored_zones_resume_in_any_version(stored: Path, capsys, monkeypatch) -
 def test_the_same_search_saves_the_same_bytes(stored: Path, monkeypatch) -> None:
     old = manifest_of(stored)
     (snapshot,) = old["snapshots"].values()
-    move_heap = ResumableSpace.move_heap
-    monkeypatch.setattr(ResumableSpace, "move_heap", lambda space: move_heap(space, snapshot["address"]))
+    move_heap = ZoneSpace.move_heap
+    monkeypatch.setattr(ZoneSpace, "move_heap", lambda space: move_heap(space, snapshot["address"]))
 
     save(stored.name, Path("new"))
     new = manifest_of(Path("new"))

@@ -9,7 +9,7 @@ from conclave.base.deadline import Cause, Interrupted
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking import zone_checkpoint
 from conclave.checking.run_engine import run_engine
-from conclave.engines.zones.snapshots import ResumableSpace
+from conclave.engines.zones.space import ZoneSpace
 from tests.engines.zones.test_snapshots import Killed
 from tests.generation.examples import batches
 from tests.stand_ins.comparing import Case
@@ -76,7 +76,7 @@ def test_after_ctrl_c_and_a_kill(seeds: range, tmp_path, monkeypatch) -> None:
 @batches(1, middle=4, full=40)
 def test_after_the_heap_was_full(seeds: range, tmp_path, monkeypatch) -> None:
     """Each search gets a little more room than the last, so the heap ends at several points of an expansion."""
-    move_heap = ResumableSpace.move_heap
+    move_heap = ZoneSpace.move_heap
     for seed in seeds:
         case, runs = first_suitable(seed, draw)
         directory = tmp_path / str(seed)
@@ -88,7 +88,7 @@ def test_after_the_heap_was_full(seeds: range, tmp_path, monkeypatch) -> None:
                 return is_moved
 
             with monkeypatch.context() as patch:
-                patch.setattr(ResumableSpace, "move_heap", small_heap)
+                patch.setattr(ZoneSpace, "move_heap", small_heap)
                 cut_short = checked(case, directory)
             assert any(verdict.cause is Cause.MEMORY for verdict in cut_short.verdicts)
             case.compare(cut_short.verdicts, runs)

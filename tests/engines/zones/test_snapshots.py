@@ -14,7 +14,7 @@ from conclave.checking import zone_checkpoint
 from conclave.checking.run_engine import run_engine
 from conclave.engines.search.disk.checkpoint import Checkpoint
 from conclave.engines.search.disk.files import SUFFIX, RowWriter
-from conclave.engines.zones.snapshots import ResumableSpace
+from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.undecided import Undecided
 from conclave.models.row_lease import RowLease
 from conclave.semantics.requests.request import Request
@@ -179,7 +179,7 @@ def test_zones_resume_in_another_version(directory, monkeypatch):
 
 @pytest.mark.parametrize(
     ("target", "value"),
-    [("checking.zone_checkpoint.FORMAT", 0), ("engines.zones.snapshots.ResumableSpace.move_heap", lambda *_: False)],
+    [("checking.zone_checkpoint.FORMAT", 0), ("engines.zones.space.ZoneSpace.move_heap", lambda *_: False)],
 )
 def test_another_layout_begins_anew(directory, monkeypatch, target, value):
     model = timers(directory)
@@ -193,14 +193,14 @@ def test_another_layout_begins_anew(directory, monkeypatch, target, value):
 def test_a_search_is_saved_before_its_memory_ends(directory, monkeypatch):
     model = timers(directory)
     unbroken = checked(model)
-    move_heap = ResumableSpace.move_heap
+    move_heap = ZoneSpace.move_heap
 
     def halve_heap(space):
         move_heap(space)
         space.fields.limit = space.address + unbroken.figures.memory // 2
 
     with monkeypatch.context() as patch:
-        patch.setattr(ResumableSpace, "move_heap", halve_heap)
+        patch.setattr(ZoneSpace, "move_heap", halve_heap)
         assert checked(model, directory).verdicts[0].cause is Cause.MEMORY
     run = checked(model, directory)
     assert run.figures.resumed and summary(run) == summary(unbroken)
@@ -210,7 +210,7 @@ def test_too_little_memory_keeps_the_checkpoint(directory, monkeypatch):
     model = timers(directory)
     checked(model, directory, 2)
     with monkeypatch.context() as patch:
-        patch.setattr(ResumableSpace, "capacity", 8)
+        patch.setattr(ZoneSpace, "capacity", 8)
         assert checked(model, directory).verdicts[0].cause is Cause.MEMORY
     assert checked(model, directory).figures.resumed
 

@@ -35,8 +35,8 @@ The files:
   ``kernels_passed.py`` has the passed lists, and ``kernels_locations.py`` makes locations and edges.
   ``kernels_matrix.py`` has the operations on DBMs, and ``kernels_packing.py`` their stored form.
   ``kernels_backward.py`` searches backward.
-  ``snapshots.py`` lists what a checkpoint saves, so a table or counter that a search changes belongs there, too.
-  Its ``FORMAT`` needs a new number whenever the layout of these changes.
+  A checkpoint saves the ``counters`` and ``arrays`` of the space and the search, so all that changes belongs in these.
+  The ``FORMAT`` in ``snapshots.py`` needs a new number whenever their layout changes.
 * ``Timer`` and ``Instant``: ``comparisons.py`` finds what a model asks of them, and ``phases.py`` makes clocks of that.
   Any other use raises an exception of ``undecided.py``, at the line that ``places.py`` finds.
   ``ways_out.py`` proves that their loops are no dead ends, and ``instant_clocks.py`` says on which clock each one ages.

@@ -6,7 +6,7 @@ report violations or stop it.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from enum import Enum, auto
 from typing import Any, Self
 
@@ -33,7 +33,7 @@ from conclave.engines.zones.kernels_search import (
     SKIP,
 )
 from conclave.engines.zones.races import race_tables
-from conclave.engines.zones.space import ZoneSpace
+from conclave.engines.zones.space import LoadArrays, ZoneSpace
 from conclave.engines.zones.undecided import Undecided
 
 _SLICE = 1 << 19
@@ -51,6 +51,9 @@ _MIN_WIDTH = 512
 _FAULT_LEVELS = 1 << 10
 """Faults wait until the zones before them have stopped growing, or all that follows would be searched for each size."""
 _ACTIONS = {Kind.CUT_OFF: NOTE, Kind.ERROR: FAIL}
+
+_COUNTERS = ("level", "deepest", "stored", "reached", "transitions", "work", "longest_outage", "worst")
+"""The fields that a search changes. Its settings are not saved, since some depend on the memory limit."""
 
 
 class Approximation(Enum):
@@ -246,6 +249,25 @@ class ZoneSearch:
         if any(work > max_work for work in self.slices()):
             raise Undecided("the zones have a loop that could be neither confirmed nor ruled out")
         return self
+
+    # Saving and resuming; see ``snapshots.py``.
+
+    def counters(self) -> dict[str, int]:
+        """Return the numbers to save."""
+        return {name: getattr(self.fields, name) for name in _COUNTERS}
+
+    def arrays(self) -> dict[str, Int64Array]:
+        """Return views of the memory to save: the passed and waiting lists."""
+        by_location = {name: self._arrays[name][: self.space.fields.count] for name in ("newest", "passed")}
+        return by_location | {name: self._arrays[name] for name in ("first_waiting", "last_waiting")}
+
+    def restore(self, counters: Mapping[str, int], load: LoadArrays) -> None:
+        """Continue where a search was saved. The space must have been restored already."""
+        self.fields.set(**counters)
+        load(self.arrays())
+        # A budget of work must end at the same zone as in an unbroken search.
+        spend(ZONE_COMPARISON, self.fields.work)
+        spend(STORED_ZONE, self.fields.stored)
 
 
 def level_costs(space: ZoneSpace, fault_levels: int = _FAULT_LEVELS) -> Int64Array:

@@ -4,6 +4,7 @@ The kernels are the same for all models. What depends on the model reaches them 
 compiled functions and as tables by label. They allocate all records from one heap, and never free any.
 """
 
+import random
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
@@ -18,7 +19,7 @@ from conclave.base.stopwatch import COMPILATION, activity
 from conclave.base.thresholds import threshold
 from conclave.engines.liveness.graph.csr import BoolArray, Int64Array
 from conclave.engines.liveness.graph.labels import choice_of, queues_with_unstable_head
-from conclave.engines.search.memory.allocation import reserve
+from conclave.engines.search.memory.allocation import HUGE_PAGE, reserve, reserve_at
 from conclave.engines.search.symmetry.native_symmetry import add_keys, add_renaming
 from conclave.engines.search.symmetry.symmetry_reduction import node_domain
 from conclave.engines.zones.automaton import Automaton, Kind, Move
@@ -43,9 +44,14 @@ from conclave.semantics.transitions.system import CellState, Predicate
 
 S = TypeVar("S", bound=Struct)
 
+LoadArrays = Callable[[Mapping[str, Int64Array]], None]
+"""Fills each array with what was saved under its name."""
+
 _MATRIX_BYTES = 4 * MAX_CLOCKS**2
 _MARGIN = 1 << 24
 """Room beyond the limit for the edges and locations of one zone."""
+_QUIET_ADDRESSES = range(1 << 44, 1 << 46, HUGE_PAGE)
+"""Linux places a program and its mappings far from these, so they are free in the next process, too."""
 _WORTH_COMPILING = 15_000
 """Python evaluates so many cells and operators while LLVM compiles even the smallest function."""
 _MAX_GROUPS = 64
@@ -91,12 +97,16 @@ class ZoneSpace:
         self.max_locations = self._heap.nbytes // Location.bytes
 
         description = _description(automaton, covers_by_inclusion)
-        self._code, generators = self._compile(description)
+        module = self._clock_functions(description)
+        self.clock_code = module.text()
+        """The assembly of the functions that tell the kernels about the clocks."""
+        self._code, generators = self._compile(module)
+        self.move_tables = self._move_tables(description)
 
         # The struct holds only addresses, so this attribute keeps the arrays alive.
         self._arrays = {
             **self._scratch(len(description)),
-            **self._move_tables(description),
+            **self.move_tables,
             **self._symmetry_tables(generators),
         }
         self.fields = Space.new(
@@ -208,6 +218,48 @@ class ZoneSpace:
             for bit in range(len(batch)):
                 yield (masks >> np.uint64(bit)) & np.uint64(1) != 0
 
+    # Saving and resuming; see ``snapshots.py``.
+
+    @property
+    def address(self) -> int:
+        """Where the heap begins."""
+        return self._base
+
+    @property
+    def capacity(self) -> int:
+        """The bytes that the heap may use."""
+        return self.fields.limit - self._base
+
+    def move_heap(self, address: int | None = None) -> bool:
+        """Move the empty heap to an address, and return whether that was free.
+
+        Without an address, choose one that a later process can get, too. A space that will be saved needs that.
+        """
+        assert not self.memory
+        address = address or random.SystemRandom().choice(_QUIET_ADDRESSES)
+        size = self._heap.nbytes
+        capacity = self.capacity
+        del self._heap  # the address space may be limited
+        self._heap = reserve_at(address, size)
+        self._base = self._heap.ctypes.data
+        self.fields.set(free=self._base, limit=self._base + capacity)
+        return self._base == address
+
+    def counters(self) -> dict[str, int]:
+        """Return the numbers to save. They determine the lengths of the ``arrays``."""
+        return {"free": self.fields.free, "count": self.fields.count}
+
+    def arrays(self) -> dict[str, Int64Array]:
+        """Return views of the memory to save: the records, and the tables that lead to them."""
+        return {"heap": self._heap[: self.memory // 8], "buckets": self._arrays["buckets"], "locations": self.locations}
+
+    def restore(self, counters: Mapping[str, int], load: LoadArrays) -> None:
+        """Take over the records of a saved space. The heap must be empty, and have the ``address`` of that space."""
+        self.fields.set(**counters)
+        load(self.arrays())
+
+    # Construction.
+
     def _fairness_groups(self) -> Iterator[int]:
         """Yield for each label the bit of its fairness group, or 0.
 
@@ -250,17 +302,22 @@ class ZoneSpace:
             "matrices": np.zeros(2 * _MATRIX_BYTES, np.uint8),
         }
 
-    def _compile(self, description: list[Expr]) -> tuple[JitModule, list[int]]:
-        """Compile the functions that the kernels call. Return their code, and the address of each renaming's generator.
+    def _clock_functions(self, description: list[Expr]) -> ModuleBuilder:
+        """Return a module with two functions that the kernels call.
 
         ``describe`` evaluates the description of a location. ``settle`` reads from a successor how many clocks each
-        slot keeps, and clears the marks of the step. ``keys`` gives the nodes the keys by which symmetry sorts them.
+        slot keeps, and clears the marks of the step.
         """
-        clocks = self.automaton.clocks
         module = ModuleBuilder()
         self._add_function(module, "describe", description, {})
-        self._add_function(module, "settle", _packed_origins(self.automaton), clocks.settled)
+        self._add_function(module, "settle", _packed_origins(self.automaton), self.automaton.clocks.settled)
+        return module
 
+    def _compile(self, module: ModuleBuilder) -> tuple[JitModule, list[int]]:
+        """Add the functions of symmetry, and compile. Return the code, and the address of each renaming's generator.
+
+        ``keys`` gives the nodes the keys by which symmetry sorts them.
+        """
         identity, *others = self.renamings
         names = {element.generator: f"rename{k}" for k, element in enumerate(others, start=1)}
         if names and (node := node_domain(self.system.model)) is not None:

@@ -5,6 +5,7 @@ import ctypes
 import gc
 import mmap
 import sys
+import weakref
 from collections.abc import Sequence
 from itertools import accumulate
 from typing import Any
@@ -62,6 +63,32 @@ def reserve_words(lengths: Sequence[int]) -> list[NDArray[np.uint64]]:
     starts = [0, *accumulate(-(-length // page) * page for length in lengths)]
     region = reserve(starts[-1], np.uint64, huge=False)
     return [region[start : start + length] for start, length in zip(starts, lengths, strict=False)]
+
+
+def reserve_at(address: int, size: int) -> NDArray[np.int64]:
+    """Reserve ``size`` bytes like ``reserve``, but at an address. If that is in use, the array lies elsewhere."""
+    array = _map_near(address, size)
+    if array.ctypes.data == address:
+        return array
+    del array
+    gc.collect()  # a finished search may still hold the address
+    return _map_near(address, size)
+
+
+def _map_near(address: int, size: int) -> NDArray[np.int64]:
+    """Call the ``mmap`` of the C library, since that of Python takes no address."""
+    libc = ctypes.CDLL(None)
+    libc.mmap.restype = ctypes.c_ssize_t
+    length = ctypes.c_size_t(size)
+    access = mmap.PROT_READ | mmap.PROT_WRITE
+    start = libc.mmap(ctypes.c_void_p(address), length, access, LAZY_MAPPING, -1, ctypes.c_long(0))
+    if start == -1:
+        raise MemoryError(f"no address space for {size} bytes")
+    if hasattr(mmap, "MADV_HUGEPAGE"):
+        libc.madvise(ctypes.c_void_p(start), length, mmap.MADV_HUGEPAGE)
+    memory = (ctypes.c_char * size).from_address(start)
+    weakref.finalize(memory, libc.munmap, ctypes.c_void_p(start), length).atexit = False
+    return np.frombuffer(memoryview(memory), np.int64)
 
 
 def release(array: NDArray[Any], begin: int, end: int) -> None:

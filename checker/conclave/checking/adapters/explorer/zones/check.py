@@ -48,7 +48,6 @@ from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.folding import CAPACITY, can_fold
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.search import Approximation, ZoneSearch
-from conclave.engines.zones.snapshots import ResumableSpace
 from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.symmetry import Renamed, find_renamings, identity
 from conclave.engines.zones.undecided import Undecided, UnrealPath, UnsupportedTime
@@ -365,11 +364,11 @@ class ZoneCheck:
 
     def _new_space(self, native: NativeSystem, memory: int) -> tuple[ZoneSpace, SavedSearch | None]:
         """Return a space, and its place in the checkpoint if the check has one."""
-        arguments = self._automaton, native, memory, self._renamings or [identity(self._automaton)]
+        renamings = self._renamings or [identity(self._automaton)]
         threads = self._request.threads or usable_cores()
+        space = ZoneSpace(self._automaton, native, memory, renamings, threads=threads)
         if (checkpoint := active_checkpoint()) is None or self.approximation is not Approximation.NONE:
-            return ZoneSpace(*arguments, threads=threads), None
-        space = ResumableSpace(*arguments, threads=threads)
+            return space, None
         return space, SavedSearch(checkpoint, self._request, space, self._may_use_hulls)
 
     def _start_walks(self) -> None:

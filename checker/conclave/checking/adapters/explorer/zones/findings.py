@@ -4,10 +4,11 @@ Each counterexample is replayed. A complete search is audited with random walks 
 model error withdraws all proofs.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from dataclasses import replace
 from functools import partial
+from typing import Any
 
 import numpy as np
 
@@ -33,6 +34,7 @@ from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.kernels_matrix import Location
 from conclave.engines.zones.schedule import schedule_to, stay_in
 from conclave.engines.zones.search import Approximation, ZoneSearch, initial_locations
+from conclave.engines.zones.space import LoadArrays
 from conclave.engines.zones.undecided import Undecided, UnrealPath
 from conclave.language.diagnostics.source_positions import definition_of
 from conclave.language.formulas.formula import is_ctl
@@ -83,7 +85,7 @@ class ZoneFindings:
         self.lasting_leader: Verdict | None = None
         self.runs: ZoneRuns | None = None
         """The graph, once the search is complete and audited."""
-        self.violating: dict[str, int] = {}
+        self._violating: dict[str, int] = {}
         """For each violated invariant, the location to which a run was sought last."""
         self._tested = 0
         self._unreached = np.empty(0, np.int64)
@@ -105,12 +107,21 @@ class ZoneFindings:
         for k, prop in invariants.items():
             found = locations[is_reached & (violated >> k & 1 == 1)]
             if found.size:
-                self.violating[prop.name] = int(found[0])
+                self._violating[prop.name] = int(found[0])
                 self._record_violation(prop, int(found[0]))
 
-    def replay_violations(self, violating: dict[str, int]) -> None:
-        """Record the counterexamples that a resumed search had found before it was saved."""
-        self.violating |= violating
+    def progress(self) -> dict[str, Any]:
+        """Return what a checkpoint saves beside the arrays of the search. That includes no verdict."""
+        return {"counters": self.search.counters(), "violating": dict(self._violating)}
+
+    def restore_search(self, progress: Mapping[str, Any], load: LoadArrays) -> None:
+        """Bring the search to the point at which it had this ``progress``."""
+        self.search.restore(progress["counters"], load)
+
+    def replay_violations(self, progress: Mapping[str, Any]) -> None:
+        """Record the counterexamples that a restored search had found before it was saved."""
+        violating = progress["violating"]
+        self._violating |= violating
         for prop in self._states:
             if prop.name in violating and prop.name not in self.verdicts:
                 self._record_violation(prop, violating[prop.name])

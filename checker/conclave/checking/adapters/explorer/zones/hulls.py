@@ -27,10 +27,11 @@ The tests at a horizon (``horizon.py``) may doubt more or less in a larger graph
 true of its scope, and an *unknown*, which the copy without bounds takes over. So either counts as an answer.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, suppress
 from dataclasses import replace
 from functools import cached_property
+from typing import Any
 
 from conclave.base.thresholds import threshold
 from conclave.base.work import Allowance
@@ -128,6 +129,17 @@ class HullFindings(ZoneFindings):
             self.is_over = True
             self._exact_work_at_end = self._exact.search.seconds
             self.decide(walks, background)
+
+    def progress(self) -> dict[str, Any]:
+        return super().progress() | {"is_over": self.is_over, "exact_work_at_end": self._exact_work_at_end}
+
+    def restore_ending(self, progress: Mapping[str, Any], walks: Ahead[list[Visit]], background: Background) -> None:
+        """Decide again if the restored search had finished, and stop it if it had ended in any way."""
+        if self.search.is_finished:
+            self.advance(walks, background)
+        if progress["is_over"]:
+            self.is_over = True
+            self._exact_work_at_end = progress["exact_work_at_end"]
 
     def _record_violation(self, prop: Property, location: int) -> None:
         try:

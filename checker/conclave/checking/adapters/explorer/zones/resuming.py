@@ -1,13 +1,21 @@
 """Saves an exact search of zones with its hulls between two slices, and resumes both.
 
 No verdict is saved. A resumed search replays its violations, and is audited and analyzed like any other.
+Each class says itself what it saves (``engines/zones/snapshots.py``). This module decides when, and in which order::
+
+    saved = SavedSearch(checkpoint, request, space, has_hulls=False)  # restores the space
+    exact = ZoneFindings(request, model, conditions, ZoneSearch(space))
+    if saved.resumed_at is not None:
+        saved.resume(exact, None, walks, background)
+    for _ in exact.search.slices():
+        saved.save_if_due(exact, None)
 """
 
-from typing import Any
+from collections.abc import Mapping
+from functools import partial
 
 from conclave.base.deadline import Cause, OutOfMemory
 from conclave.base.numerals import plural
-from conclave.base.work import STORED_ZONE, ZONE_COMPARISON, spend
 from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.findings import MANY_ZONES, ZoneFindings
 from conclave.checking.adapters.explorer.zones.hulls import HullFindings
@@ -15,7 +23,8 @@ from conclave.checking.asking.background import Background
 from conclave.checking.zone_checkpoint import Snapshot, ZoneCheckpoint
 from conclave.engines.liveness.graph.csr import Int64Array
 from conclave.engines.zones.audit import Visit
-from conclave.engines.zones.snapshots import ResumableSpace, arrays_of, counters_of
+from conclave.engines.zones.snapshots import digest_of
+from conclave.engines.zones.space import ZoneSpace
 from conclave.semantics.requests.request import Request
 
 _SPARE_SLICES = 3
@@ -28,11 +37,11 @@ _HULLS = "hulls"
 class SavedSearch:
     """The searches of one space in a checkpoint. The space must be new, and gets the saved records at once."""
 
-    def __init__(self, checkpoint: ZoneCheckpoint, request: Request, space: ResumableSpace, has_hulls: bool) -> None:
+    def __init__(self, checkpoint: ZoneCheckpoint, request: Request, space: ZoneSpace, has_hulls: bool) -> None:
         self._checkpoint = checkpoint
         self._deadline = request.deadline
         self._space = space
-        self._key = repr((space.digest, sorted(request.selection.names), request.tactics.max_states, has_hulls))
+        self._key = repr((digest_of(space), sorted(request.selection.names), request.tactics.max_states, has_hulls))
         self._snapshot = self._restore_space()
         self._was_nearly_full = False
         self._memory = space.memory
@@ -53,8 +62,7 @@ class SavedSearch:
         if not space.move_heap(snapshot["address"]):
             self._checkpoint.discard(self._key, "the checkpoint needs memory addresses that this process cannot get")
             return {}
-        space.fields.set(**snapshot["space"])
-        self._checkpoint.load(snapshot, space.arrays())
+        space.restore(snapshot["space"], partial(self._checkpoint.load, snapshot))
         return snapshot
 
     @property
@@ -68,30 +76,18 @@ class SavedSearch:
         """Bring new searches to the point at which they were saved."""
         searches = _by_name(exact, hulls)
         for name, found in searches.items():
-            fields = found.search.fields
-            fields.set(**self._snapshot[name]["counters"])
-            self._checkpoint.load(self._snapshot, _arrays(name, found))
-            # A budget of work must end at the same zone as in an unbroken search.
-            spend(ZONE_COMPARISON, fields.work)
-            spend(STORED_ZONE, fields.stored)
+            found.restore_search(self._snapshot[name], partial(self._load_arrays, name))
         self._checkpoint.notes.append(f"resumed at {plural(self._snapshot['zones'], 'zone')}")
 
         for name, found in searches.items():
             found.verdicts |= exact.verdicts
-            found.replay_violations(self._snapshot[name]["violating"])
+            found.replay_violations(self._snapshot[name])
         if hulls is not None:
-            self._resume_turns(hulls, self._snapshot[_HULLS], walks, background)
+            hulls.restore_ending(self._snapshot[_HULLS], walks, background)
         self._is_restoring = False
 
-    @staticmethod
-    def _resume_turns(
-        hulls: HullFindings, saved: dict[str, Any], walks: Ahead[list[Visit]], background: Background
-    ) -> None:
-        if hulls.search.is_finished:
-            hulls.advance(walks, background)
-        if saved["is_over"]:
-            hulls.is_over = True
-            hulls._exact_work_at_end = saved["exact_work_at_end"]
+    def _load_arrays(self, name: str, arrays: Mapping[str, Int64Array]) -> None:
+        self._checkpoint.load(self._snapshot, _prefixed(name, arrays))
 
     def save_if_due(self, exact: ZoneFindings, hulls: HullFindings | None) -> None:
         """Save at the interval, and before the memory ends."""
@@ -126,10 +122,8 @@ class SavedSearch:
             "zones": max(found.search.fields.stored for found in searches.values()),
         }
         for name, found in searches.items():
-            snapshot[name] = {"counters": counters_of(found.search), "violating": dict(found.violating)}
-            arrays |= _arrays(name, found)
-        if hulls is not None:
-            snapshot[_HULLS] |= {"is_over": hulls.is_over, "exact_work_at_end": hulls._exact_work_at_end}
+            snapshot[name] = found.progress()
+            arrays |= _prefixed(name, found.search.arrays())
         self._checkpoint.save(self._key, snapshot, arrays)
 
 
@@ -137,5 +131,6 @@ def _by_name(exact: ZoneFindings, hulls: HullFindings | None) -> dict[str, ZoneF
     return {_EXACT: exact} if hulls is None else {_EXACT: exact, _HULLS: hulls}
 
 
-def _arrays(name: str, found: ZoneFindings) -> dict[str, Int64Array]:
-    return {f"{name} {table}": array for table, array in arrays_of(found.search).items()}
+def _prefixed(name: str, arrays: Mapping[str, Int64Array]) -> dict[str, Int64Array]:
+    """Put the name of a search before the names of its arrays, as in "exact passed"."""
+    return {f"{name} {table}": array for table, array in arrays.items()}
