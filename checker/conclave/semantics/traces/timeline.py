@@ -53,6 +53,8 @@ class TimelineEntry:
     position: Position | None = None
     peers: tuple[int, ...] = ()
     direction: Direction | None = None
+    unreached: frozenset[int] = frozenset()
+    """The peers at which nothing arrives that the process sends them, whatever the direction."""
     standing: Standing | None = None
     """The new standing of the process, if it changes."""
     outcome: str = ""

@@ -20,14 +20,14 @@ def lane_kind(entry: TimelineEntry, lane: int) -> str:
     return "paused" if lane in entry.paused else "up"
 
 
-def arrows_of(entry: TimelineEntry) -> Iterator[tuple[int, int]]:
-    """Yield the lanes of the tail and the head of each arrow. A request with its reply has two."""
+def arrows_of(entry: TimelineEntry) -> Iterator[tuple[int, int, bool]]:
+    """Yield the lanes of the tail and the head of each arrow, and whether it is lost. A reply has its own."""
     for peer in entry.peers:
         if entry.process is not None and peer != entry.process:
             if entry.direction is not Direction.IN:
-                yield entry.process, peer
+                yield entry.process, peer, entry.direction is Direction.LOST or peer in entry.unreached
             if entry.direction in (Direction.IN, Direction.BOTH):
-                yield peer, entry.process
+                yield peer, entry.process, False
 
 
 class _Grid:
@@ -62,14 +62,14 @@ def timeline_diagram(timeline: Timeline, width: int) -> str:
     lines = [" " * grid.gutter + "".join(name.center(grid.spacing) for name in timeline.names)]
     for entry, is_first, words in grid.lines():
         cells = list((entry.time if is_first else "").rjust(grid.gutter - 1).ljust(grid.left))
-        arrows = [tuple(map(grid.column, arrow)) for arrow in arrows_of(entry) if is_first]
-        for ends in arrows:
+        arrows = [(grid.column(tail), grid.column(head), lost) for tail, head, lost in arrows_of(entry) if is_first]
+        for *ends, _ in arrows:
             cells[min(ends) : max(ends)] = "─" * (max(ends) - min(ends))
         for lane in range(len(timeline.names)):
             cells[grid.column(lane)] = {"down": "┊", "leads": "┃", "paused": "╎", "up": "│"}[lane_kind(entry, lane)]
-        for tail, head in arrows:
+        for tail, head, is_lost in arrows:
             sign = "▶" if head > tail else "◀"
-            cells[head - 1 if head > tail else head + 1] = "✗" if entry.direction is Direction.LOST else sign
+            cells[head - 1 if head > tail else head + 1] = "✗" if is_lost else sign
         if is_first and entry.process is not None:
             cells[grid.column(entry.process)] = "★" if entry.takes_lead else "●"
         lines.append("".join(cells) + words)
@@ -93,7 +93,7 @@ def timeline_svg(timeline: Timeline, caption: str, styles: tuple[str, ...], titl
         shapes.append(element("text", words, x=left, y=y + 4, style="fill: var(--fault)" if entry.is_fault else None))
         if is_first:
             shapes.append(element("text", entry.time, class_="number", x=CHAR_WIDTH * grid.gutter, y=y + 4))
-            shapes += [_arrow_shape(entry, lanes[tail], lanes[head], y) for tail, head in arrows_of(entry)]
+            shapes += [_arrow_shape(lanes[tail], lanes[head], y, lost) for tail, head, lost in arrows_of(entry)]
         if is_first and entry.process is not None:
             shapes.append(element("circle", class_="head", cx=lanes[entry.process], cy=y, r=3))
 
@@ -110,8 +110,9 @@ def _lane_shape(kind: str, x: float, y: float) -> Markup:
     return element("line", class_=style, x1=x, x2=x, y1=top, y2=top + _LINE_HEIGHT)
 
 
-def _arrow_shape(entry: TimelineEntry, tail: float, head: float, y: float) -> Markup:
+def _arrow_shape(tail: float, head: float, y: float, is_lost: bool) -> Markup:
     back = -6 if head > tail else 6
-    tip = head + back * (3 if entry.direction is Direction.LOST else 0.7)
-    path = element("path", class_="shaft", d=f"M{tail:.1f},{y:g} H{tip:.1f} m{back},-3 l{-back},3 l{back},3")
-    return element("g", path, class_="lost" if entry.direction is Direction.LOST else None)
+    tip = head + back * (3 if is_lost else 0.7)
+    end = "m-3,-3 l6,6 m0,-6 l-6,6" if is_lost else f"m{back},-3 l{-back},3 l{back},3"
+    path = element("path", class_="shaft", d=f"M{tail:.1f},{y:g} H{tip:.1f} {end}")
+    return element("g", path, class_="lost" if is_lost else None)

@@ -7,7 +7,7 @@ from typing import Any
 from conclave.command.reports.markup import Markup, element, embedded_json
 from conclave.command.reports.page import paragraph
 from conclave.command.reports.timeline.diagram import arrows_of, lane_kind
-from conclave.semantics.traces.timeline import LOOP_HEADING, Direction, Fold, Timeline, TimelineEntry
+from conclave.semantics.traces.timeline import LOOP_HEADING, Fold, Timeline, TimelineEntry
 from conclave.semantics.traces.trace_text import printable
 
 
@@ -41,9 +41,9 @@ def _entry(timeline: Timeline, entry: TimelineEntry, number: int) -> Markup:
     lanes = [
         element("span", class_=f"{lane_kind(entry, lane)}{' acts' * (lane == entry.process)}") for lane in range(count)
     ]
-    for tail, head in arrows_of(entry):
+    for tail, head, is_lost in arrows_of(entry):
         style = f"left: {(min(tail, head) + 0.5) / count:.1%}; width: {abs(head - tail) / count:.1%}"
-        kind = f"{'right' if head > tail else 'left'}{' lost' * (entry.direction is Direction.LOST)}"
+        kind = f"{'right' if head > tail else 'left'}{' lost' * is_lost}"
         lanes.append(element("i", class_=kind, style=style))
 
     outcome_class = "outcome leads" if entry.takes_lead else "outcome"

@@ -13,6 +13,7 @@ from conclave.language.partitions import side_of
 from conclave.language.properties import Property
 from conclave.language.steps import Message
 from conclave.semantics.results.statements import Fact, FactForm, Statement
+from conclave.semantics.traces.arrows import MessageOutcome, arrows_of
 from conclave.semantics.traces.timeline import Direction, Standing, Timeline, TimelineEntry, format_seconds
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import join_with_and, printable
@@ -40,6 +41,9 @@ class Story:
         self._actors = list(trace.model.variables).index("actor")
         self._times = times_of(trace)
         self._moments = [Moment(step, self._times[step.number], process_of(step)) for step in trace]
+        arriving = (MessageOutcome.RECEIVED, MessageOutcome.UNDERWAY)
+        self._reached = {(one.sent, one.message.target) for one in arrows_of(trace) if one.outcome in arriving}
+        """Each step with the targets at which one of its messages has arrived, or still may."""
 
     def timeline(self) -> Timeline:
         steps = self._entries()
@@ -134,6 +138,7 @@ class Story:
         entry.text = "; ".join(filter(None, (cause, f"sends {', '.join(sends)}" if sends else "")))
         entry.is_fault = moment.rule == "restart"
 
+        entry.unreached = frozenset(one.target for one in step.sent if (step.number, one.target) not in self._reached)
         if step.received is not None:
             entry.peers = (step.received.source,)
             entry.direction = Direction.BOTH if step.sent and not sends else Direction.IN
