@@ -84,7 +84,7 @@ def test_a_recorded_difference_is_not_a_failure(capsys: pytest.CaptureFixture[st
     Path("first.py").write_text(MODEL.replace("< 2", "< 1"))
     assert check("--record") == EXIT_OK
     out = capsys.readouterr().out
-    assert "  new  two" in out and "expect few lead: holds -> violated" in out
+    assert "  new  two" in out and "expect few lead: violated" in out
     assert "FAIL" not in out and "as expected" not in out
 
 

@@ -306,7 +306,7 @@ def test_a_new_suite_gets_its_verdicts_and_requires_reasons(tmp_path: Path) -> N
     text = f'model = "{COIN}:Greedy"\n[[configuration]]\nname = "two"\nparameters = {{ n = 2 }}\n\n# The next.\n\n'
     path = write(tmp_path, text + '[[configuration]]\nname = "one"\nparameters = { n = 1 }\n')
     checked = check(path)
-    assert "suite.toml: two: expect uniqueness: holds -> violated" in describe_changes(checked)
+    assert "suite.toml: two: expect uniqueness: violated" in describe_changes(checked)
     record(checked)
     (line,) = unexplained(checked)
     file, number, names = line.split(":", 2)

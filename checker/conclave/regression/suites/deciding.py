@@ -30,6 +30,7 @@ from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.covering import withdraw_uncovered
 from conclave.semantics.results.engine_names import AUTO, BDD, EXPLORER, SIMULATE
+from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 
 RECORDED_ENGINE_SECONDS = 120.0
@@ -93,7 +94,19 @@ class _Decision:
         result = run_engine(request, EXPLORER)
         found = {v.property for v in result.verdicts if v.outcome in FAILURES and not v.needs_wider_limits}
         verdicts = (v if v.property in found else self.verdicts.get(v.property, v) for v in result.verdicts)
-        return replace(result, verdicts=tuple(verdicts))
+        return self._without_time_limit(replace(result, verdicts=tuple(verdicts)))
+
+    def _without_time_limit(self, result: Run) -> Run:
+        """A search of executable nodes decides all but *leader within*. That fails a suite only if it is named."""
+        config = self._configuration
+        open_verdicts = [verdict for verdict in result.verdicts if not verdict.is_final]
+        is_named = TIME_LIMIT in (*config.expect, *config.properties, *config.only) or self._request.properties
+        if is_named or [(v.property, v.cause) for v in open_verdicts] != [(TIME_LIMIT, Cause.UNSUPPORTED)]:
+            return result
+
+        self.remarks.append(f'{TIME_LIMIT} is not checked: add a configuration with engine = "{SIMULATE}"')
+        decided = tuple(verdict for verdict in result.verdicts if verdict.is_final)
+        return replace(result, verdicts=decided, left_out={**result.left_out, TIME_LIMIT: open_verdicts[0].reason})
 
     def skip_the_rest(self) -> None:
         self._left_out |= dict.fromkeys(self._open(), NOT_SEARCHED)

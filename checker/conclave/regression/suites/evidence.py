@@ -14,6 +14,7 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.simulation_options import DEFAULT_RUNS, RUNS, SEED
 from conclave.semantics.results.engine_names import AUTO, BDD, EVERY_N, EXPLORER
+from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.scope_text import Method, belongs_to_environment
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.semantics.traces.author_code import AuthorCode
@@ -64,6 +65,7 @@ def uses_int(model: Model) -> bool:
 
 def skipped_properties(configuration: Configuration, result: Run) -> list[str]:
     """Return the properties that the named engine has left out, although the configuration asks for all."""
-    if configuration.only or configuration.engine in (AUTO, BDD, EXPLORER):
+    if configuration.only or configuration.engine in (AUTO, BDD):
         return []
-    return sorted(result.left_out.keys() & select_properties(result.model).names)
+    left_out = result.left_out.keys() & ({TIME_LIMIT} if configuration.engine == EXPLORER else result.left_out.keys())
+    return sorted(left_out & select_properties(result.model).names) if left_out else []

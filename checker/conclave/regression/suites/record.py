@@ -54,8 +54,11 @@ class _Change(NamedTuple):
     old: Any
     new: Any
 
-    def __str__(self) -> str:
+    def describe(self, is_first: bool) -> str:
+        """Before the first recording, an absent expectation stands for no verdict."""
         texts = [self._format(self.old), self._format(self.new)]
+        if is_first and self.old is None and self.path[0] == "expect":
+            del texts[0]
         if self.path[0] in ("without_leader", "limits"):
             texts = with_rounded_times(*texts)
         return f"{' '.join(self.path)}: {' -> '.join(texts)}"
@@ -88,7 +91,9 @@ def describe_changes(checked: Sequence[SuiteResult]) -> list[str]:
             lines.append(f"{_title(result)}: recorded for the first time")
             changes = [change for change in changes if change.old is not None or change.path[0] in _FINDINGS]
         others = [change for change in changes if change.path != ("recorded_with",)]
-        lines += [f"{_title(result)}: {change}{_meaning(change, result)}" for change in others or changes]
+        for change in others or changes:
+            text = change.describe(is_first=not result.configuration.is_recorded)
+            lines.append(f"{_title(result)}: {text}{_meaning(change, result)}")
     return lines
 
 
