@@ -140,10 +140,10 @@ def _foreign_flags(engine: str) -> set[str]:
 def unknown_command(args: argparse.Namespace, result: Run) -> str:
     """Return the next step for the unknown properties of a result, as one item of the block "next", or ""."""
     unknown = [verdict for verdict in result.verdicts if verdict.outcome is Outcome.UNKNOWN]
-    return next(_next_steps(args, unknown), _HELP) if unknown else ""
+    return next(_next_steps(args, unknown, result.search_obstacle), _HELP) if unknown else ""
 
 
-def _next_steps(args: argparse.Namespace, unknown: Sequence[Verdict]) -> Iterator[str]:
+def _next_steps(args: argparse.Namespace, unknown: Sequence[Verdict], search_obstacle: str) -> Iterator[str]:
     """Yield the most promising step first: what shows a violation, then what may decide, then what explains."""
     command = _Command.typed(args)
     is_verbose = args.verbose or args.all
@@ -154,6 +154,8 @@ def _next_steps(args: argparse.Namespace, unknown: Sequence[Verdict]) -> Iterato
     if has_steps and not (is_verbose or args.diagram):
         yield f"to see such a run: {command.with_option('--diagram')}"
 
+    if search_obstacle:
+        yield f"random runs prove nothing, and {search_obstacle}: conclave help executables"
     for verdict in unknown:
         yield from _remedies(args, command, verdict)
     if not is_verbose and any(isinstance(part, Remedies) for one in unknown for part in parts_of(one.reason)):

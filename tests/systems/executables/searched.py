@@ -133,3 +133,14 @@ class Latecomer(Executable):
 
     first = Param(30, "see the node")
     second = Param(40, "see the node")
+
+
+class PunctualVoter(Voter):
+    leader_within = Param(5)
+
+
+class PunctualTenant(Tenant):
+    leader_within = Param(5)
+
+    def is_within(self):
+        return self.me == 0 or self.leader is None

@@ -6,8 +6,9 @@ import re
 
 import pytest
 
-from conclave import Actor, Executable, Param, Party, RedisServer, check
+from conclave import Actor, Executable, Param, Party, RedisServer, check, invariant
 from conclave.command.main import main
+from conclave.command.reports.timeline.diagram import timeline_diagram
 from conclave.errors import ModelMistake, UsageError
 from conclave.semantics.traces.narrator import Narrator
 from conclave.systems.executables.live.states import TimedState
@@ -248,3 +249,41 @@ def test_runs_claim_to_check_leader_within_only_if_the_class_has_it():
 def test_a_node_without_state_has_no_temporal_verdict_from_a_search():
     """The table of faults would list such a verdict as checked."""
     assert 'needs "state"' in check(Voter, engine="explorer").left_out["recovery"]
+
+
+def test_the_default_check_does_not_blame_an_engine_that_nobody_has_named():
+    verdict = check(Leaderless, n=1, properties="termination", seconds=3).verdict("termination")
+    assert "--engine" not in verdict.reason
+    assert 'needs "state"' in verdict.reason
+
+
+@pytest.mark.parametrize("reports_state", [False, True])
+def test_the_default_engine_is_proposed_only_if_it_can_search(reports_state, capsys):
+    question = [f"{FILE}:Voter", "n=1", f"reports_state={reports_state}", "--property", "uniqueness"]
+    main(["run", *question, "--engine", "simulate", "--runs", "1"])
+    step = capsys.readouterr().out.rpartition("\nnext ")[2]
+    assert ("conclave run" in step, 'needs "state"' in step) == (reports_state, not reports_state)
+
+
+def test_a_first_recording_has_no_earlier_verdict(tmp_path, capsys):
+    suite = tmp_path / "voter.toml"
+    suite.write_text(
+        f'model = "{FILE}:Voter"\n[[configuration]]\nparameters = {{ n = 1 }}\n'
+        'engine = "simulate"\noptions = { runs = 1 }\n'
+    )
+    assert main(["check", str(suite), "--record"]) == 0
+    assert "expect uniqueness: no violation found" in capsys.readouterr().out
+
+
+def test_a_message_that_never_arrives_has_no_arrowhead():
+    verdict = simulated(Unheard, n=2, cut_links=1, slow_links=0, latency=0, properties="heard").verdict("heard")
+    rows = timeline_diagram(Narrator.of(verdict.trace.model).timeline(verdict.trace, everything=True), 200).splitlines()
+    lost = [row for row in rows if "never arrives" in row]
+    assert lost
+    assert all("✗" in row and "▶" not in row for row in lost)
+
+
+class Unheard(Stream):
+    @invariant
+    def heard(actors):
+        return None in (actors[0], actors[1]) or actors[0].values["sent"] < 3 or actors[1].values["got"] > 0

@@ -213,3 +213,20 @@ def test_the_default_check_searches_beside_its_live_runs():
     run = check(f"{CLASSES}:Tenant", n=2, slow_links=0)
     assert run.holds
     assert run.is_complete
+
+
+def test_a_suite_that_searches_skips_leader_within(tmp_path, capsys):
+    suite = tmp_path / "voter.toml"
+    suite.write_text(f'model = "{CLASSES}:PunctualVoter"\n[[configuration]]\nparameters = {{ n = 1 }}\n')
+    assert main(["check", str(suite), "--record"]) == 0
+    assert 'skipped = ["leader within"]' in suite.read_text()
+    capsys.readouterr()
+    assert main(["check", str(suite)]) == 0
+    assert "leader within" in capsys.readouterr().out
+
+
+def test_live_runs_leave_time_for_wider_limits(monkeypatch):
+    """Only the runs can check ``leader_within``, and they never end."""
+    monkeypatch.setattr("conclave.systems.programs.checking._PART_BEFORE_WIDENING", 0)
+    verdict = check(f"{CLASSES}:PunctualTenant", n=2, slow_links=0, wider=2, seconds=40).verdict("uniqueness")
+    assert (verdict.outcome, verdict.widening) == (Outcome.HOLDS, 2)

@@ -668,6 +668,8 @@ class Run:
     """Whether a search behind the verdicts ran out of time or memory, so that with more they might say more."""
     has_no_live_leader: bool = False
     """For programs, whether uniqueness is unknown and no node leads in any live run."""
+    search_obstacle: str = ""
+    """For executable nodes, what a search needs and they lack, so that the default engine takes only random runs."""
     durations: Mapping[str, str] = field(default_factory=dict)
     """The result of ``Checker.durations``, if a suite asks for it."""
     example: Example | None = None

@@ -94,10 +94,11 @@ class LiveChecker(ActorChecker):
                 stop = Stop(Cause.UNSUPPORTED, obstacle)
                 return _without_temporal(request, all_unknown(request, engine, stop), stop, obstacle)
             if engine == SIMULATE or (engine == AUTO and (reply is None or obstacle)):
-                result = simulate(request, as_live_system(self.model))
+                stop, omission = self._why_no_temporal(obstacle)
+                result = replace(simulate(request, as_live_system(self.model), stop), search_obstacle=obstacle)
                 if obstacle and engine == AUTO and reply is not None and reply.state is not None:
                     result = replace(result, notes=(*result.notes, f"not searched: {obstacle}"))
-                return _without_temporal(request, result, *self._why_no_temporal(obstacle))
+                return _without_temporal(request, result, stop, omission)
 
             searching = partial(search, engine=engine, call=call)
             if engine != AUTO or self.model._tables.behavior.config.is_widened:  # the first check has taken the runs

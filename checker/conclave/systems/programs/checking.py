@@ -83,14 +83,17 @@ _REPLAY_SECONDS = 10.0
 """A run that is found in time may be replayed for this long after the deadline."""
 _HINT_SECONDS = 1.0
 """The same for a run that decides nothing, unless the user asks for it."""
+_PART_BEFORE_WIDENING = 0.5
+"""With ``--wider``, live runs may delay the wider search by this part of the time that the first search has left."""
 _OF_OUTAGES = ("termination", "recovery")
+_NO_TEMPORAL = Stop(Cause.UNSUPPORTED, with_remedies(f"--engine {SIMULATE} cannot check this property", USE_EXPLORER))
 
 Search = Callable[[Request], Run]
 """Binds the model of a request for a search, and searches. May raise ``HiddenState``."""
 
 
-def simulate(request: Request, model: LiveSystem) -> Run:
-    """Take live runs in this process. This is ``--engine simulate``."""
+def simulate(request: Request, model: LiveSystem, no_temporal: Stop = _NO_TEMPORAL) -> Run:
+    """Take live runs in this process. This is ``--engine simulate``. ``no_temporal`` says why it decides no LTL."""
     runs = request.option(RUNS)
     seed = request.option(SEED)
     max_length = request.option(STEPS) if STEPS.name in request.options else MAX_LENGTH
@@ -131,8 +134,7 @@ def simulate(request: Request, model: LiveSystem) -> Run:
     stop = Stop(Cause.INCONCLUSIVE, Text(NO_VIOLATION, " in ", tally.text))
     builder = verdicts.builder(tally)
     results = tuple(verdicts.found.get(prop.name, builder.unknown(prop, stop)) for prop in states)
-    stop = Stop(Cause.UNSUPPORTED, with_remedies(f"--engine {SIMULATE} cannot check this property", USE_EXPLORER))
-    results += tuple(builder.unknown(prop, stop) for prop, _ in request.selection.temporal)
+    results += tuple(builder.unknown(prop, no_temporal) for prop, _ in request.selection.temporal)
     result = Run(
         request.model,
         request.name,
@@ -175,6 +177,7 @@ class RunThenProve:
         self._next_poll = 0.0
         self._started = time.process_time()
         self._refuted_by_search: set[str] = set()
+        self._end_of_waiting = math.inf
 
     def check(self, search: Search) -> Run:
         try:
@@ -212,6 +215,7 @@ class RunThenProve:
             )
             self._tasks.remove(self._explorer)
             self._give_turns()
+            self._leave_time_for_widening(result)
             interrupted = result.interrupted or self._await_runs(result) or self._await_sweep(result)
             return replace(result, interrupted=interrupted)
 
@@ -297,6 +301,14 @@ class RunThenProve:
 
     # After the search
 
+    def _leave_time_for_widening(self, result: Run) -> None:
+        """Runs that alone can check a property would go on until the deadline."""
+        deadline = self._request.deadline
+        may_widen = any(verdict.is_proof or verdict.cause is Cause.HORIZON for verdict in result.verdicts)
+        is_demanded = self._request.question.wider > 1 and not needs_long_runs(self._request, result)
+        if may_widen and is_demanded and deadline.remaining is not None:
+            self._end_of_waiting = deadline.elapsed + _PART_BEFORE_WIDENING * deadline.remaining
+
     def _await_runs(self, result: Run) -> bool:
         """Let the runs add what the result of the search lacks. Return whether the user interrupted."""
         runs = self._runs
@@ -352,7 +364,7 @@ class RunThenProve:
         deadline = self._request.deadline
         try:
             with interruptible(deadline):
-                while not self._runs.process.is_finished and not is_done():
+                while not self._runs.process.is_finished and not is_done() and deadline.elapsed < self._end_of_waiting:
                     check_deadlines()
                     _report_progress(self._request, self._runs.tally, ())
                     wait_for_message([self._runs.process])
