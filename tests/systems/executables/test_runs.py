@@ -82,6 +82,7 @@ def test_messages_take_what_the_parameters_allow(parameters, violated):
     assert result.violated.keys() == violated
 
 
+@pytest.mark.quick
 def test_a_timer_takes_each_length_of_its_range_and_no_other():
     result = simulated(Ranged, n=2)
     assert not result.violated

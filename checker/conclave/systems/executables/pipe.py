@@ -78,7 +78,9 @@ class NodeProcess:
 
         child = self._group.child
         assert child.stdin and child.stdout and child.stderr
-        self._input, self._output, self._errors = child.stdin.fileno(), child.stdout.fileno(), child.stderr.fileno()
+        self._input = child.stdin.fileno()
+        self._output = child.stdout.fileno()
+        self._errors = child.stderr.fileno()
         for descriptor in (self._input, self._output, self._errors):
             os.set_blocking(descriptor, False)
         self._poller = select.poll()

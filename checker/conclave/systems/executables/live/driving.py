@@ -52,6 +52,28 @@ class _PlainNodes(LiveNodes):
         super()._pass_ticks(count)
         vars(self).pop("_last_outlook", None)
 
+    def _urgent_steps(self) -> list[tuple[str, tuple[int, ...]]]:
+        """Return the starts, timeouts and arrivals that are due, each as its rule and its arguments."""
+        now = self._clock
+        messages = self._tables.numbering.messages
+        links: Any = self.net
+        is_fifo = self.order is FIFO
+        steps: list[tuple[str, tuple[int, ...]]] = []
+        for i in filter(self._is_active, self.Member):
+            local = self._local(i)
+            if not local.is_running:
+                steps.append(("on_start", (i, 0)))
+                continue
+            is_waking = local.life.advance and self._is_waking(i)
+            if is_waking or local.alarm <= now:
+                steps.append(("on_timeout", (i, ALARM, 0)))
+            for j, queues in enumerate(() if is_waking else links.queues):
+                if (link := queues[i]) and not self._stall_ends[j][i]:
+                    for number in link[:1] if is_fifo else dict.fromkeys(link):
+                        if messages[number].value.due <= now:
+                            steps.append(("on_message", (i, j, number, 0)))
+        return steps
+
 
 class _NodeQueue(EventQueue):
     steady = ("is_up", "is_paused", "_is_active")
@@ -61,28 +83,10 @@ class _NodeQueue(EventQueue):
         self._values.pop("_last_outlook", None)
 
     def pending(self) -> list[tuple[str, tuple[int, ...]]]:
-        if self._pending is not None:
-            return self._pending
-
-        system: Any = self.system
-        now = system._clock
-        messages = system._tables.numbering.messages
-        is_fifo = system.order is FIFO
-        steps = self._pending = []
-        for i in filter(system._is_active, system.Member):
-            local = system._local(i)
-            if not local.is_running:
-                steps.append(("on_start", (i, 0)))
-                continue
-            is_waking = local.life.advance and system._is_waking(i)
-            if is_waking or local.alarm <= now:
-                steps.append(("on_timeout", (i, ALARM, 0)))
-            for j, queues in enumerate(() if is_waking else system.net.queues):
-                if (link := queues[i]) and not system._stall_ends[j][i]:
-                    for number in link[:1] if is_fifo else dict.fromkeys(link):
-                        if messages[number].value.due <= now:
-                            steps.append(("on_message", (i, j, number, 0)))
-        return steps
+        if self._pending is None:
+            system: Any = self.system
+            self._pending = system._urgent_steps()
+        return self._pending
 
 
 class NodeQueues(Queues):
