@@ -13,4 +13,5 @@ name. A run counts in any scope once it is one of the user's model.
   and a link that stays silent (``silent_link.py``).
 
 To add a search beside the user's question, write a ``SideSearch`` (``side_search.py``) and list it in ``beside.py``.
+It needs a row in ``tests/checking/scopes/test_side_searches.py``: a model that loses its answer without that search.
 """

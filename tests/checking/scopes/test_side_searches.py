@@ -1,0 +1,217 @@
+"""Each search beside the user's question has a model that loses its answer without it, though all others go on.
+
+The checks run on a machine that has room for only a few states, and whose clock stands still. That limit is the same
+for every search, so a side search answers only if it needs fewer states than the user's question and than the others.
+"""
+
+from collections.abc import Callable
+from typing import NamedTuple
+
+import pytest
+
+from conclave import Election, Map, Model, Network, Param, Range, Var, invariant, receive, rule, timeout, when
+from conclave.base.deadline import Cause
+from conclave.checking import budgets
+from conclave.checking.adapters.explorer.engine import ExplorerEngine
+from conclave.checking.asking.supervisor import Supervisor
+from conclave.checking.asking.unknown import all_unknown
+from conclave.checking.first_runs.first_runs import FirstRuns
+from conclave.checking.run_engine import run_engine
+from conclave.checking.scopes import beside
+from conclave.checking.scopes.beside import side_searches
+from conclave.checking.scopes.easier import FEWER_NODES, SHORTER_STALLS, SMALLER_SCOPES
+from conclave.checking.scopes.few_races import RACES
+from conclave.checking.scopes.random_runs import RANDOM_RUNS
+from conclave.checking.scopes.side_search import SideSearch
+from conclave.checking.scopes.until_goal import ALL_UNTIL_GOAL, SOME_UNTIL_GOAL
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Stop
+from conclave.semantics.results.weaker import describe_weaker
+from tests.checking.scopes.test_easier import DOES_NOT_FOLD, FOLDS
+from tests.checking.scopes.test_timed_lassos import STUBBORN
+from tests.language.own_names import define
+
+Node = Election.Node
+
+
+class Rounds(Election):
+    """Node 0 leads from its first round on. In each of 30 rounds, the others hear from it in any order."""
+
+    n = Param(3)
+    latency = Param(7)
+    slow_links = Param(0)
+    round = Var(Range(31))
+    is_unheard = Var(bool)
+    overtakings = Var(Range(31))
+    is_overtaken_in_17 = Var(bool)
+    net = Network(Node, carries=bool, capacity=1)
+
+    @timeout(by=None, after=1000)
+    def announce(self):
+        when(self.round < 30)
+        self.round += 1
+        self.is_unheard = True
+        for j in range(1, self.n):
+            self.net.send(0, j, True)
+
+    @receive(net)
+    def hear(self, i, sender, message):
+        if self.is_unheard and i == 2:
+            self.overtakings += 1
+            self.is_overtaken_in_17 = self.round == 17
+        self.is_unheard = False
+
+    def is_leader(self, i):
+        return i == 0 and self.round > 0
+
+    @invariant
+    def avoids_one_order(self):
+        """Fails in one of 2 ** 30 orders: node 2 overtakes node 1 in round 17, and in no other."""
+        return not (self.round == 30 and self.overtakings == 1 and self.is_overtaken_in_17)
+
+
+class Votes(Election):
+    """The nodes vote in any order, and nodes 0 and 4 both lead once all have."""
+
+    n = Param(5)
+    has_voted = Map(Node, bool)
+
+    @rule(i=Node)
+    def vote(self, i):
+        when(not self.has_voted[i])
+        self.has_voted[i] = True
+
+    def is_leader(self, i):
+        return (i == 0 or i == 4) and all(self.has_voted[j] for j in self.Node)
+
+
+class Lock(Election):
+    """Two nodes lead after twelve correct guesses in a row, which random runs miss. The votes only add states."""
+
+    n = Param(5)
+    guessed = Var(Range(13))
+    has_failed = Var(bool)
+    has_voted = Map(Node, bool)
+
+    @rule(digit=Range(4), by=None)
+    def guess(self, digit):
+        when(not self.has_failed and self.guessed < 12)
+        if digit == self.guessed % 4:
+            self.guessed += 1
+        else:
+            self.has_failed = True
+
+    @rule(i=Node)
+    def vote(self, i):
+        when(not self.has_voted[i])
+        self.has_voted[i] = True
+
+    def is_leader(self, i):
+        return i < 2 and self.guessed == 12
+
+
+def stubborn(**parameters):
+    """A stall makes a second leader, which never steps down."""
+    to_all = "for j in range(i + 1, self.n): self.net.send(i, j, True)"
+    return define(STUBBORN.replace("self.net.send(i, 1 - i, True)", to_all))["Beats"](**parameters)
+
+
+class Row(NamedTuple):
+    """The ``answer`` to the first of the ``properties`` needs the ``search``, if there is ``room`` for so many states.
+
+    search: a side search, or a key of ``OTHERS``.
+    """
+
+    search: SideSearch | str
+    model: Callable[[], Model]
+    properties: tuple[str, ...]
+    room: int
+    answer: str
+
+    @property
+    def question(self) -> str:
+        """The one to which ``--plan`` attributes the mark. Lassos are among the random runs."""
+        if self.answer.startswith("?"):
+            return "as given"
+        search = RANDOM_RUNS if self.search == "timed lassos" else self.search
+        return search if search in OTHERS else search.name
+
+
+ROWS = {
+    "shorter stalls": Row(SHORTER_STALLS, lambda: FOLDS(crashes=1), ("recovery",), 90, "✓"),
+    "random runs": Row(RANDOM_RUNS, DOES_NOT_FOLD, ("uniqueness",), 30, "✗"),
+    "timed lassos": Row("timed lassos", lambda: stubborn(n=2), ("recovery",), 30, "✗"),
+    "all up to the goal": Row(ALL_UNTIL_GOAL, Rounds, ("termination",), 50, "✓"),
+    "some up to the goal": Row(SOME_UNTIL_GOAL, Rounds, ("termination", "uniqueness"), 50, "✓"),
+    "few races": Row(RACES, Rounds, ("avoids one order",), 500, "✗"),
+    "fewer nodes": Row(FEWER_NODES, lambda: stubborn(n=3), ("no dead end",), 100, "? violated with n=2"),
+    "smaller scopes": Row(SMALLER_SCOPES, Lock, ("uniqueness",), 300, "✗"),
+    "first runs": Row("first runs", Votes, ("uniqueness",), 20, "✗"),
+}
+
+OTHERS = {
+    "first runs": ("conclave.checking.run_engine.take_first_runs", lambda *_: FirstRuns()),
+    "timed lassos": ("conclave.checking.scopes.timed_runs.refutable_claims", lambda _: []),
+}
+"""The searches that are no ``SideSearch`` of their own, each with the patch that switches it off."""
+BUDGETS_OF_RUNS = ("TIMED_RUN_STEPS", "TIMED_STEPS_WITH_LASSOS", "FIRST_TIMED_RUN_STEPS", "LASSO_SHRINKING_STEPS")
+"""Random runs get a hundredth of these, since most of them are in vain."""
+
+
+def limit_states(monkeypatch, room: int) -> None:
+    """Let each search run out of memory if it needs more than ``room`` states or zones. It then has no answer."""
+    check, stages = ExplorerEngine.check, ExplorerEngine.stages_of_races
+
+    def unless_too_large(request, found):
+        fits = found.figures is None or found.figures.states <= room
+        return found if fits else all_unknown(request, "explorer", Stop(Cause.MEMORY, "out of memory"))
+
+    def check_within_room(engine, request):
+        return unless_too_large(request, check(engine, request.with_listener(on_verdict=None, on_partial_result=None)))
+
+    def stages_within_room(engine, request):
+        for races, found in stages(engine, request):
+            found = unless_too_large(request, found)
+            yield races, found
+            if found.lacked_resources:
+                return
+
+    monkeypatch.setattr(ExplorerEngine, "check", check_within_room)
+    monkeypatch.setattr(ExplorerEngine, "stages_of_races", stages_within_room)
+
+
+def switch_off(monkeypatch, search: SideSearch | str) -> None:
+    if search in OTHERS:
+        monkeypatch.setattr(*OTHERS[search])
+    else:
+        monkeypatch.setattr(beside, "side_searches", lambda asked: [s for s in side_searches(asked) if s != search])
+
+
+def check(row: Row):
+    """Return the answer, and the question to which ``--plan`` attributes its mark."""
+    request = Request(
+        row.model(), properties=row.properties, threads=1, is_single=True, is_interactive=True, widening_seconds=0.01
+    )
+    with Supervisor(request, clock=lambda: 0).supervising():
+        result = run_engine(request, "explorer")
+    verdict = result.verdict(row.properties[0])
+    violations = describe_weaker([one for one in verdict.weaker if not one.holds]) if verdict.weaker else ""
+    *_, last = (change.question for change in result.mark_changes if change.property == verdict.property)
+    return f"{verdict.sign} {violations}".strip(), last
+
+
+@pytest.mark.parametrize("name", ROWS)
+def test_a_model_loses_its_answer_without_the_search(name, monkeypatch):
+    row = ROWS[name]
+    limit_states(monkeypatch, row.room)
+    for budget in BUDGETS_OF_RUNS:
+        monkeypatch.setattr(budgets, budget, getattr(budgets, budget) // 100)
+    assert check(row) == (row.answer, row.question)
+    switch_off(monkeypatch, row.search)
+    assert check(row) == ("?", "as given")
+
+
+def test_each_side_search_has_a_row():
+    """Which searches are listed depends on whether the model has durations."""
+    listed = {search for model in (FOLDS(), Votes()) for search in side_searches(Request(model))}
+    assert {row.search for row in ROWS.values()} == {*listed, *OTHERS}
