@@ -26,6 +26,12 @@ MAX_DEPTH = 100
 MAX_LABEL = 80
 """Longer labels are cut."""
 _MAX_QUOTE = 200
+_DETERMINISM_REMEDIES = (
+    'Seed all random numbers from the "seed" of the event "start", and read no real clock.',
+    "Do not depend on the order of a hash map.",
+    'In Go, set environment = {"GOMAXPROCS": "1"}, and call runtime.Gosched() after each read.',
+    'If the node replies "reusable": true, then "start" must reset all its variables.',
+)
 _SHOWN_EVENTS = 10
 
 _START = b'{"event":"start"'
@@ -133,12 +139,13 @@ def other_replies(history: Sequence[bytes], one: Reply, other: Reply) -> str:
             skipped = same - _MAX_QUOTE // 4 if same > _MAX_QUOTE // 2 else 0
             dots = "..." if skipped else ""
             lines += [f'"{key}" was once {dots}{quoted(first[skipped:])}', f"and once {dots}{quoted(second[skipped:])}"]
-    lines += [
-        'Seed all random numbers from the "seed" of the event "start", and read no real clock.',
-        'Do not depend on the order of a hash map. In Go, set environment = {"GOMAXPROCS": "1"}.',
-        'If the node replies "reusable": true, then "start" must reset all its variables.',
-    ]
-    return "\n    ".join(lines)
+    return "\n    ".join([*lines, *_DETERMINISM_REMEDIES])
+
+
+def other_run(name: str) -> str:
+    """Return the error text for a run that has decided a property, and has not done so again on new processes."""
+    problem = f"the node is not deterministic: a run has decided '{name}', but does not repeat on new processes"
+    return "\n    ".join([problem, *_DETERMINISM_REMEDIES])
 
 
 def _as_json(reply: Reply) -> list[Json]:

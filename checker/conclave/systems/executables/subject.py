@@ -37,6 +37,7 @@ from conclave.systems.actors.subject import (
     SubjectKind,
 )
 from conclave.systems.executables.live.binding import REFUSED_FAULTS, NodeBinder
+from conclave.systems.executables.live.deviations import Deviations
 from conclave.systems.executables.live.driving import NodeDriving, NodeQueues
 from conclave.systems.executables.live.model import LiveNodes, as_live_system
 from conclave.systems.executables.live.timeline import Story
@@ -87,6 +88,7 @@ class LiveChecker(ActorChecker):
         if obstacle and LEADER_WITHIN in request.selection.names:
             raise UsageError(f"leader_within cannot be checked: {obstacle}")
 
+        deviations = self.model._constants.behavior.dialogues.processes.deviations = Deviations()
         with closing(self.model._constants.behavior):
             reply = self.first_reply()
             obstacle = "" if reply is None else obstacle_in(reply)
@@ -94,8 +96,10 @@ class LiveChecker(ActorChecker):
                 stop = Stop(Cause.UNSUPPORTED, obstacle)
                 return _without_temporal(request, all_unknown(request, engine, stop), stop, obstacle)
             if engine == SIMULATE or (engine == AUTO and (reply is None or obstacle)):
+                deviations.are_tolerated = True
                 stop, omission = self._why_no_temporal(obstacle)
                 result = replace(simulate(request, as_live_system(self.model), stop), search_obstacle=obstacle)
+                result = replace(result, notes=(*result.notes, *deviations.notes()))
                 if obstacle and engine == AUTO and reply is not None and reply.state is not None:
                     result = replace(result, notes=(*result.notes, f"not searched: {obstacle}"))
                 return _without_temporal(request, result, stop, omission)

@@ -13,7 +13,7 @@ from collections.abc import Hashable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any
 
-from conclave.base.errors import ModelFault
+from conclave.base.errors import ModelFault, ModelMistake
 from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.tables import ROW_LOCK
 from conclave.systems.actors.actor import has_local_is_rightful
@@ -76,7 +76,9 @@ class NodeBehavior(Behavior, RunBehavior):
 
     def in_world(self, world: World, has_new_libraries: bool) -> NodeBehavior:
         """Each life of the result gets a new process."""
-        processes = Processes(self.config, may_reuse=False, original=self.dialogues.processes.record)
+        original = self.dialogues.processes
+        processes = Processes(self.config, may_reuse=False, original=original.record)
+        processes.deviations = original.deviations
         return NodeBehavior(self.config, self.may_crash, world, processes)
 
     def close(self) -> None:
@@ -87,6 +89,9 @@ class NodeBehavior(Behavior, RunBehavior):
 
     def end_replay(self) -> None:
         self.dialogues.end_replay()
+
+    def unrepeated(self, name: str) -> ModelMistake:
+        return self.dialogues.processes.unrepeated(name)
 
     @property
     def has_hung(self) -> bool:

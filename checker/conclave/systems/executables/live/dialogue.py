@@ -2,24 +2,31 @@
 
 Runs share the tree as far as they agree, and need no process for that part. If a run goes on where the node's process
 is not, the process repeats the events that lead there. That also tests whether the node is deterministic.
+After a rare deviation, the tree is given up, since either of the two replies may be the odd one.
 """
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from contextlib import closing
-from typing import NamedTuple
+from typing import NamedTuple, NoReturn
 
 from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.source_positions import class_position
 from conclave.systems.actors.config import ActorConfig
 from conclave.systems.executables.config import NodeConfig
+from conclave.systems.executables.live.deviations import Deviations
 from conclave.systems.executables.pipe import NodeError, NodeHangs, NodeProcess, SurplusReply
-from conclave.systems.executables.protocol import Reply, other_replies
+from conclave.systems.executables.protocol import Reply, other_replies, other_run
+from conclave.systems.programs.live.interface import RareDeviation
 
 _FIRST_AUDIT = 2
 """The run before which the first audit takes place."""
 _AUDIT_SPACING = 8
+_WATCHED_RUNS = 8
+"""So many runs after a deviation are all audited, so that a frequent one shows soon."""
+_PROBES = 4
+"""How often a history is repeated after a deviation. All but one of these have to agree."""
 
 
 class Exchange:
@@ -60,7 +67,9 @@ class Processes:
         self.record = Record({}, {})
         """That of the latest ``Dialogues``."""
         self.has_hung = False
+        self.deviations = Deviations()
         self._runs = 0
+        self._watched_until = 0
         self._next_audit = _FIRST_AUDIT
         self.config = NodeConfig(config)
         self._node_class = config.classes[0]
@@ -108,10 +117,11 @@ class Processes:
 
         self._last[me] = None
         if missing:
-            self._repeat(process, missing)
+            self._repeat(me, process, missing)
         return process
 
-    def _repeat(self, process: NodeProcess, exchanges: Sequence[Exchange]) -> None:
+    def _repeat(self, me: int, process: NodeProcess, exchanges: Sequence[Exchange]) -> None:
+        self.deviations.repetitions += 1
         failure = None
         try:
             replies: Sequence[Reply] = process.exchange([exchange.event for exchange in exchanges])
@@ -125,30 +135,59 @@ class Processes:
         for exchange, reply in zip(exchanges, replies, strict=False):
             if reply != exchange.reply:
                 self._finish(process)  # a surplus reply shifts all later ones, and is the better explanation
-                self.compare(exchange, reply)
+                self.deviate(me, exchange, reply, has_failed=failure is not None)
         if failure is not None:
             raise self.unsteady(failure)
 
-    def compare(self, earlier: Exchange, reply: Reply) -> None:
-        """Raise ``ModelMistake`` unless a reply to the same events is the same."""
-        if reply != earlier.reply:
-            history = [exchange.event for exchange in earlier.since(None)]
-            raise self._mistake(other_replies(history, earlier.reply, reply))
+    def deviate(self, me: int, earlier: Exchange, reply: Reply, has_failed: bool = False) -> NoReturn:
+        """Raise the error for another reply to the same events. It is a ``RareDeviation`` if the runs may go on."""
+        history = [exchange.event for exchange in earlier.since(None)]
+        text = other_replies(history, earlier.reply, reply)
+        self.close()
+        self.deviations.count += 1
+        if has_failed or not self.deviations.are_tolerated or not self._usually_repeats(me, history):
+            raise self._mistake(text)
+
+        self._watched_until = self._runs + _WATCHED_RUNS
+        if self.original is not None:
+            self.original.known.clear()  # the next replay is compared with a repetition of itself
+        raise self._mistake(text, RareDeviation)
+
+    def _usually_repeats(self, me: int, history: Sequence[bytes]) -> bool:
+        """A reusable process has two lives here, since a ``start`` that resets too little is no rare deviation."""
+        lives: list[Sequence[Reply]] = []
+        try:
+            while len(lives) < _PROBES:
+                with closing(self.config.new_process(me)) as process:
+                    lives.append(process.exchange(history))
+                    if lives[-1][0].reusable:
+                        lives.append(process.exchange(history))
+        except NodeError as failure:
+            raise self.unsteady(failure) from None
+
+        odd = len(lives) - max(map(lives.count, lives))
+        self.deviations.repetitions += len(lives)
+        self.deviations.count += odd
+        return odd <= 1 and self.deviations.are_rare
+
+    def unrepeated(self, name: str) -> ModelMistake:
+        """Return the error for a run that has decided a property, and does not do so again."""
+        return self._mistake(other_run(name))
 
     def unsteady(self, failure: NodeError) -> ModelMistake:
         """Return the error for a failure that the same events do not always cause."""
         return self._mistake(f"the node fails only sometimes after the same events: {failure.problem}")
 
-    def _mistake(self, text: str) -> ModelMistake:
+    def _mistake(self, text: str, kind: type[ModelMistake] = ModelMistake) -> ModelMistake:
         problem, _, details = text.partition("\n")
-        return ModelMistake(problem, details.lstrip(), class_position(self._node_class))
+        return kind(problem, details.lstrip(), class_position(self._node_class))
 
     def audit(self) -> None:
         """Repeat the present life of each node on a new process, and compare the replies."""
         for me, last in self._last.items():
             if last is not None:
                 with closing(self.config.new_process(me)) as process:
-                    self._repeat(process, last.since(None))
+                    self._repeat(me, process, last.since(None))
                     self._finish(process)
 
     def end_run(self) -> None:
@@ -156,6 +195,8 @@ class Processes:
         self._runs += 1
         if self._runs == self._next_audit:
             self._next_audit *= _AUDIT_SPACING
+            self.audit()
+        elif self._runs <= self._watched_until:
             self.audit()
 
     def finish(self) -> None:
@@ -237,6 +278,8 @@ class Dialogues:
             twin = original.known.get((self._twins[exchange.before], exchange.event))
             if twin is None:
                 break
-            self.processes.compare(twin, exchange.reply)
+            self.processes.deviations.repetitions += exchange.before is None
+            if exchange.reply != twin.reply:
+                self.processes.deviate(me, twin, exchange.reply)
             self._twins[exchange] = twin
         return exchanges

@@ -7,8 +7,13 @@ from collections.abc import Hashable
 from contextlib import AbstractContextManager
 from typing import Any
 
+from conclave.base.errors import ModelMistake
 from conclave.systems.actors.local import LocalState
 from conclave.systems.programs.world import World
+
+
+class RareDeviation(ModelMistake):
+    """A process has not repeated its steps, but usually does. The run may begin again with a ``restarted`` behavior."""
 
 
 class RunBehavior(ABC):
@@ -42,6 +47,10 @@ class RunBehavior(ABC):
     def has_hung(self) -> bool:
         """Whether a process has run into a limit of real time, for which further runs would wait again."""
         return False
+
+    def unrepeated(self, name: str) -> ModelMistake | None:
+        """Return the error for a run that has decided the property ``name`` and does not repeat, if that is one."""
+        return None
 
     def expect_steps(self, steps: int) -> None:  # noqa: B027
         """Prepare for so many steps."""

@@ -21,6 +21,7 @@ from conclave.systems.actors.binding import rebind
 from conclave.systems.actors.sandbox import Retuned, without_collector
 from conclave.systems.programs.live.binding import LiveSystem, run_behavior
 from conclave.systems.programs.live.driving import Driving
+from conclave.systems.programs.live.interface import RareDeviation
 from conclave.systems.programs.live.run import Choice, LiveRun, Rules
 from conclave.systems.programs.world import World
 
@@ -34,6 +35,7 @@ class LiveViolation(NamedTuple):
     name: str
     choices: list[Choice]
     world: World
+    unshrunk: list[Choice] | None = None
 
 
 class Leaderless(NamedTuple):
@@ -62,6 +64,13 @@ class Replayer:
                     return builder.model_error(NO_MODEL_ERROR, trace.fault, trace)
                 with suppress(ReplayError):
                     return confirm_violation(builder, prop, trace)
+
+            mistake = run_behavior(self.model).unrepeated(finding.name)
+            if mistake is None:
+                return None
+            if finding.unshrunk is None or finding.unshrunk == finding.choices:
+                raise mistake
+            return self.confirm(LiveViolation(finding.name, finding.unshrunk, finding.world), prop, seed)
         return None
 
     def trace(self, leaderless: Leaderless) -> Trace | None:
@@ -85,7 +94,7 @@ class Replayer:
         attempts = 0
         while attempts < _REPLAYS:
             fresh = rebind(self.model, behavior)
-            with suppress(Retuned):  # the libraries have imported a module
+            with suppress(Retuned, RareDeviation):  # the former if the libraries have imported a module
                 run = LiveRun(Rules(fresh), (), is_interpreted=True)
                 with run_behavior(fresh).stepping():
                     trace = _followed(run, found.choices)

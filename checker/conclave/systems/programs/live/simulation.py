@@ -31,6 +31,7 @@ from conclave.systems.programs.leaderless import LEADER_WITHIN
 from conclave.systems.programs.live.behavior import LiveBehavior
 from conclave.systems.programs.live.binding import LiveSystem, live_behavior, run_behavior
 from conclave.systems.programs.live.driving import Driving
+from conclave.systems.programs.live.interface import RareDeviation
 from conclave.systems.programs.live.replay import Leaderless, LiveViolation
 from conclave.systems.programs.live.run import Choice, LiveRun, Rules
 from conclave.systems.programs.live.shrinking import shrink
@@ -234,7 +235,11 @@ class LiveSimulation:
             yield lambda run: self._swarm(run, self._random, self._span).run(min(20 * self._span, self._max_length))
 
     def _perform(self, drive: Drive) -> LiveRun:
-        """Take one run. It begins again whenever the programs show a new need, such as a finer tick."""
+        """Take one run. It begins again whenever the programs show a new need, such as a finer tick.
+
+        After a rare deviation, it begins again with the same random choices, so that the seed still decides all runs.
+        """
+        draws = self._random.getstate()
         while True:
             run = None
             try:
@@ -245,20 +250,29 @@ class LiveSimulation:
             except Retuned:
                 run = None
                 self._rules = Rules(rebind(self._rules.model))
+            except RareDeviation:
+                self._forget_steps()
+                if run is not None and run.violations:
+                    return run
+                run = None
+                self._random.setstate(draws)
             finally:
                 if run is not None:  # also one that the deadline ends
                     self._count(run)
 
     def _new_run(self) -> LiveRun:
-        model = self._rules.model
-        behavior = run_behavior(model)
+        behavior = run_behavior(self._rules.model)
         behavior.end_run()
         behavior.expect_steps(self.tally.steps)
         if behavior.size > _STATES_PER_MODEL:
-            self._rules = Rules(rebind(model, behavior.restarted()))
-            Driving.of(model).release_steps()
+            self._forget_steps()
             gc.collect()
         return LiveRun(self._rules, self._open)
+
+    def _forget_steps(self) -> None:
+        model = self._rules.model
+        self._rules = Rules(rebind(model, run_behavior(model).restarted()))
+        Driving.of(model).release_steps()
 
     def progress(self) -> Tally:
         """Return the tally with the run that is going on. Any thread may ask."""
@@ -295,6 +309,17 @@ class LiveSimulation:
         if run_behavior(self._rules.model).has_hung:
             return finding
 
+        draws = self._random.getstate()
+        while True:
+            try:
+                return self._shortened(finding, steps)._replace(unshrunk=choices)
+            except RareDeviation:
+                self._forget_steps()
+                self._random.setstate(draws)
+
+    def _shortened(self, finding: LiveViolation, steps: int) -> LiveViolation:
+        name = finding.name
+        choices = finding.choices
         try:
             # Most steps of a run only wait for its fault. Other runs have that earlier.
             budget = steps
