@@ -1,6 +1,8 @@
 """Live runs find what the search finds, take only steps that the search has, and need no readable state."""
 
+import gc
 import textwrap
+import weakref
 from random import Random
 
 import pytest
@@ -300,3 +302,19 @@ def test_what_only_a_late_step_does_is_refused_with_its_line(tmp_path):
     path = program(tmp_path, COUNTING.format(held=UNREADABLE, rounds=20, leader="input()"))
     with pytest.raises(ModelMistake, match=r"node.py:\d+:1: .*reads from the terminal"):
         check(path, n=1)
+
+
+def test_the_steps_of_earlier_runs_are_freed(tmp_path, monkeypatch):
+    def noting(*arguments):
+        model = rebind(*arguments)
+        classes.append(weakref.ref(type(model)))  # it has the tables
+        return model
+
+    classes = []
+    monkeypatch.setattr("conclave.systems.programs.live.simulation.rebind", noting)
+    monkeypatch.setattr("conclave.systems.programs.live.simulation._STATES_PER_MODEL", 50)
+    path = program(tmp_path, heartbeats(1)[0])
+    check(path, n=2, properties="uniqueness", engine="simulate", options={"runs": 20, "steps": 100})
+    gc.collect()
+    assert len(classes) > 5
+    assert not any(cls() for cls in classes[:-1])

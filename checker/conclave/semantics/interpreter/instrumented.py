@@ -16,6 +16,7 @@ from enum import Enum
 from functools import lru_cache
 from types import CodeType, FunctionType, ModuleType
 from typing import Any
+from weakref import ref
 
 from conclave.base.annotations import own_members
 from conclave.base.errors import ModelMistake
@@ -87,10 +88,9 @@ class Instrumentation:
 
 def instrumentation(model: type[Model], extra: FunctionType | None = None) -> Instrumentation:
     """Return the instrumentation for a model's functions, and for an ``extra`` one such as a property."""
-    cls: Any = model
     if extra is not None and _is_covered(extra, model):
         extra = None
-    return _instrumentation(cls, extra)
+    return _instrumentation(ref(model), extra)
 
 
 def _is_covered(function: FunctionType, model: type[Model]) -> bool:
@@ -100,7 +100,10 @@ def _is_covered(function: FunctionType, model: type[Model]) -> bool:
 
 
 @lru_cache(maxsize=256)
-def _instrumentation(model: type[Model], extra: FunctionType | None) -> Instrumentation:
+def _instrumentation(reference: ref[type[Model]], extra: FunctionType | None) -> Instrumentation:
+    """The key is weak, since a bound class of actors holds all the steps that they have taken."""
+    model = reference()
+    assert model is not None
     if extra is None and str(getattr(sys.modules.get(model.__module__), "__file__", "")).startswith(SHIPPED_DIRS):
         return Instrumentation({})
 

@@ -230,9 +230,6 @@ class Dialogues:
     def __len__(self) -> int:
         return len(self._known)
 
-    def clear(self) -> None:
-        self._known.clear()
-
     def after(self, me: int, last: Exchange | None, events: Sequence[bytes]) -> list[Exchange]:
         """Return the exchanges of further events. Raise ``NodeError`` if the node fails."""
         exchanges: list[Exchange] = []

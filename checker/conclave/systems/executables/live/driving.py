@@ -160,15 +160,6 @@ class NodeDriving(Driving):
     def shrinking_steps(self, length: int) -> int:
         return min(_SHRINKING_ROUNDS * length, _MAX_SHRINKING_STEPS)
 
-    def release_steps(self) -> None:
-        tables = self.model._tables
-        numbering = tables.numbering
-        for local in numbering.states:
-            local.steps.clear()
-        for collection in (numbering.states, numbering.messages, numbering.numbers):
-            collection.clear()
-        self.model._constants.behavior.dialogues.clear()
-
     def details(self) -> tuple[str, ...]:
         return (f"latencies up to {self.model.latency} ms",)
 

@@ -21,9 +21,6 @@ class Driving(SubjectInterface):
         """Return the steps for shorter runs that violate the same property; and as many again for leaving steps out."""
         return 500
 
-    def release_steps(self) -> None:
-        """Free the steps of a model that no run will use again. Caches of the interpreter keep its class alive."""
-
     def details(self) -> tuple[str, ...]:
         """Return what a verdict has to say about the runs besides their length and their seed."""
         return ()

@@ -272,7 +272,6 @@ class LiveSimulation:
     def _forget_steps(self) -> None:
         model = self._rules.model
         self._rules = Rules(rebind(model, run_behavior(model).restarted()))
-        Driving.of(model).release_steps()
 
     def progress(self) -> Tally:
         """Return the tally with the run that is going on. Any thread may ask."""
