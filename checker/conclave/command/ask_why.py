@@ -44,7 +44,8 @@ def parse_questions(texts: Sequence[str], model: Model) -> list[WhyQuestion]:
     from conclave.semantics.traces.trace_text import printable
 
     if Traits.of(model).holds_objects:
-        raise UsageError("--why does not work with actors and programs: --all shows what each of their steps changes")
+        problem = "--why does not work with actors and programs, or with executable nodes"
+        raise UsageError(f"{problem}: --all shows what each of their steps changes")
     questions = []
     for text in texts:
         try:

@@ -148,6 +148,7 @@ def test_a_violation_is_saved_replayed_and_reported(tmp_path, capsys):
     assert main(["run", *question, "--save", saved, "--report", str(page), "--json"]) == 1
     assert json.loads(capsys.readouterr().out)["properties"]["uniqueness"]["verdict"] == "violated"
     assert "is paused" in page.read_text()
+    assert "conclave explore" not in page.read_text()  # which refuses executable nodes
 
     assert main(["replay", saved]) == 1
     output = capsys.readouterr().out

@@ -215,6 +215,14 @@ def test_the_default_check_searches_beside_its_live_runs():
     assert run.is_complete
 
 
+def test_a_report_does_not_offer_the_explorer(tmp_path):
+    page = tmp_path / "report.html"
+    question = [f"{CLASSES}:Voter", "crashes=1", "restarts=1", "stores_vote=false", "--engine", "explorer"]
+    assert main(["run", *question, "--report", str(page)]) == 1
+    assert "vote? term 1" in page.read_text()
+    assert "conclave explore" not in page.read_text()
+
+
 def test_a_suite_that_searches_skips_leader_within(tmp_path, capsys):
     suite = tmp_path / "voter.toml"
     suite.write_text(f'model = "{CLASSES}:PunctualVoter"\n[[configuration]]\nparameters = {{ n = 1 }}\n')

@@ -1,6 +1,6 @@
-"""The subject of a check is what its author wrote: a model of rules, actors, or programs.
+"""The subject of a check is what its author wrote: a model of rules, actors, programs, or executable nodes.
 
-Every subject is a ``Model`` to the engines. Whatever else differs between the three is asked of a ``SubjectInterface``,
+Every subject is a ``Model`` to the engines. Whatever else differs between them is asked of a ``SubjectInterface``,
 as in ``Traits.of(model).has_compiled_steps``, so that engines and reports need not know which one they have.
 """
 
@@ -17,7 +17,7 @@ class SubjectInterface:
     """What one kind of caller needs of a subject.
 
     Each direct subclass is an interface, and also its implementation for models of rules. Those for the other
-    subjects are in ``systems/actors/subject.py`` and ``systems/programs/subject.py``.
+    subjects are in ``subject.py`` of their package in ``systems/``.
     """
 
     fits: ClassVar[type[Model]] = Model
@@ -63,6 +63,8 @@ class Traits(SubjectInterface):
 
     Such a run fits no other binding of its configuration: it counts in its own ticks, and has seeds for choices.
     """
+    is_explorable: ClassVar[bool] = True
+    """Whether ``conclave explore`` works, so that a report may offer it."""
     suite_runs: ClassVar[int | None] = None
     """How many random runs a suite takes by default, if they are far slower than those of compiled steps."""
     machine_version: ClassVar[int | None] = None

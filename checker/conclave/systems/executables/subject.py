@@ -73,6 +73,7 @@ class LiveTraits(ActorTraits):
     bounding_parameters = ()
     has_timeline = True
     has_live_runs = True
+    is_explorable = False
     suite_runs = 1000
     machine_version = 1  # raise it in each release that changes what a saved run of executable nodes means
 

@@ -137,6 +137,8 @@ class EmbeddedExplorer:
 def embedded_explorer(run: Run, element_id: str = "explorer", embed_page: bool = True) -> EmbeddedExplorer | None:
     if not run.with_traces and run.example is None:
         return None
+    if not Traits.of(run.model).is_explorable:
+        return None
 
     if not Traits.of(run.model).has_compiled_steps and not run.is_complete:
         embed_page = False  # The page cannot call Python for steps that the search never took.

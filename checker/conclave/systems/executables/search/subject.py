@@ -39,6 +39,7 @@ SEARCH_TICK = "search_tick"
 class SearchTraits(ActorTraits):
     fits = SearchedNodes
     bounding_parameters = ("room",)
+    is_explorable = False
 
     model: SearchedNodes
 
