@@ -30,6 +30,8 @@ VERDICTS = {
     f"liferaft {_RESTART}": "violated",
     "liferaft n=5 duplicates=1": "violated",
     f"etcd {_RESTART} timed=false": "holds",
+    f"etcd {_RESTART} room=2": "holds",
+    "liferaft n=3 crashes=1 terms=2 room=2": "holds",
 }
 """Each configuration with its verdict on uniqueness."""
 
