@@ -57,9 +57,10 @@ def print_verdicts() -> None:
         if verdict["verdict"] != expected:
             raise Failed(f"{configuration}: uniqueness is {verdict['verdict']}, but should be {expected}")
 
+        outcome = "holds within limits" if verdict.get("bounded_by") else expected
         extent = f"{len(verdict['trace'])} steps" if verdict["trace"] else f"{page.count(report['states'])} states"
         costs = page.seconds(process.seconds), page.seconds(process.cpu_time)
-        print(page.row(f"`{configuration}`", f"{expected}, {extent}", *costs), flush=True)
+        print(page.row(f"`{configuration}`", f"{outcome}, {extent}", *costs), flush=True)
 
 
 def _take_runs(seconds: float, events: Synchronized[int]) -> None:
