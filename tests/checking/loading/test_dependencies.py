@@ -45,8 +45,9 @@ def test_the_model_and_all_that_it_imports(tmp_path: Path) -> None:
 
 
 def test_a_variant_of_a_shipped_model(tmp_path: Path) -> None:
+    expected = {"model.py", "__init__.py", "ring.py", "beginnings.py", "identities.py"}
     for k, imports in enumerate(("from conclave.models.ring import Ring", "from conclave.models import ring")):
-        assert files_of(tmp_path / f"{k}", imports) == {"model.py", "__init__.py", "ring.py", "beginnings.py"}
+        assert files_of(tmp_path / f"{k}", imports) == expected
 
 
 def test_a_package_with_all_that_it_runs(tmp_path: Path) -> None:
