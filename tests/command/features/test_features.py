@@ -26,6 +26,7 @@ _DEFAULT = {
     ("same-graph-with-one-early-timeout", "mutate"),
     ("slow-link-and-loss", "check_faults()"),
     ("restarted-timer", "diff"),
+    ("executable", "settings"),
     ("early-timeout-and-partition", "check_faults()"),
 }
 

@@ -103,7 +103,7 @@ def _is_authors(parameter: Parameter) -> bool:
     is_added = (
         isinstance(parameter, TimeParameter | SuspendParameter) or parameter.is_rate or parameter.is_of_wall_clocks
     )
-    return not is_added and parameter.name != "drift"
+    return not is_added and parameter.name not in ("drift", LONGEST_STALL)
 
 
 def _range_around(parameter: Parameter, value: Fraction, times: Mapping[str, Fraction]) -> tuple[Fraction, Fraction]:

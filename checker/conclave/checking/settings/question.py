@@ -33,6 +33,7 @@ from conclave.language.properties import Scope
 from conclave.language.time_values import as_intended
 from conclave.language.timeouts.open_ranges import check_ends
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION, has_durations
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.traces.trace_text import join_with_and
@@ -176,6 +177,8 @@ def _unopened(request: Request, box: Box, refusal: CannotOpen) -> Unopened:
     if not axes:
         problem = f"no parameter of {type(model).__name__} is known to be a time"
         remedy = "declare one, as in wait = Param(300), and write after=wait, or give a range, as in latency=0..50"
+        if not Traits.of(model).has_editable_rules:
+            remedy = "declare one, as in wait = Param(3), and give it a range, as in wait=1..5"
         raise UsageError(f"{problem}: {remedy}\n    to check its one setting: {_grid(request, box)}")
     moved = tuple(axis.name for axis in axes if box and axis.own != _default(type(model), axis.name))
     return Unopened(request.for_properties(tuple(names)), axes, moved, _why_unopened(model, refusal))

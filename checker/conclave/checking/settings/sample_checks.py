@@ -14,18 +14,22 @@ from conclave.base.deadline import Cause, Deadline, GaveUp, without_deadlines
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.text import Context, render
 from conclave.base.worker import Worker, wait_for_message
-from conclave.checking.asking.serialization import to_bytes
+from conclave.checking.asking.serialization import from_bytes, to_bytes
 from conclave.checking.hints.idle_parameters import with_idle_parameters
 from conclave.checking.run_engine import run_engine
+from conclave.checking.saved.replaying import replay_saved
+from conclave.checking.saved.saved_run import SavedRun, has_counterexample, save
 from conclave.checking.settings.scope import covered_runs, in_plain_words
+from conclave.language.data.variant import copy_model
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
 from conclave.language.units import time_unit_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.covering import shared_cutoffs
 from conclave.semantics.results.cutoffs import Cutoff
 from conclave.semantics.results.engine_names import AUTO
-from conclave.semantics.results.verdict import Outcome, Run
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 Setting = tuple[Fraction, ...]
 
@@ -37,7 +41,7 @@ class SettingResult:
     """The result at one setting, as plain data.
 
     reason: why it is unknown or vacuous.
-    failure: the serialized verdict of a violation or a model error.
+    failure: a violation or a model error, which ``unpack_failure`` turns into its verdict.
     refusal: why Conclave cannot check this setting.
     """
 
@@ -46,7 +50,7 @@ class SettingResult:
     cause: Cause | None = None
     bounded_by: tuple[Cutoff, ...] = ()
     is_vacuous: bool = False
-    failure: bytes = b""
+    failure: bytes | SavedRun = b""
     failover: str = ""
     scope: str = ""
     assumptions: tuple[str, ...] = ()
@@ -120,7 +124,7 @@ def _finding_of(result: Run) -> SettingResult:
     finding = partial(SettingResult, warnings=result.warnings)
     verdicts = {verdict.outcome: verdict for verdict in reversed(result.verdicts)}
     if (failure := verdicts.get(Outcome.VIOLATED, verdicts.get(Outcome.MODEL_ERROR))) is not None:
-        return finding(failure.outcome, failure=to_bytes(failure))
+        return finding(failure.outcome, failure=_pack_failure(result, failure))
     if (unknown := verdicts.get(Outcome.UNKNOWN)) is not None:
         return finding(Outcome.UNKNOWN, _plain(unknown.reason), unknown.cause)
     for name in result.unchecked:
@@ -138,6 +142,26 @@ def _finding_of(result: Run) -> SettingResult:
         assumptions=tuple(dict.fromkeys(map(in_plain_words, assumed))),
         proviso=next((verdict.proviso for verdict in result.verdicts if verdict.proviso), ""),
     )
+
+
+def _pack_failure(result: Run, failure: Verdict) -> bytes | SavedRun:
+    """The states of actors, programs and executable nodes mean nothing in another process, but a saved run does."""
+    if has_counterexample(failure) and not Traits.of(result.model).has_portable_states:
+        return save(result, failure)
+    return to_bytes(failure)
+
+
+def unpack_failure(failure: bytes | SavedRun, model: Model) -> Verdict:
+    """Return the verdict that a worker has found for a model. Raise ``UsageError`` if its run does not repeat."""
+    if isinstance(failure, bytes):
+        verdict: Verdict = from_bytes(failure, lambda: model)
+        return verdict
+
+    replayed = replay_saved(copy_model(model), failure)
+    if replayed.verdict is None:
+        problem = f"a run that violates {failure.property} does not repeat: {replayed.reason}"
+        raise UsageError(f"{problem}\n    make sure that the same events always lead the nodes to the same steps")
+    return replayed.verdict
 
 
 def _plain(text: str) -> str:

@@ -13,13 +13,12 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import exact
 from conclave.base.numerals import plural
 from conclave.base.text import Summarized, brief_of
-from conclave.checking.asking.serialization import from_bytes
 from conclave.checking.faults.untried import UntriedFaults, untried_faults
 from conclave.checking.settings.bisection import Bisection, Mark
 from conclave.checking.settings.question import Unopened, fixed_parameters
 from conclave.checking.settings.ranges import Commands
 from conclave.checking.settings.result import Bug, Faces
-from conclave.checking.settings.sample_checks import SampleChecks, Setting, SettingResult
+from conclave.checking.settings.sample_checks import SampleChecks, Setting, SettingResult, unpack_failure
 from conclave.checking.settings.sampled import SampledBug, SampledSetting, SampledSettings, Side, value_text
 from conclave.engines.settings.polytope import Face, Polytope
 from conclave.language.diagnostics.warnings import warnings_of
@@ -227,7 +226,7 @@ class Sampling:
         return sample(finding.outcome, finding.reason, finding.cause, finding.bounded_by, finding.is_vacuous)
 
     def _bug(self, setting: Setting, sample: SampledSetting) -> Bug:
-        verdict = from_bytes(self._checks.findings[setting].failure, partial(self._model_at, setting))
+        verdict = unpack_failure(self._checks.findings[setting].failure, self._model_at(setting))
         condition = " and ".join(f"{name} = {text}" for name, text in self._texts(setting).items())
         return SampledBug(condition, sample.setting, sample.command, verdict, _faces_around(setting), sample.label)
 

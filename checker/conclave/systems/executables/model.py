@@ -14,11 +14,13 @@ _DAY = 86_400_000
 
 
 class NodeSystem(ActorSystem):
-    latency = Param(10, "longest time that a message takes, in milliseconds", least=0, most=_DAY)
+    latency = Param(10, "longest time that a message takes, in milliseconds", least=0, most=_DAY, time=True)
     slow_links = Param(1, "times a link stalls in a run", least=0, unlimited=True)
     longest_stall = Param(
-        0, "milliseconds for which a link may stall or a node be paused (0: any time)", least=0, most=_DAY
+        0, "milliseconds for which a link may stall or a node be paused (0: any time)", least=0, most=_DAY, time=True
     )
+    # It comes from actors and bounds nothing here, so conclave settings must not vary it.
+    last_tick = Param(8, "has no effect on executable nodes", least=0, most=100_000, time=False)
 
     __has_stalls__ = True
 
