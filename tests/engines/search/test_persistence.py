@@ -30,7 +30,10 @@ TINY = 100_000
 
 MOST_STATES = 7000
 
+_SHORT_RING = {"crashes": 1, "period": 8, "silence": 20, "answer": 3, "latency": 1}
 SHORT_TIMEOUTS = {
+    "chang-roberts-timed": _SHORT_RING,
+    "chang-roberts-timed-endless-candidate": _SHORT_RING,
     "etcd": {"heartbeat_interval": 1, "election_timeout": 5, "latency": 1},
     "patroni-timed": {
         "crashes": 1,
@@ -40,6 +43,8 @@ SHORT_TIMEOUTS = {
         "promotion": 1,
         "enforces_rule": False,
     },
+    "ring-timed": _SHORT_RING,
+    "ring-timed-endless-announcement": _SHORT_RING,
 }
 """Parameters for the models whose suites have real timeouts, which are too many ticks for a search from disk."""
 
