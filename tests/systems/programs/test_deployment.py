@@ -133,8 +133,13 @@ except OSError:
 def really_reaches(bound, called):
     """A second address of loopback stands for that of the machine."""
     bound, called = (host.replace("node0", "127.0.0.2") for host in (bound, called))
-    with socket.create_server((bound, 0)) as server, socket.socket() as client:
-        return client.connect_ex((called, server.getsockname()[1])) == 0
+    with socket.socket() as reservation:
+        # Hold the port on all addresses, or else the call might reach another test's server, or the client itself.
+        reservation.bind(("", 0))
+        reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        port = reservation.getsockname()[1]
+        with socket.create_server((bound, port)), socket.socket() as client:
+            return client.connect_ex((called, port)) == 0
 
 
 CALLS = product(
