@@ -11,12 +11,18 @@ import pytest
 
 import conclave
 from conclave import check, errors
+from conclave.command.main import main
 from conclave.command.manual.names import EXAMPLE_MODEL, docstring_of
+from tests.toolchains import GO
 
 pytestmark = pytest.mark.usefixtures("short_audit")
 
 SLOW = {"ZooKeeperServer"}
-NAMES = [pytest.param(name, marks=[pytest.mark.full] * (name in SLOW)) for name in [*conclave.__all__, *errors.__all__]]
+NAMES = [
+    pytest.param(name, marks=[pytest.mark.full] * (name in SLOW))
+    for name in [*conclave.__all__, *errors.__all__]
+    if name != "Executable"  # it needs a node, and has a test of its own
+]
 LIBRARIES = {"RedisServer": "fakeredis", "PostgresServer": "pglast", "ZooKeeperServer": "kazoo"}
 PROOF_HINTS = {"lemma": "uniqueness", "measure": "termination", "ever": "votes once", "counted": "uniqueness"}
 """Only a proof for every n reads these examples."""
@@ -47,3 +53,16 @@ def test_the_example_works(name: str, tmp_path: Path, monkeypatch: pytest.Monkey
     result = check(model, **asked)
     assert result.holds and not result.warnings, result
     assert not any(verdict.vacuous for verdict in result.verdicts if verdict.property != "validity"), result
+
+
+@GO
+def test_the_example_of_an_executable_fits_a_new_election_in_go(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    assert main(["new", "mine", "--language", "go"]) == 0
+    Path("mine/example.py").write_text(f"from conclave import *\n{docstring_of('Executable').example}\n")
+
+    result = check("mine/example.py:Node", engine="simulate", options={"runs": 20})
+    assert "no violation in 20 runs" in result.verdict("a leader has a term").reason
+    assert not result.violated and not result.warnings, result

@@ -18,14 +18,16 @@ class Executable(Actor):
     Example::
 
         class Node(Executable):
-            command = "./node"
-            build = "go build -o node"
+            build = "go test -c -tags conclave -o adapter"  # of conclave new NAME --language go
+            command = "./adapter"
+            environment = {"GOMAXPROCS": "1"}
             needs_majority = True
-            leader_within = Param(5)
+            durable = Param(True, "whether a vote survives a restart")
+            leader_within = Param(3)
 
             @invariant
-            def commit_is_in_the_log(self):
-                return self.values["commit"] <= self.values["last_index"]
+            def a_leader_has_a_term(self):
+                return self.leader is None or self.term > 0
     """
 
     command: ClassVar[str | Sequence[str] | Any] = None
