@@ -66,6 +66,10 @@ def one_line(text: str) -> str:
     return printable(text).replace("\n", "\\n")
 
 
+def truncate(text: str, max_chars: int) -> str:
+    return text if len(text) <= max_chars else f"{text[: max(max_chars - 1, 1)]}…"
+
+
 def doc_summary(doc: str) -> str:
     """Return the first paragraph of a docstring as one line, without backquotes."""
     return printable(" ".join(doc.split("\n\n")[0].split()).replace("``", ""))

@@ -1,5 +1,6 @@
 """How the messages of executable nodes are shown."""
 
+from conclave.semantics.traces.trace_text import truncate
 from conclave.systems.executables.protocol import Json
 
 _MAX_LENGTH = 60
@@ -11,4 +12,4 @@ def describe(message: Json, label: str) -> str:
 
 
 def shortened(value: Json) -> str:
-    return value if len(value) <= _MAX_LENGTH else f"{value[: _MAX_LENGTH - 1]}…"
+    return truncate(value, _MAX_LENGTH)

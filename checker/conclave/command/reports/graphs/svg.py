@@ -6,7 +6,7 @@ from conclave.base.numerals import plural
 from conclave.command.reports.graphs.layout import BoxSizes, EdgeRoute, layout_graph
 from conclave.command.reports.graphs.small_graph import MAX_DRAWN_STATES, GraphEdge, GraphVertex, SmallGraph, fold_graph
 from conclave.command.reports.markup import Markup, element, svg_image
-from conclave.command.reports.sequence.labels import truncate
+from conclave.semantics.traces.trace_text import truncate
 
 _MARGIN = 28.0
 _COLORS = 8

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 
 from conclave.command.reports.flow import MessageFlow, PartitionSpan
-from conclave.command.reports.sequence.labels import CHAR_WIDTH, ArrowLine, Label, Point, Rect, truncate
+from conclave.command.reports.sequence.labels import CHAR_WIDTH, ArrowLine, Label, Point, Rect
 from conclave.command.reports.step_words import argument_text
 from conclave.language.model import Model
 from conclave.language.timeouts.expansion import slow_link, stall_ends
@@ -23,6 +23,7 @@ from conclave.semantics.traces.trace_text import (
     format_step,
     partition_sides,
     printable,
+    truncate,
 )
 
 ROW_HEIGHT = 44.0

@@ -28,10 +28,6 @@ _CANDIDATE_SPACING = 14.0
 _MAX_LINES = 4
 
 
-def truncate(text: str, max_chars: int) -> str:
-    return text if len(text) <= max_chars else f"{text[: max(max_chars - 1, 1)]}…"
-
-
 @dataclass(frozen=True)
 class Point:
     """A position in pixels from the top left corner."""

@@ -40,10 +40,9 @@ from conclave.command.reports.sequence.labels import (
     Rect,
     labels_along,
     labels_beside,
-    truncate,
 )
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome
-from conclave.semantics.traces.trace_text import format_content
+from conclave.semantics.traces.trace_text import format_content, truncate
 
 DESKTOP_WIDTH = 860.0
 """Pixels available for a diagram next to the state panel."""
