@@ -184,10 +184,6 @@ class LiveCode(ActorCode):
         return nullcontext(bool)  # the node's code is no Python
 
 
-class LiveWording(ActorWording):
-    fits = LiveNodes
-
-
 class LiveNarrator(Narrator):
     fits = LiveNodes
 
@@ -254,11 +250,10 @@ _LIVE_IMPLEMENTATIONS = (
     LiveRebinder,
     LiveReplayer,
     LiveCode,
-    LiveWording,
     LiveNarrator,
     LiveAdvisor,
 )
-_OTHER_IMPLEMENTATIONS = (*SEARCH_IMPLEMENTATIONS, ActorTraits, ActorRebinder, ActorCode, NodeAdvisor)
+_OTHER_IMPLEMENTATIONS = (*SEARCH_IMPLEMENTATIONS, ActorTraits, ActorRebinder, ActorCode, ActorWording, NodeAdvisor)
 
 EXECUTABLES = SubjectKind(
     _system_for,

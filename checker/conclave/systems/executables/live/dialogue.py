@@ -77,8 +77,6 @@ class Processes:
         self._processes: dict[int, NodeProcess] = {}
         self._last: dict[int, Exchange | None] = {}
         self._reusable: set[int] = set()
-        self.events = 0
-        """The number of events that processes have answered, including those that restore a state."""
 
     def extend(self, me: int, last: Exchange | None, events: Sequence[bytes]) -> list[Exchange]:
         """Send events to a node after the exchange ``last``. Raise ``NodeError`` if it fails."""
@@ -94,7 +92,6 @@ class Processes:
             last = Exchange(last, event, reply)
             exchanges.append(last)
         self._last[me] = last
-        self.events += len(events)
         return exchanges
 
     def _note_start(self, me: int, reply: Reply) -> None:
@@ -130,7 +127,6 @@ class Processes:
         except NodeError as error:
             failure = error
             replies = error.answered
-        self.events += len(replies)
 
         for exchange, reply in zip(exchanges, replies, strict=False):
             if reply != exchange.reply:
