@@ -25,7 +25,7 @@ from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate
 from conclave.semantics.requests.progress import Progress
-from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome, Verdict
 
 OwnCallback = Callable[[SampledSettings], None]
 
@@ -49,6 +49,7 @@ class Sampling:
         self._fixed = fixed_parameters(self._request.model, self._names)
         self._checks = SampleChecks(self._request, self._model_at)
         self._rejection_at = cache(self._rejection)
+        self._failure_at = cache(self._failure)
         self._bisections = [
             (k, self._bisection(k, end))
             for k, axis in enumerate(self._axes)
@@ -226,9 +227,12 @@ class Sampling:
         return sample(finding.outcome, finding.reason, finding.cause, finding.bounded_by, finding.is_vacuous)
 
     def _bug(self, setting: Setting, sample: SampledSetting) -> Bug:
-        verdict = unpack_failure(self._checks.findings[setting].failure, self._model_at(setting))
+        verdict = self._failure_at(setting)
         condition = " and ".join(f"{name} = {text}" for name, text in self._texts(setting).items())
         return SampledBug(condition, sample.setting, sample.command, verdict, _faces_around(setting), sample.label)
+
+    def _failure(self, setting: Setting) -> Verdict:
+        return unpack_failure(self._checks.findings[setting].failure, self._model_at(setting))
 
     def _texts(self, setting: Setting) -> dict[str, str]:
         declared = self._request.model.declared_parameters
