@@ -28,9 +28,9 @@ def change_setting(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugg
     if not timing_of(trace.model).has_durations or verdict.property == TIME_LIMIT:
         return
     # A trial tests the setting, so a replay is needed only to find the contest with a message that stops no timer.
-    contest = lost_contest(trace, verdict.property) or lost_contest(
-        trace, verdict.property, counterfactual_of(verdict, trace)
-    )
+    contest = lost_contest(trace, verdict.property)
+    if contest is None:
+        contest = lost_contest(trace, verdict.property, counterfactual_of(verdict, trace))
     if contest is None:
         return
     has_stall = any(one.name == LATE_MESSAGE for one in contest.late)

@@ -109,9 +109,8 @@ class SymbolicEngines:
             goal = self.goal(predicate, scope)
             if engine == BOUNDED:
                 return BoundedSearch(goal, self.rounds(limits), limits, effort).search(effort.depth)
-            return SolverPortfolio(goal, effort, limits, self.rounds, lambda: self.lemmas(predicate.name)).decide(
-                engine
-            )
+            portfolio = SolverPortfolio(goal, effort, limits, self.rounds, lambda: self.lemmas(predicate.name))
+            return portfolio.decide(engine)
 
         return _run_limited(effort, decide)
 

@@ -145,9 +145,8 @@ class _UpToTest(Context):
 
     def guard(self, condition: Expr) -> None:
         terms = self.terms
-        if (
-            self.result.writes or self.recorder.footprints
-        ):  # a write may fail later, and a loop over a set may only be a trial
+        # A write may fail later, and a loop over a set may only be a trial.
+        if self.result.writes or self.recorder.footprints:
             raise _NoTest
         with suppress(Disabled):  # which implies any test
             super().guard(condition)

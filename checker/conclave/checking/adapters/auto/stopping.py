@@ -116,8 +116,7 @@ class StopPolicy:
         may_refute = is_invariant_open and Outcome.MODEL_ERROR not in outcomes
         if self._is_late and not may_refute:
             return False
-        if (
-            outcomes and policy.is_only_model_error_open
-        ):  # the user has all other answers, so wait only for a near proof
+        if outcomes and policy.is_only_model_error_open:
+            # The user has all other answers, so wait only for a near proof.
             return any(entrant.is_promising for entrant in policy.useful)
         return True
