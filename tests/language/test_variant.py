@@ -4,8 +4,8 @@ from dataclasses import replace
 
 from conclave.checking.asking.follow_up import with_limits_of
 from conclave.checking.asking.serialization import from_bytes, to_bytes
-from conclave.language.compatibility.stored_sizes import parse_stored_sizes, stored_sizes
 from conclave.language.data.sizes import size_overrides
+from conclave.language.data.stored_sizes import parse_stored_sizes, stored_sizes
 from conclave.language.data.variant import LeafCeiling, Variant, copy_model, variant_of
 from conclave.language.parameter_text import title_of
 from conclave.language.timeouts.competition import competing_timing

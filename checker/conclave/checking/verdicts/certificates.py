@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Cause
 from conclave.base.errors import UsageError
 from conclave.base.replace_file import replace_file
-from conclave.language.compatibility.stored_sizes import stored_sizes
+from conclave.language.data.stored_sizes import stored_sizes
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.semantics.requests.request import Request

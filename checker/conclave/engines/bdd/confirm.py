@@ -18,7 +18,7 @@ from conclave.engines.smt.limits import Limits
 from conclave.engines.smt.script import Obligation, ProofScript, Refused, Undecided, certificate_check
 from conclave.engines.smt.smtlib import NotSmtLib, tokenize
 from conclave.engines.smt.solvers import session
-from conclave.language.compatibility.stored_sizes import parse_stored_sizes, stored_sizes
+from conclave.language.data.stored_sizes import parse_stored_sizes, stored_sizes
 from conclave.language.data.variant import Variant
 
 _PROOF_PREFIX = "; proof: "

@@ -23,7 +23,7 @@ from conclave.engines.search.disk.files import RowFile, Words
 from conclave.engines.search.memory.search_problem import SearchProblem
 from conclave.engines.search.memory.sleep_sets import LabelKinds
 from conclave.engines.search.source_info import SourceInfo
-from conclave.language.compatibility.stored_sizes import stored_sizes
+from conclave.language.data.stored_sizes import stored_sizes
 from conclave.language.properties import Property
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.native.compiled import NativeSystem

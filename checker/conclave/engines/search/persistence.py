@@ -75,7 +75,7 @@ class Persistence:
 def checkpoint_sizes(directory: Path | str) -> tuple[dict[str, int], Variant]:
     """Return the open sizes and the variant recorded in the checkpoint in ``directory``, if there is one."""
     from conclave.engines.search.disk.checkpoint import read_identity
-    from conclave.language.compatibility.stored_sizes import parse_stored_sizes
+    from conclave.language.data.stored_sizes import parse_stored_sizes
 
     return parse_stored_sizes(read_identity(Path(directory)).get("sizes", {}))
 
