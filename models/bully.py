@@ -24,7 +24,6 @@ from conclave.models.beginnings import Beginnings
 from conclave.models.plain.bully import Kind as Kind
 from conclave.models.plain.bully import Phase as Phase
 from conclave.models.plain.bully import PlainBully
-from conclave.specs.proofs import ENDS as ENDS  # for the lemmas of subclasses
 from conclave.specs.proofs import ProofIn
 
 

@@ -25,7 +25,6 @@ from conclave import ANY, UNLIMITED, Election, Map, Network, Param, when, within
 from conclave.models.identities import IdentityOrElected, Initiators, negated
 from conclave.models.plain.chang_roberts import PlainChangRoberts
 from conclave.models.plain.chang_roberts import Status as Status
-from conclave.specs.proofs import ENDS as ENDS  # for the lemmas of subclasses
 from conclave.specs.proofs import ProofIn
 
 
