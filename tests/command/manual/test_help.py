@@ -175,7 +175,7 @@ def test_a_word_with_several_meanings(ask: Ask) -> None:
     assert "**`check`**" in ask("check") and "`conclave check --help`" in ask("check")
     assert ask("faults").startswith("# ") and "`conclave faults --help`" in ask("faults")
     assert ask("run").startswith("usage: conclave run") and "From glossary.md" in ask("run")
-    assert "## The network of programs" in ask("network")
+    assert "**`Network`**" in ask("network") and "`conclave help reference networks`" in ask("network")
     assert "## The network of programs" not in ask("Network")
     assert "`conclave help Crashes`" in ask("crashes")
     assert len(find_topic("fifo").definitions) == 2
@@ -225,55 +225,11 @@ def test_a_section_has_its_subsections_and_no_more(ask: Ask) -> None:
 
 
 def test_each_fixed_place_exists() -> None:
-    assert [link for links in PLACES.values() for link in links if not linked(link)] == []
+    assert [link for link in PLACES.values() if not linked(link)] == []
 
 
-RELEASED_PAGES = {
-    "algorithms": "models",
-    "glossary": "glossary",
-    "mistakes": "mistakes",
-    "time-and-services": "time",
-    "timed-runs": "definition of time",
-    "upgrading": "upgrading",
-    "bdd": "decision diagrams",
-    "chance": "probabilities",
-    "ci": "continuous integration",
-    "cluster": "machine",
-    "code": "program",
-    "diagrams": "decision diagrams",
-    "files": "files",
-    "imports": "imports",
-    "language-part-2": "time",
-    "machine": "programs",
-    "messages": "how many messages",
-    "network": "network of programs",
-    "play": "play",
-    "por": "partial-order reduction",
-    "postgres": "postgresql",
-    "python": "python",
-    "real-systems": "time",
-    "reductions": "partial-order reduction",
-    "system-model": "system model",
-    "timeouts": "timeouts",
-}
-"""The pages that earlier versions had, with words of the heading that took their place."""
-
-
-def test_released_pages_stay_topics() -> None:
-    for name, heading in RELEASED_PAGES.items():
-        assert heading in find_topic(name).sections[0].heading.lower(), name
-
-    kept = "actors compatibility conformance engines faults language language-reference "
-    kept += "limits logs output programs proofs quantities reference stores suites tutorial verdicts"
-    for name in kept.split():
-        assert find_topic(name).sections == [pages()[name]]
-
-
-@pytest.mark.parametrize(
-    ("topic", "heading"), [("time ticks-and-zones", "Ticks and zones"), ("docs/services.md#timers", "Timers")]
-)
-def test_released_sections_stay_topics(topic: str, heading: str) -> None:
-    assert [section.heading for section in places(topic)] == [heading]
+def test_each_page_opens_by_its_name() -> None:
+    assert [name for name, page in pages().items() if find_topic(name).sections != [page]] == []
 
 
 def messages() -> Iterator[str]:

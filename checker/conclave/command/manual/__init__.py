@@ -6,5 +6,5 @@ docstring, in the form that ``docstrings.py`` describes. ``gallery.py`` writes t
 ``json_keys.py`` reads ``output.schema.json``, in which each key of ``--json`` needs a line.
 
 To define a word, put it in bold in one paragraph, list item or table row of the manual. A word or mark that the output
-prints needs an entry in ``glossary.md``. If you rename a page, keep its name as a topic in ``places.py``.
+prints needs an entry in ``glossary.md``.
 """
