@@ -14,7 +14,7 @@ from tests.random_cases import large
 
 
 def all_messages(model: Bully | Ring) -> list[int | str]:
-    run = run_engine(Request(model, "model", ["termination"], 256 << 20, options={"bounds": True}))
+    run = run_engine(Request(model, "model", ["termination"], 256 << 20, options={"count_messages": True}))
     return bounds_entry(run)["all messages"]
 
 

@@ -100,7 +100,7 @@ def test_list(capsys: pytest.CaptureFixture[str]) -> None:
         (["run", "bully", "--processes", "2"], "did you mean --threads?"),
         (["run", "bully", "threads=2"], "the option is written --threads 2"),
         (["run", "bully", "--seconds", "soon"], "--seconds: give a time such as 90, 90s, 10m or 1h, not soon"),
-        (["run", "bully", "n=2..3", "--count-messages"], "--count-messages (or --bounds) is about one configuration"),
+        (["run", "bully", "n=2..3", "--count-messages"], "--count-messages is about one configuration"),
         (["run", "client-go", "lease=15,000"], "'15,000'; write one number without commas, as lease=15000\n"),
         (["run", "client-go", "lease=1,500"], "as lease=1500; conclave run takes a range as lease=1..500\n"),
         (["run", "client-go", "lease=10s-15s"], "takes a range as lease=10s..15s:1s\n"),
@@ -245,7 +245,7 @@ def test_a_run_that_was_interrupted_is_not_as_expected(
         raise KeyboardInterrupt
 
     monkeypatch.setattr("conclave.checking.quantitative.message_bounds.compute_costs", interrupted)
-    assert main(["run", "chang-roberts", "n=2", "--bounds"]) == 1
+    assert main(["run", "chang-roberts", "n=2", "--count-messages"]) == 1
     assert "messages and steps were not counted: interrupted" in capsys.readouterr().out
 
 
@@ -372,7 +372,7 @@ def test_a_full_disk_is_reported() -> None:
 
 def test_the_process_ends_with_all_that_was_written() -> None:
     """Longer than a pipe holds, so that it is written in parts."""
-    process = conclave("run", "chang-roberts", "n=3", "--json", "--bounds")
+    process = conclave("run", "chang-roberts", "n=3", "--json", "--count-messages")
     out, error = process.communicate(timeout=60)
     assert (process.returncode, error) == (0, "")
     assert json.loads(out)["states"] == 150

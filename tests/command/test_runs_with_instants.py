@@ -74,7 +74,9 @@ def test_values_from_python_count_from_the_start() -> None:
     assert "self.now(0) = START, self.expires_at = 0" in output
 
 
-@pytest.mark.parametrize("words", ["--engine bdd", "--engine every-n", "--bounds", "resolution=1", "resolution=100"])
+@pytest.mark.parametrize(
+    "words", ["--engine bdd", "--engine every-n", "--count-messages", "resolution=1", "resolution=100"]
+)
 def test_what_needs_ticks_is_refused(words: str) -> None:
     with pytest.raises(Refusal, match="with an Instant"):
         command("run", "row.py", *words.split())

@@ -132,7 +132,7 @@ def test_a_lasso_as_json(capsys: pytest.CaptureFixture[str]) -> None:
 
 
 def test_bounds_are_printed_with_their_runs(capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["run", "chang-roberts", "n=2", "--bounds", "--property", "termination"]) == 0
+    assert main(["run", "chang-roberts", "n=2", "--count-messages", "--property", "termination"]) == 0
     out = capsys.readouterr().out
     assert "until all live nodes agree on a live leader, over all runs:" in out
     assert "messages  minimum 2, maximum 3" in out
@@ -140,7 +140,7 @@ def test_bounds_are_printed_with_their_runs(capsys: pytest.CaptureFixture[str]) 
 
 
 def test_bounds_as_json(capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["run", f"{RUNS}:Resend", "--bounds", "--json", "--property", "can always arrive"]) == 0
+    assert main(["run", f"{RUNS}:Resend", "--count-messages", "--json", "--property", "can always arrive"]) == 0
     found = json.loads(capsys.readouterr().out)["bounds"]["all messages"]
     assert found["fewest"]["value"] == 1
     assert found["most"] | {"trace": None, "initial": None} == {

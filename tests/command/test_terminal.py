@@ -38,12 +38,9 @@ def test_the_scope_is_that_of_the_figures_below_it(capsys: pytest.CaptureFixture
     assert "no model error: by a search without the reduction" in text and "counting stored states" in text
 
 
-def test_count_messages_is_bounds(capsys: pytest.CaptureFixture[str]) -> None:
-    counts = []
-    for option in ("--bounds", "--count-messages"):
-        main(["run", "chang-roberts", "n=2", option, "--json"])
-        counts.append(json.loads(capsys.readouterr().out)["bounds"])
-    assert counts[0] == counts[1]
+def test_bounds_is_no_option_and_leads_to_count_messages(capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["run", "chang-roberts", "n=2", "--bounds"]) == 2
+    assert "did you mean --count-messages?" in capsys.readouterr().err
 
 
 def test_the_users_own_words_are_not_reworded(tmp_path, capsys):

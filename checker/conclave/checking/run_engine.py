@@ -42,7 +42,7 @@ from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, POR
 from conclave.semantics.results.verdict import Run
 from conclave.semantics.traces.trace_text import join_with_or
 
-_OF_ONE_SCOPE = ("bounds", "certificate", "chances", "checkpoint")
+_OF_ONE_SCOPE = ("count_messages", "certificate", "chances", "checkpoint")
 """The options whose files and figures are about the first search of a check."""
 
 
@@ -145,14 +145,14 @@ def _validate_options(request: Request, name: str) -> None:
 
     if request.question.wider > 1 and (fixed := [option for option in _OF_ONE_SCOPE if request.options.get(option)]):
         remedy = "give longest_stall=, or widen the bounds in the model"
-        raise UsageError(f"--wider does not work with --{fixed[0]}: {remedy}")
+        raise UsageError(f"--wider does not work with --{fixed[0].replace('_', '-')}: {remedy}")
 
     for option in request.options.keys() - {opt.name for opt in available[name].options}:
         supporting = [e.name for e in available.values() if option in {opt.name for opt in e.options}]
         if supporting:
             hint = f"it is for --engine {join_with_or(supporting)}"
         else:
-            hint = "there is no such option"
+            hint = f"there is no such option; its options are {', '.join(one.name for one in available[name].options)}"
         raise UsageError(f"--{option.replace('_', '-')} does not work with --engine {name}: {hint}")
 
     is_saved = request.options.get("checkpoint") or request.options.get("cluster") or request.options.get("disk")

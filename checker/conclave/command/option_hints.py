@@ -8,6 +8,7 @@ _SYNONYMS = {
     "--threads": ("--processes", "--jobs", "--cores", "--workers", "-j"),
     "--processes": ("--threads", "--jobs", "--cores", "--workers", "-j"),
     "--seconds": ("--budget", "--time-limit", "--timeout"),
+    "--count-messages": ("--bounds",),
 }
 """What other commands and other tools call an option."""
 

@@ -163,8 +163,7 @@ def _engine_options() -> dict[Option[Any], list[str]]:
 def _add_option(command: Any, option: Option[Any]) -> None:
     """Add an engine option. If it is not given, it is absent from the namespace."""
     if option.parse is None:
-        aliases = ["--count-messages"] if option.name == "bounds" else []
-        command.add_argument(option.flag, *aliases, action="store_true", default=argparse.SUPPRESS, help=option.help)
+        command.add_argument(option.flag, action="store_true", default=argparse.SUPPRESS, help=option.help)
     else:
         command.add_argument(
             option.flag, type=option.parse, metavar=option.metavar, default=argparse.SUPPRESS, help=option.help

@@ -56,7 +56,7 @@ def run_grid(args: argparse.Namespace, model: type[Model], grid: Grid, options: 
     unfit += [] if args.counterexamples is None else ["counterexamples"]
     unfit += [name for name in options if name not in (*OPTIONS, "cluster")]
     if unfit:
-        flag = "count-messages (or --bounds)" if unfit[0] == "bounds" else unfit[0].replace("_", "-")
+        flag = unfit[0].replace("_", "-")
         raise UsageError(f"--{flag} is about one configuration: give a value in place of each range")
 
     with suppress(KeyboardInterrupt):  # the finished cells are shown

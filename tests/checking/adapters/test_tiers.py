@@ -194,7 +194,7 @@ def test_a_compilation_whose_end_is_near_is_not_interrupted(monkeypatch: pytest.
 
 SHIPPED = [
     ("lamport", {"n": 2, "crashes": 1}, {}),
-    ("chang-roberts", {"n": 3}, {"bounds": True}),
+    ("chang-roberts", {"n": 3}, {"count_messages": True}),
     ("bully", {"n": 2, "crashes": 1, "restarts": 1}, {}),
     ("itai-rodeh", {"n": 2}, {"chances": True}),
     ("raft", {"n": 2, "crashes": 1}, {}),

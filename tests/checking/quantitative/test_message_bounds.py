@@ -27,7 +27,7 @@ MEMORY = 256 << 20
 
 
 def counted(model: Model) -> Run:
-    return run_engine(Request(model, "model", [], MEMORY, options={"bounds": True}))
+    return run_engine(Request(model, "model", [], MEMORY, options={"count_messages": True}))
 
 
 def costs(model: Model) -> dict[str, Cost]:
@@ -119,7 +119,7 @@ def test_fair_and_unfair_loops_are_distinguished() -> None:
 
 def test_a_search_that_is_not_complete_counts_nothing() -> None:
     model = ChangRoberts(n=13, identities=tuple(3 * i % 13 + 1 for i in range(13)))
-    found = run_engine(Request(model, "model", ["uniqueness"], 8 << 20, options={"bounds": True}))
+    found = run_engine(Request(model, "model", ["uniqueness"], 8 << 20, options={"count_messages": True}))
     assert found.costs == ()
     assert "not counted: out of memory" in found.notes[-1]
 

@@ -317,7 +317,7 @@ def test_model_error_is_reported_at_the_end(chromium: Browser, tmp_path: Path) -
 
 def test_holding_verdict_states_its_scope(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
     file = tmp_path / "holds.html"
-    assert main(["run", "chang-roberts", "n=2", "--bounds", "--report", str(file)]) == 0
+    assert main(["run", "chang-roberts", "n=2", "--count-messages", "--report", str(file)]) == 0
     capsys.readouterr()
     page = file.read_text()
     assert "Nothing is said here of other numbers of nodes than 2, crashes, restarts," in page

@@ -369,7 +369,7 @@ def test_an_invalid_rate_is_refused(rate) -> None:
         Handover(drift_rate=rate)
 
 
-@pytest.mark.parametrize("option", ["chances", "bounds"])
+@pytest.mark.parametrize("option", ["chances", "count_messages"])
 def test_quantities_are_refused(option) -> None:
     with pytest.raises(UsageError, match="does not work with drift_rate"):
         run_engine(Request(Handover(drift_rate="1%"), options={option: True}))

@@ -29,7 +29,7 @@ from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.verdict import Run, Stop, Verdict
 from conclave.semantics.traces.trace import Trace
 
-_QUANTITIES = {"bounds": "--count-messages", "chances": "--chances"}
+_QUANTITIES = {"count_messages": "--count-messages", "chances": "--chances"}
 _COARSE_TICKS = 20
 """A search of single ticks divides the longest duration into at least so many."""
 

@@ -324,7 +324,7 @@ class _Comparison:
 
     def _explore_with_costs(self, request: Request, entered: EnterTree) -> Run:
         has_goal = not inapplicable_properties(type(request.model))  # costs are counted until the nodes agree
-        return self._check(request.with_options({"exhaustive": True, "bounds": has_goal}), entered)
+        return self._check(request.with_options({"exhaustive": True, "count_messages": has_goal}), entered)
 
     def _check(self, request: Request, entered: EnterTree, engine: str = AUTO) -> Run:
         with entered():

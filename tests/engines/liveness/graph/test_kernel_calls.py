@@ -75,7 +75,7 @@ def test_all_properties_are_decided_without_other_compilers() -> None:
     """Numba is for tests alone: it takes long to load."""
     program = (
         "import sys\nfrom conclave.command.main import main\n"
-        "assert main(['run', 'bully', 'n=2', 'crashes=1', 'restarts=1', '--bounds']) == 1\n"
+        "assert main(['run', 'bully', 'n=2', 'crashes=1', 'restarts=1', '--count-messages']) == 1\n"
         "assert 'numba' not in sys.modules\n"
     )
     done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, timeout=120)
