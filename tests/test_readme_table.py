@@ -10,7 +10,6 @@ import pytest
 
 from conclave import check
 from conclave.command.main import main
-from conclave.command.terminal import for_terminal
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.verdict import Outcome, Verdict
@@ -49,7 +48,7 @@ def phrase(assumption: Assumption) -> str:
         case AssumptionKind.EARLY_TIMEOUTS if assumption.covered:
             return ""  # the cell has their number
     text = (assumption.phrase or str(assumption)).partition(" (prompt=True)")[0]
-    return for_terminal(text).replace(" (see longest_stall=)", "").replace(" (see start_within=)", "")
+    return text.replace(" (see longest_stall=)", "").replace(" (see start_within=)", "")
 
 
 def cell(model: str, verdict: Verdict) -> str:

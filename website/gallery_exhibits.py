@@ -29,7 +29,6 @@ from conclave.command.reports.run_picture import result_picture
 from conclave.command.reports.sequence.layout import PHONE_WIDTH
 from conclave.command.reports.standalone.standalone_page import standalone_page
 from conclave.command.show_verdicts import shown_verdicts
-from conclave.command.terminal import for_terminal
 from conclave.language.parameter_text import instantiate, parse_parameters
 from conclave.language.timeouts.timing import TooManyTicks
 from conclave.language.timers import has_instants
@@ -110,7 +109,7 @@ def _exhibit(question: RunArguments, memory: int) -> Exhibit:
         result = _check(question, memory)
         page, why_no_page = _page(result)
     shown = shown_verdicts(result, question.properties)
-    assumed = (for_terminal(one.phrase) for verdict in shown for one in verdict.assumptions if one.phrase)
+    assumed = (one.phrase for verdict in shown for one in verdict.assumptions if one.phrase)
     if not result.with_traces:
         result = replace(result, example=find_example(result.model, result))
 
@@ -119,7 +118,7 @@ def _exhibit(question: RunArguments, memory: int) -> Exhibit:
     if picture is None or narrow_picture is None:
         raise UsageError("it has no run")
     return Exhibit(
-        verdicts={f"{one.sign} {one.property}": for_terminal(one.outcome.value + one.qualifier) for one in shown},
+        verdicts={f"{one.sign} {one.property}": one.outcome.value + one.qualifier for one in shown},
         assumptions=list(dict.fromkeys(assumed)),
         picture=picture,
         narrow_picture=narrow_picture,
@@ -138,7 +137,7 @@ def _check(question: RunArguments, memory: int) -> Run:
     result = run_engine(request, EXPLORER).within_first_limits()
     for verdict in result.verdicts:
         if verdict.lacked_resources or verdict.outcome is Outcome.MODEL_ERROR:
-            raise UsageError(f"{verdict.property}: {verdict.outcome.value}: {for_terminal(verdict.reason)}")
+            raise UsageError(f"{verdict.property}: {verdict.outcome.value}: {verdict.reason}")
     return simplify_traces(result)
 
 

@@ -239,7 +239,7 @@ def test_brief_forms_do_not_outdate_a_checkpoint(tmp_path):
 
 
 def test_a_lower_bound_is_not_called_the_worst_case():
-    explanation = Phrase("no leader from the start on", {Context.TERMINAL: "worst case after the start"})
+    explanation = Phrase("worst case after the start", {Context.LOWER_BOUND: "no leader from the start on"})
     failover = Failover(5, explanation=explanation, trace=object())
     for is_exact in (True, False):
         proof = Verdict("recovery", Outcome.HOLDS, "", "explorer", failover=replace(failover, is_exact=is_exact))

@@ -120,4 +120,4 @@ def test_another_duration_is_two_differences_with_one_length(check):
 def test_a_new_limit_is_recorded_with_its_meaning(check):
     _, output = check(HASTY, "--record", keys='only = ["termination"]\nrecorded_with = "0.13.0"')
     (line,) = (line for line in output.splitlines() if "two: limits" in line and "timing 0" in line)
-    assert "(assumed: timers keep their durations" in line
+    assert "(assumed: timeouts expire on time" in line

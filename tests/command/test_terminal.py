@@ -1,4 +1,4 @@
-"""The terminal rewords some texts, and ``--json`` keeps them."""
+"""The terminal leaves out some details that ``--json`` has, and words the rest alike."""
 
 from __future__ import annotations
 
@@ -12,9 +12,6 @@ from conclave.command.main import main
 @pytest.mark.parametrize(
     ("command", "shown", "kept"),
     [
-        ("run bully n=2 --verbose", "not checked: no dead leader", "not checked ("),
-        ("run chang-roberts n=2 --verbose", "to prove it for every n:", "this can be asked for every n:"),
-        ("run bully n=2 --engine induction --property uniqueness", "inductive invariant: the", "every step keeps"),
         ("run bully n=2 --engine bdd --property uniqueness", "confirmed by Z3", "uniqueness: by decision diagrams"),
         ("run randomized n=2 --property validity", "never rules out a leader", "(see is_rightful)"),
         (
@@ -30,6 +27,21 @@ def test_wording(command: str, shown: str, kept: str, capsys: pytest.CaptureFixt
     assert shown in text and kept not in text
     main([*command.split(), "--json"])
     assert kept in json.dumps(json.loads(capsys.readouterr().out))
+
+
+@pytest.mark.parametrize(
+    ("command", "words"),
+    [
+        ("run bully n=2 --verbose", "not checked: no dead leader"),
+        ("run bully n=2 --verbose", "every order of events"),
+        ("run chang-roberts n=2 --verbose", "to prove it for every n:"),
+        ("run bully n=2 --engine induction --property uniqueness", "inductive invariant: the"),
+    ],
+)
+def test_json_has_the_words_of_the_terminal(command: str, words: str, capsys: pytest.CaptureFixture[str]) -> None:
+    for options in ([], ["--json"]):
+        main([*command.split(), *options])
+        assert words in capsys.readouterr().out
 
 
 def test_the_scope_is_that_of_the_figures_below_it(capsys: pytest.CaptureFixture[str]) -> None:

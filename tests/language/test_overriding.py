@@ -137,19 +137,19 @@ def test_variants_of_algorithms_and_shipped_models_get_no_warning():
     ("body", "words"),
     [
         ("", "at most 1 crash, at most 1 restart"),
-        (ROLES["rule"], "at most 1 crash, without the environment's restart"),
-        ("    restart = None", "at most 1 crash, without the environment's restart"),
+        (ROLES["rule"], "at most 1 crash, the built-in restart replaced"),
+        ("    restart = None", "at most 1 crash, the built-in restart replaced"),
         ("    @override" + ROLES["rule"], "at most 1 crash"),
         (
             ROLES["fault"],
-            "restarts=1, at most 1 crash, the model's own faults (restart), without the environment's restart",
+            "restarts=1, at most 1 crash, the fault restart at most 1 time, the built-in restart replaced",
         ),
-        ("    @override" + ROLES["fault"], "at most 1 crash, at most 1 restart, the model's own faults (restart)"),
+        ("    @override" + ROLES["fault"], "at most 1 crash, at most 1 restart, the fault restart"),
     ],
 )
 def test_the_scope_names_the_steps_that_are_there(body, words):
     model = derive(Election, body, "restart")(n=2, crashes=1, restarts=1)
-    assert describe_scope(model) == f"all interleavings, n=2, {words}"
+    assert describe_scope(model) == f"every order of events, n=2, {words}"
 
 
 @pytest.mark.parametrize("most", [1, conclave.UNLIMITED])

@@ -62,7 +62,7 @@ def test_fault_descriptions() -> None:
     assert describe_faults(ChangRoberts(n=2)) == "no faults"
     model = ChangRoberts(n=4, crashes=1, losses=-1, **parse_parameters(ChangRoberts, ["order=any"]))
     assert describe_faults(model) == "at most 1 crash, any number of lost messages, reordering links"
-    assert describe_scope(model).startswith("all interleavings, n=4, at most 1 crash, ")
+    assert describe_scope(model).startswith("every order of events, n=4, at most 1 crash, ")
 
 
 def test_where_supplies_default_parameters() -> None:

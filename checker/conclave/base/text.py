@@ -1,7 +1,7 @@
 """Sentences that keep their parts, so that no later stage has to search or edit their characters.
 
-Reasons, scopes and notes are strings in the API, so these values are strings too. As such they have the released
-wording of ``--json`` and suites; ``render`` gives any other. An f-string or ``+`` loses the parts: join with ``Text``.
+Reasons, scopes and notes are strings in the API, so these values are strings too. As such they have their usual
+wording; ``render`` gives any other. An f-string or ``+`` loses the parts: join with ``Text``.
 """
 
 from collections.abc import Callable, Mapping
@@ -12,7 +12,6 @@ from typing import Self
 class Context(Enum):
     """The circumstances in which a phrase may have another wording."""
 
-    TERMINAL = auto()
     BRIEF = auto()
     """The line of an *unknown* without ``--verbose``."""
     SUITE = auto()
@@ -25,6 +24,8 @@ class Context(Enum):
     """A second proof has lifted the horizon."""
     STALL_STATED = auto()
     """The verdict's own line has the length of a stall."""
+    LOWER_BOUND = auto()
+    """A time may not be the worst case."""
     HEADLINE = auto()
     """The line of a violated property, which says in a few words what goes wrong."""
 
@@ -34,8 +35,8 @@ class Phrase(str):
 
     wordings: Mapping[Context, str]
 
-    def __new__(cls, released: str, wordings: Mapping[Context, str] | None = None) -> Self:
-        phrase = super().__new__(cls, released)
+    def __new__(cls, usual: str, wordings: Mapping[Context, str] | None = None) -> Self:
+        phrase = super().__new__(cls, usual)
         phrase.wordings = wordings or {}
         return phrase
 

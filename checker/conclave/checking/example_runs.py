@@ -15,7 +15,6 @@ from random import Random
 
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, deadline_scope, time_limit
 from conclave.base.errors import ModelFault
-from conclave.base.text import Context, render
 from conclave.base.work import Allowance, spending
 from conclave.checking import budgets
 from conclave.checking.sizes.sizing import fit_sizes
@@ -90,7 +89,7 @@ def _worst_failover(result: Run) -> Example | None:
     trace = walk.until_leader(failover.trace)
     if trace is None:
         return None
-    length = render(failover.text_in(time_unit_of(type(result.model))), Context.TERMINAL)
+    length = failover.text_in(time_unit_of(type(result.model)))
     return _example(trace, f"the leader crashes; the longest time without a leader is {length}")
 
 

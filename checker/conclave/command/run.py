@@ -23,7 +23,6 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.deadline import Deadline, GaveUp, deferring_first_ctrl_c, time_limit
 from conclave.base.errors import UsageError
 from conclave.base.stopwatch import activity, recording_activities
-from conclave.base.text import Context, Phrase
 from conclave.checking.asking.findings import unless_ended
 from conclave.checking.asking.log import recording
 from conclave.checking.asking.simplest import is_timed_run
@@ -448,8 +447,7 @@ def _suggest_every_n(args: argparse.Namespace, request: Request, result: Run) ->
 
     untried = untried_faults(request.model, is_for_every_n=True)
     faults = [] if untried is None else untried.added_to([])
-    purpose = Phrase("this can be asked for every n", {Context.TERMINAL: "to prove it for every n"})
-    hint = DetailNote(purpose, f": {shlex.join(['--engine', EVERY_N, '--property', names[0], *faults])}")
+    hint = DetailNote(f"to prove it for every n: {shlex.join(['--engine', EVERY_N, '--property', names[0], *faults])}")
     return replace(result, notes=(*result.notes, hint))
 
 

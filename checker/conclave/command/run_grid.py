@@ -26,7 +26,7 @@ from conclave.command.common import EXIT_FAILED, EXIT_OK, options_to_repeat
 from conclave.command.progress import ProgressCounter, load_kernels
 from conclave.command.reports.output import output_formats
 from conclave.command.show_scope import phrases_by_subject, run_together
-from conclave.command.terminal import colorize, for_terminal, wrap_text
+from conclave.command.terminal import colorize, wrap_text
 from conclave.command.write_reports import announce_report, write_file
 from conclave.language.model import Model
 from conclave.language.time_values import UNIT_WARNING
@@ -114,11 +114,11 @@ def _check(args: argparse.Namespace, model: type[Model], grid: Grid, options: di
 
 def _table(grid: Grid) -> Iterator[str]:
     margin = max(map(len, grid.rows))
-    width = max(map(len, [*grid.columns, *(for_terminal(cell.text) for cell in grid.cells.values())]))
+    width = max(map(len, [*grid.columns, *(cell.text for cell in grid.cells.values())]))
     if any(grid.columns):
         yield "  ".join(["", " " * margin, *(heading.ljust(width) for heading in grid.columns)]).rstrip()
     for label, cells in grid.rows.items():
-        texts = (_padded(for_terminal(cell.text), cell.outcome, width) for cell in cells)
+        texts = (_padded(cell.text, cell.outcome, width) for cell in cells)
         yield "  ".join(["", label.ljust(margin), *texts]).rstrip()
 
 
@@ -170,7 +170,7 @@ def _untried(args: argparse.Namespace, grid: Grid, holding: list[Cell]) -> Itera
 
 
 def _scope(cell: Cell) -> list[str]:
-    limits = [for_terminal(describe_cutoffs(cell.bounded_by))] if cell.bounded_by else []
+    limits = [describe_cutoffs(cell.bounded_by)] if cell.bounded_by else []
     provisos = [proof.proviso for proof in _proofs(cell) if proof.proviso]
     return [f"{cell.sign} holds {words}" for words in (*limits, *provisos)]
 
@@ -189,7 +189,7 @@ def _faults(cell: Cell) -> list[str]:
 
 def _assumptions(cell: Cell, verbose: bool) -> list[str]:
     phrases = (one.phrase for proof in _proofs(cell) for one in proof.assumptions if one.phrase)
-    return [*dict.fromkeys(map(for_terminal if verbose else brief_of, phrases))]
+    return [*dict.fromkeys(phrases if verbose else map(brief_of, phrases))]
 
 
 def _folded(cells: list[Cell], phrases_of: Callable[[Cell], list[str]]) -> dict[str, list[str]]:

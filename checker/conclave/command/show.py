@@ -23,7 +23,7 @@ from conclave.command.show_counterexamples import several_text
 from conclave.command.show_scope import join_lines, notes_text, scope_text
 from conclave.command.show_trace import format_timeline, format_trace
 from conclave.command.show_verdicts import finding_text, mark, shown_verdicts, summary_line, verdicts_text
-from conclave.command.terminal import colorize, fits_terminal, for_terminal, terminal_width, wrap_text
+from conclave.command.terminal import colorize, fits_terminal, terminal_width, wrap_text
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.language.units import time_unit_of
@@ -138,7 +138,7 @@ def _isolated_failover_text(result: Run) -> str:
         return ""
     asked = next(verdict for verdict in result.verdicts if verdict.property in ("recovery", TIME_LIMIT))
     run = format_trace(asked, figure.failover.trace, everything=True, diagram=True)
-    return f"{for_terminal(figure.text_in(time_unit_of(type(result.model))))}{PARAGRAPH}{run}"
+    return f"{figure.text_in(time_unit_of(type(result.model)))}{PARAGRAPH}{run}"
 
 
 def _failover_text(result: Run) -> str:
@@ -147,7 +147,7 @@ def _failover_text(result: Run) -> str:
     if failover is None or failover.trace is None:
         return ""
     run = format_trace(result.verdict("recovery"), failover.trace, everything=True, diagram=True)
-    length = for_terminal(failover.text_in(time_unit_of(type(result.model))))
+    length = failover.text_in(time_unit_of(type(result.model)))
     return f"the longest time without a leader: {length}{PARAGRAPH}{run}"
 
 

@@ -17,7 +17,7 @@ from conclave.command.show_scope import (
     run_together,
 )
 from conclave.command.show_verdicts import warning_text
-from conclave.command.terminal import colorize, for_terminal, labeled, terminal_width, wrap_text
+from conclave.command.terminal import colorize, labeled, terminal_width, wrap_text
 from conclave.language.election import Election
 from conclave.regression.faults.rows import FaultRow, FaultTable
 from conclave.semantics.results.cutoffs import describe_cutoffs
@@ -81,7 +81,7 @@ class FaultDisplay:
             time = str(row.outage or "")
         names = self._columns(_plain(row.fault), row.switch_text, time)
         vacuous = [name for name in row.vacuous if name in MAIN_PROPERTIES]
-        caveat = f" {for_terminal(describe_cutoffs(row.bounded_by))}" if row.bounded_by else ""
+        caveat = f" {describe_cutoffs(row.bounded_by)}" if row.bounded_by else ""
         caveat += f"; nothing puts {join_with_or(vacuous)} to the test" if vacuous else ""
         result = printable(brief_reason(row.describe(caveat)))
         if row.outcome is Outcome.HOLDS and not all(name in row.checked for name in MAIN_PROPERTIES):
@@ -92,7 +92,7 @@ class FaultDisplay:
             text = wrap_text(result, f"  {sign} {names}", len(names) + 4)
         else:
             names = _plain(row.fault) + (f" ({row.switch_text})" if row.switches else "")
-            result += for_terminal(Text(f"; {_OUTAGE}: ", row.outage_text)) if row.outage else ""
+            result += Text(f"; {_OUTAGE}: ", row.outage_text) if row.outage else ""
             text = wrap_text(f"{names}: {result}", f"  {sign} ", _INDENT)
 
         if row.violations:  # a command is never wrapped, so that it can be copied
@@ -102,11 +102,11 @@ class FaultDisplay:
     def _footnotes(self, table: FaultTable) -> Iterator[str]:
         if self._has_columns():
             caveats = dict.fromkeys(row.outage.caveat for row in table.rows if isinstance(row.outage, Failover))
-            yield from (f"    {_FOOTNOTE} this time applies{for_terminal(caveat)}" for caveat in caveats if caveat)
+            yield from (f"    {_FOOTNOTE} this time applies{caveat}" for caveat in caveats if caveat)
 
     def show_end(self, table: FaultTable, requires_proof: bool = False, verbose: bool = False) -> None:
         lines = [*self._footnotes(table)]
-        lines += [wrap_text(_plain(for_terminal(line)), "    ", _INDENT) for line in table.isolated_failovers]
+        lines += [wrap_text(_plain(line), "    ", _INDENT) for line in table.isolated_failovers]
         lines += [warning_text(warning) for warning in table.warnings]
         lines.append(f"\n{table.summary}, {table.seconds:.1f} s")
 
@@ -138,7 +138,7 @@ def _plain(text: str) -> str:
 def _limits(table: FaultTable, verbose: bool) -> Iterator[str]:
     """State each limit once, for the rows that say that something holds."""
     rows = list(filter(_claims_something, table.rows))
-    worded = for_terminal if verbose else brief_of
+    worded = str if verbose else brief_of
     covered = {row.fault: [*map(worded, row.covered)] for row in rows}
     # An unfinished row may not have got to naming its assumptions, so it is no exception to those of the others.
     assumed = {row.fault: [*map(worded, row.assumed)] for row in rows if row.assumed or not row.undecided}

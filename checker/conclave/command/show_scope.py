@@ -13,8 +13,8 @@ For example:
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from conclave.base.numerals import plural
-from conclave.base.text import Context, Phrase, Summarized, Text, brief_of, render
-from conclave.command.terminal import for_terminal, labeled
+from conclave.base.text import Context, Summarized, Text, brief_of, render
+from conclave.command.terminal import labeled
 from conclave.language.diagnostics.source_positions import is_shipped_model
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.covering import describe_limits
@@ -78,13 +78,13 @@ def notes_text(result: Run, verbose: bool = False) -> str:
     if unclaimed := unclaimed_among(type(result.model), [verdict.property for verdict in result.verdicts]):
         notes.insert(0, f"not claimed by the model: {', '.join(unclaimed)}; the algorithm does not promise this")
     if verbose:
-        return labeled("note", *dict.fromkeys(map(for_terminal, notes)))
+        return labeled("note", *dict.fromkeys(notes))
     return labeled("note", *brief_notes([note for note in notes if not isinstance(note, details)]))
 
 
 def brief_notes(notes: Sequence[str]) -> list[str]:
     """Return a line for all brief forms, and one for each note that has none."""
-    others = (for_terminal(note) for note in notes if not isinstance(note, Summarized))
+    others = (note for note in notes if not isinstance(note, Summarized))
     return [run_together(note for note in notes if isinstance(note, Summarized)), *dict.fromkeys(others)]
 
 
@@ -145,9 +145,9 @@ def _brief_runs(runs: Phrases, limits: Phrases, everyone: Sequence[str]) -> list
     common = [phrase for phrase, names in runs.items() if len(names) == len(everyone)]
     methods = [phrase for phrase in common if isinstance(phrase, _MethodPhrase)]
     circumstances = (phrase for phrase in common if phrase not in methods)
-    start = summarize_runs(", ".join(map(for_terminal, methods)), circumstances)
+    start = summarize_runs(", ".join(methods), circumstances)
 
-    others = {for_terminal(phrase): names for phrase, names in runs.items() if phrase not in common}
+    others = {phrase: names for phrase, names in runs.items() if phrase not in common}
     others.pop("", None)
     brief_limits = {brief_of(phrase): names for phrase, names in limits.items()}
     line = run_together([start, *named_lines(joined(others), everyone), *named_lines(brief_limits, everyone)])
@@ -160,7 +160,7 @@ def _runs(verdict: Verdict, result: Run, verbose: bool) -> Iterator[str]:
     if verdict.outcome is not Outcome.UNKNOWN or extent.method in (Method.EXHAUSTIVE, Method.RANDOM_RUNS):
         yield _MethodPhrase(describe_runs(extent))
     elif extent.method is Method.PARTIAL:
-        yield _MethodPhrase(Phrase("some interleavings", {Context.TERMINAL: "some orders of events"}))
+        yield _MethodPhrase("some orders of events")
 
     in_title = {f"{name}={value}" for name, value in result.parameters.items()}
     yield from (phrase for phrase in extent.setting.parameters if phrase not in in_title)

@@ -14,7 +14,7 @@ from conclave.base.deadline import Cause
 from conclave.base.exact import exact_text
 from conclave.base.text import Text, parts_of
 from conclave.checking.engine import engines
-from conclave.command.terminal import colorize, for_terminal
+from conclave.command.terminal import colorize
 from conclave.semantics.requests.memory_limit import default_memory, free_address_space, memory_remedy, parse_memory
 from conclave.semantics.requests.widening import FACTORS, MAX_WIDER
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER
@@ -74,7 +74,7 @@ def _statements(result: Run, verdict: Verdict, verbose: bool) -> tuple[str, str,
     """Return the reason, what is known of easier scopes, and what has failed to refute the property."""
     delays = describe_delays(result.model)
     if verbose:
-        return for_terminal(verdict.reason), describe_weaker(verdict.weaker, delays), "; ".join(map(str, verdict.tried))
+        return verdict.reason, describe_weaker(verdict.weaker, delays), "; ".join(map(str, verdict.tried))
 
     answer = strongest_answer(verdict.weaker)
     of_live_runs = [part.finding for part in parts_of(verdict.reason) if isinstance(part, Preamble)]

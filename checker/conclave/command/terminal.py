@@ -5,7 +5,6 @@ import re
 import shutil
 import sys
 
-from conclave.base.text import Context, render
 from conclave.semantics.results.verdict import Outcome
 
 PIPED_WIDTH = 120
@@ -15,10 +14,6 @@ _WORD = r"(\s*)((?<=: )conclave [^;,\n]+(?=\n|$)|\S+(?:(?<=\d) (?:\d{3}|s)\b\S*)
 """A gap, and what stays on one line: a command at a line's end, so that it can be copied, a word, "98 598" or "2 s"."""
 
 _ANSI_COLORS = {Outcome.HOLDS: "32", Outcome.VIOLATED: "31", Outcome.UNKNOWN: "33", Outcome.MODEL_ERROR: "35"}
-
-
-def for_terminal(text: str) -> str:
-    return render(text, Context.TERMINAL)
 
 
 def terminal_width() -> int:

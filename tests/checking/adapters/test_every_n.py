@@ -25,7 +25,7 @@ def test_a_proof_reports_its_scope_and_lemmas() -> None:
     run = run_engine(Request(Heir(n=5, crashes=2), "heir", ["uniqueness"]), "every-n")
     verdict = run.verdict("uniqueness")
     assert verdict.outcome is Outcome.HOLDS
-    assert verdict.scope == "all interleavings, every n, at most 2 crashes, runs without a model error"
+    assert verdict.scope == "every order of events, every n, at most 2 crashes, runs without a model error"
     assert run.title == "heir crashes=2"
     assert "the proof of uniqueness uses the lemma: If leads[x], then crown[x]." in run.notes
     assert "n=5 is ignored: the proof is for every n" in run.notes

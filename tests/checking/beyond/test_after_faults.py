@@ -99,4 +99,4 @@ def test_nothing_is_proved_that_the_counted_copy_refutes(monkeypatch):
     source = DRAWS.format(term="Var(int)", bound="within(self.term < 3)", goes_on="True")
     in_every_run = define(source.replace('with_probability_1("recovery", besides=())', '("recovery",)'))["Draws"]
     verdict = check(in_every_run, n=2, engine="explorer").verdict("recovery")
-    assert verdict.outcome is Outcome.UNKNOWN and "ends at the horizon" in verdict.reason
+    assert verdict.outcome is Outcome.UNKNOWN and "ends at the bound (" in verdict.reason

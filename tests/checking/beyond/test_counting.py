@@ -45,7 +45,7 @@ def test_nothing_holds_if_all_runs_without_faults_end_at_the_horizon(crashes):
         election_blanks(Random(13)), "int", "within(self.term[i] < 2); when(self.majority_is_up())"
     )
     verdict = check(restless, n=3, crashes=crashes, properties=["recovery"], bounded=True).verdict("recovery")
-    assert verdict.outcome is UNKNOWN and "ends at the horizon" in verdict.reason
+    assert verdict.outcome is UNKNOWN and "ends at the bound (" in verdict.reason
     assert not any(step.is_fault_of_environment for step in verdict.trace)
 
 

@@ -72,7 +72,7 @@ def test_an_exact_stage_answers_for_ticks() -> None:
 def test_the_command_names_the_races(capsys) -> None:
     assert main(["run", "bully-timed", "n=3", "slow_links=0", "--races", "1"]) == 0
     output = capsys.readouterr().out
-    assert "holds with up to 1 race" in output and "all interleavings" not in output
+    assert "holds with up to 1 race" in output and "every order of events" not in output
 
 
 def test_a_suite_keeps_to_its_races(tmp_path) -> None:

@@ -99,7 +99,7 @@ class Waiting(Ways):
 
 def test_a_step_across_the_horizon_is_fair_like_any_other() -> None:
     verdict = run_engine(Request(Waiting(), is_bounded=True)).verdict("comes to 1")
-    assert verdict.outcome is Outcome.UNKNOWN and verdict.reason.startswith("every fair run ends at the horizon")
+    assert verdict.outcome is Outcome.UNKNOWN and verdict.reason.startswith("every fair run ends at the bound (")
 
 
 class Ticking(Election):

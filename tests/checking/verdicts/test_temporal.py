@@ -408,7 +408,7 @@ class Silent(Election):
 def test_a_goal_unreached_before_the_horizon_is_unknown() -> None:
     verdict = run(Silent(n=2), "no dead end").verdict("no dead end")
     assert verdict.outcome is Outcome.UNKNOWN
-    assert verdict.reason.startswith("from the start, no run reaches agreement on a live leader before the horizon")
+    assert verdict.reason.startswith("from the start, no run reaches agreement on a live leader before the bound")
 
 
 def test_bounded_search_up_to_the_horizon() -> None:

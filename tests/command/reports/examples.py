@@ -186,11 +186,11 @@ def made_run(trace: Trace, outcome: Outcome = Outcome.VIOLATED, **given: str) ->
         "hasty",
         {"n": "3"},
         (
-            Verdict("holding", Outcome.HOLDS, "all interleavings, 12 states, exhaustive", "explorer"),
+            Verdict("holding", Outcome.HOLDS, "every order of events, 12 states, exhaustive", "explorer"),
             Verdict(
                 given.get("name", "uniqueness"),
                 outcome,
-                "all interleavings",
+                "every order of events",
                 "explorer",
                 doc=given.get("doc", "Never two live leaders."),
                 trace=trace,

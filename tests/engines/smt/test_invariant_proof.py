@@ -96,7 +96,7 @@ def reachable(model: Model) -> tuple[SafetyGoal, BatchEvaluator, set[tuple[objec
 def test_the_set_holds_in_exactly_its_states(name: str) -> None:
     goal, batches, states = reachable(MODELS[name])
     subset = sorted(states)[::2]  # not only what is closed
-    parts, _ = encode_state_set(goal.encoding, batches, batches.rows(subset))
+    parts = encode_state_set(goal.encoding, batches, batches.rows(subset))
     for cells in sorted(states)[:200]:
         known = assignment(goal.encoding.now, cells)
         inside = all(z3.is_true(z3.simplify(z3.substitute(part, *known))) for part in parts)
@@ -108,11 +108,9 @@ def test_closed_if_and_only_if_nothing_is_left_out(name: str) -> None:
     goal, batches, states = reachable(MODELS[name])
     initial = set(goal.encoding.system.initial_states())
     ordered = sorted(states)
-    parts, _ = encode_state_set(goal.encoding, batches, batches.rows(ordered))
+    parts = encode_state_set(goal.encoding, batches, batches.rows(ordered))
     assert first_unmet(goal, full_invariant(goal, parts), Limits()) is None
     for missing in (ordered[0], ordered[-1], ordered[len(ordered) // 2]):
-        parts, _ = encode_state_set(
-            goal.encoding, batches, batches.rows(cells for cells in ordered if cells != missing)
-        )
+        parts = encode_state_set(goal.encoding, batches, batches.rows(cells for cells in ordered if cells != missing))
         unmet = first_unmet(goal, full_invariant(goal, parts), Limits())
         assert unmet is not None and (unmet == "initiation") == (missing in initial)

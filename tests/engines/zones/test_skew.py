@@ -176,7 +176,7 @@ def test_a_model_sets_the_default_and_reads_it() -> None:
         def may_acquire(self, i):
             return self.now(i) >= self.expires_at + self.skew
 
-    assert describe_faults(Patient()) == "wall clocks up to 800 apart"
+    assert describe_faults(Patient()) == "clocks up to 800 apart"
     assert signs(Patient(margin=0), "uniqueness") == "◐"
 
 

@@ -203,7 +203,7 @@ def test_stability_counts_from_the_last_start():
 def test_a_default_in_the_class_is_in_the_scope():
     cls = load_class(HEAD + TIMEOUT + "    start_within = Param(2)\n")
     proof = uniqueness(cls)
-    assert "each node starts at any time within 2" in proof.scope
+    assert "starts up to 2 apart" in proof.scope
     assert not any("same instant" in one.text for one in proof.assumptions)
     assert uniqueness(cls, start_within=3).outcome is Outcome.VIOLATED
 

@@ -70,7 +70,7 @@ def test_a_note_lists_unclaimed_properties(engine: str) -> None:
     assert not run.violated
     assert run.left_out.keys() >= {"validity", "agreement", "no stuck state", *EVERY_RUN}
     left_out = "validity, agreement, no stuck state, termination, recovery, no dead end"
-    assert f"not checked (not claimed by the model): {left_out}" in run.remarks
+    assert f"not checked: {left_out} (not claimed by the model)" in run.remarks
 
 
 class Misspelt(Idle):

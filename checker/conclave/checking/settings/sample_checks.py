@@ -12,14 +12,13 @@ from conclave.base.channel import Channel
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import Cause, Deadline, GaveUp, without_deadlines
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.base.text import Context, render
 from conclave.base.worker import Worker, wait_for_message
 from conclave.checking.asking.serialization import from_bytes, to_bytes
 from conclave.checking.hints.idle_parameters import with_idle_parameters
 from conclave.checking.run_engine import run_engine
 from conclave.checking.saved.replaying import replay_saved
 from conclave.checking.saved.saved_run import SavedRun, has_counterexample, save
-from conclave.checking.settings.scope import covered_runs, in_plain_words
+from conclave.checking.settings.scope import covered_runs
 from conclave.language.data.variant import copy_model
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
@@ -126,20 +125,20 @@ def _finding_of(result: Run) -> SettingResult:
     if (failure := verdicts.get(Outcome.VIOLATED, verdicts.get(Outcome.MODEL_ERROR))) is not None:
         return finding(failure.outcome, failure=_pack_failure(result, failure))
     if (unknown := verdicts.get(Outcome.UNKNOWN)) is not None:
-        return finding(Outcome.UNKNOWN, _plain(unknown.reason), unknown.cause)
+        return finding(Outcome.UNKNOWN, str(unknown.reason), unknown.cause)
     for name in result.unchecked:
         return finding(Outcome.UNKNOWN, f"{name} is not checked: {result.left_out[name]}", Cause.UNSUPPORTED)
 
-    vacuous = [_plain(f"{one.property}: {one.vacuous}") for one in result.verdicts if one.vacuous]
+    vacuous = [f"{one.property}: {one.vacuous}" for one in result.verdicts if one.vacuous]
     assumed = (one for verdict in result.verdicts for one in verdict.assumptions if one.phrase)
     return finding(
         Outcome.HOLDS,
         "; ".join(vacuous),
         bounded_by=shared_cutoffs(result.verdicts),
         is_vacuous=bool(vacuous),
-        failover=_plain(result.failover.text_in(time_unit_of(type(result.model)))) if result.failover else "",
+        failover=str(result.failover.text_in(time_unit_of(type(result.model)))) if result.failover else "",
         scope=covered_runs(result),
-        assumptions=tuple(dict.fromkeys(map(in_plain_words, assumed))),
+        assumptions=tuple(dict.fromkeys(one.phrase for one in assumed)),
         proviso=next((verdict.proviso for verdict in result.verdicts if verdict.proviso), ""),
     )
 
@@ -162,7 +161,3 @@ def unpack_failure(failure: bytes | SavedRun, model: Model) -> Verdict:
         problem = f"a run that violates {failure.property} does not repeat: {replayed.reason}"
         raise UsageError(f"{problem}\n    make sure that the same events always lead the nodes to the same steps")
     return replayed.verdict
-
-
-def _plain(text: str) -> str:
-    return str(render(text, Context.TERMINAL))

@@ -4,13 +4,13 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from conclave.base.form_text import form_text
-from conclave.base.text import Context, Summarized, render
+from conclave.base.text import Summarized
 from conclave.checking.cutoffs import cutoffs_of
 from conclave.checking.settings.standstills import may_stop_anywhere
 from conclave.checking.timing.assumptions import assumption_on_outages, assumptions_on_links
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.language.timeouts.parameters import LONGEST_STALL
-from conclave.semantics.results.assumptions import Assumption, AssumptionKind, describe_delays
+from conclave.semantics.results.assumptions import AssumptionKind, describe_delays
 from conclave.semantics.results.cutoffs import Cutoff
 from conclave.semantics.results.limits import Limit
 from conclave.semantics.results.scope_text import describe_runs, summarize_runs
@@ -57,10 +57,6 @@ def assumed_in_box(parametric: ParametricAutomaton, proved: Run) -> Iterator[str
             name = assumption.names[0]
             yield Summarized(assumption.text.replace(setting, name), assumption.brief.replace(setting, name))
         elif assumption.phrase:
-            yield in_plain_words(assumption)
+            yield assumption.phrase
     if may_stop_anywhere(parametric):
         yield Summarized("no loop of steps stops time (only spot checks ask that)", "no endless loop stops time")
-
-
-def in_plain_words(assumption: Assumption) -> str:
-    return Summarized(render(assumption.phrase, Context.TERMINAL), assumption.brief)

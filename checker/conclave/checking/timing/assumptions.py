@@ -61,10 +61,9 @@ def timing_assumptions(model: Model, checked: int, is_linear: bool) -> Iterator[
     clock = timing_of(model)
     yield from _assumptions_on_clock(model, clock)
     if checked == 0 and clock.has_durations:
-        text = f"timers keep their durations; the resolution of time is {clock.resolution}"
         is_inexact = bool(model.parameters.get("drift"))  # a proof with drift rests on its ticks
         brief = f"time passes in steps of {with_unit(model, clock.resolution)}" if is_inexact else ON_TIME
-        yield Assumption(early, covered=0, text=Phrase(text, {Context.TERMINAL: ON_TIME}), brief=brief)
+        yield Assumption(early, covered=0, text=ON_TIME, brief=brief)
     elif checked == 0:
         yield Assumption(
             early, covered=0, text=RELIES_ON_TIMING, condition="no early timeout", brief="no timeout expires early"
@@ -174,10 +173,9 @@ def assumptions_on_links(
 
 def _assumptions_on_ties(model: Model) -> Iterator[Assumption]:
     if random := timing_of(model).random_timeouts(model.rules):
-        plain = "nodes do not time out together forever"
-        text = Phrase(f"ties of {join_with_and(random)} stop eventually", {Context.TERMINAL: plain})
+        text = "nodes do not time out together forever"
         for name in random:
-            yield Assumption(AssumptionKind.TIES_STOP, name, text=text, condition="finitely many ties", brief=plain)
+            yield Assumption(AssumptionKind.TIES_STOP, name, text=text, condition="finitely many ties", brief=text)
 
 
 def notes_on_first_budget(result: Run) -> Iterator[str]:

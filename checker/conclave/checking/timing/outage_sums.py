@@ -32,7 +32,7 @@ def explained(failover: Failover) -> Failover:
         return failover
     explanation = f"no leader from {beginning} on, for {format_sum(waits)}"
     if terms := format_terms(waits):
-        explanation = Phrase(explanation, {Context.TERMINAL: f"worst case after {beginning}: {terms}"})
+        explanation = Phrase(f"worst case after {beginning}: {terms}", {Context.LOWER_BOUND: explanation})
     return replace(failover, explanation=explanation)
 
 

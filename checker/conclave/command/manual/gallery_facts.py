@@ -5,7 +5,6 @@ import sys
 from typing import Any
 
 from conclave.base.errors import Position
-from conclave.base.text import Context, render
 from conclave.language.classes.time_inference import is_time_parameter
 from conclave.language.election import Election
 from conclave.language.faults.survived import survived_faults
@@ -106,4 +105,4 @@ def remark_on_time(model: type[Any]) -> str:
 def meaning_of(parameter: dict[str, str]) -> str:
     """Return the description of a parameter, with its unit and the values that it takes."""
     unit = f"in {parameter['unit']}, " if "unit" in parameter else ""
-    return f"{render(parameter['doc'], Context.TERMINAL)} ({unit}{parameter['takes']})"
+    return f"{parameter['doc']} ({unit}{parameter['takes']})"

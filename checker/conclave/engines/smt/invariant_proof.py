@@ -16,7 +16,6 @@ from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.numerals import agreeing, plural
-from conclave.base.text import Context, Phrase
 from conclave.base.work import ENCODED_EDGE, spend
 from conclave.engines.smt.certificate import verify_inductive
 from conclave.engines.smt.encoding import Encoding
@@ -43,13 +42,11 @@ def prove_by_enumeration(
             result = failure_result(goal.encoding, failure, levels.safe_depth, is_shortest=True)
             return result.with_method("a list of the nearest states")
 
-    parts, size = encode_state_set(goal.encoding, levels.batches, levels.rows)
+    parts = encode_state_set(goal.encoding, levels.batches, levels.rows)
     verify_inductive(goal, parts, limits)
 
     reachable = agreeing(len(levels), "only reachable state", plural(len(levels), "reachable state"))
-    members = f"{agreeing(len(levels), 'the', 'all')} {reachable}"
-    released = f"every step keeps the set of {members}, in a diagram of {plural(size, 'node')}"
-    reason = Phrase(released, {Context.TERMINAL: f"inductive invariant: the {reachable}"})
+    reason = f"inductive invariant: the {reachable}"
     return SymbolicResult(Outcome.HOLDS, reason, levels.safe_depth, invariant=tuple(parts), listed=len(levels))
 
 
@@ -84,19 +81,19 @@ def build_mdd(table: NDArray[np.int64]) -> Mdd:
     return levels
 
 
-def encode_state_set(encoding: Encoding, batches: BatchEvaluator, rows: Rows) -> tuple[list[Term], int]:
-    """Return conditions over ``now`` that hold in exactly these states, and the size of their diagram."""
+def encode_state_set(encoding: Encoding, batches: BatchEvaluator, rows: Rows) -> list[Term]:
+    """Return conditions over ``now`` that hold in exactly these states."""
     if not batches.columns:
-        return [], 0
+        return []
     constants, columns = zip(*_columns(encoding, batches, rows), strict=True)
     # A column with one value becomes a plain equation, and needs no level in the diagram.
     varying = [k for k, column in enumerate(columns) if (column != column[0]).any()]
     fixed = [_equals(constants[k], int(columns[k][0])) for k in range(len(columns)) if k not in set(varying)]
     if not varying:
-        return fixed, 0
+        return fixed
 
     mdd = build_mdd(np.stack([columns[k] for k in varying], axis=1))
-    return [*fixed, _mdd_term(mdd, [constants[k] for k in varying])], sum(map(len, mdd))
+    return [*fixed, _mdd_term(mdd, [constants[k] for k in varying])]
 
 
 def _columns(encoding: Encoding, batches: BatchEvaluator, rows: Rows) -> Iterator[tuple[Term, NDArray[np.int64]]]:

@@ -59,7 +59,7 @@ from conclave.regression.suites.engine_keys import ENGINE_KEYS, OPTIONS, parse_e
 from conclave.regression.suites.toml_values import as_int, as_text, get_flag, get_names, get_table, read_toml
 from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.outage import WITHOUT_TIES
+from conclave.semantics.results.outage import STORED_WITHOUT_TIES
 from conclave.semantics.results.verdict import COST_KINDS, Outcome
 from conclave.semantics.traces.trace_text import printable
 
@@ -368,7 +368,7 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
         require_proof=get_flag(entry, "require_proof", place_of("require_proof")),
         unrefuted=tuple(name for name, text in by_property("expect", as_text).items() if text == NO_VIOLATION_FOUND),
         defaults={key: as_text(text, key, place) for key, text in get_table(entry, "defaults", place).items()},
-        without_leader=str(entry.get("without_leader", "")).replace(_WITHOUT_TIES_OF_0_12, WITHOUT_TIES),
+        without_leader=str(entry.get("without_leader", "")).replace(_WITHOUT_TIES_OF_0_12, STORED_WITHOUT_TIES),
         durations={key: as_text(text, key, place) for key, text in get_table(entry, "durations", place).items()},
         recorded_with=_parse_version(entry, place_of),
         names=_parse_names(entry, place_of("names")),

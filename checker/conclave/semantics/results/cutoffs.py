@@ -1,11 +1,9 @@
 """The artificial limits of a proof, as its line states them. ``checking/cutoffs.py`` lists them."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from enum import Enum
 from itertools import groupby
-
-from conclave.base.text import Context, Phrase, render
 
 
 class CutoffKind(Enum):
@@ -58,12 +56,6 @@ def cutoff_while(kind: CutoffKind, condition: str) -> Cutoff:
 
 def describe_cutoffs(cutoffs: Iterable[Cutoff]) -> str:
     """Return text such as "up to term 12, and for stalls up to 2110"."""
-    cutoffs = tuple(cutoffs)
-    plain = (replace(cutoff, text=render(cutoff.text, Context.TERMINAL)) for cutoff in cutoffs)
-    return Phrase(_listed(cutoffs), {Context.TERMINAL: _listed(plain)})
-
-
-def _listed(cutoffs: Iterable[Cutoff]) -> str:
     phrases: list[str] = []
     for are_conditions, group in groupby(cutoffs, lambda cutoff: bool(cutoff.condition)):
         if are_conditions:

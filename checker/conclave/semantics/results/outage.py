@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from conclave.base.exact import exact_text, marked_text
-from conclave.base.text import Context, Phrase, Text, join_clauses
+from conclave.base.text import Context, Text, join_clauses, render
 from conclave.semantics.results.cutoffs import Cutoff, describe_cutoffs
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_or
@@ -21,8 +21,9 @@ NO_LIVE_LEADER = "no node leads in any live run"
 TIME_LIMIT = "leader within"
 AFTER_LAST_FAULT = "after the last fault"
 """Goes with each failover time and each limit on it, since neither counts the time during a fault."""
-WITHOUT_TIES = Phrase(" in periods without a tie", {Context.TERMINAL: ", unless nodes time out together"})
-_FORCED_TIES = Phrase("ties cannot be avoided", {Context.TERMINAL: "nodes cannot avoid timing out together"})
+WITHOUT_TIES = ", unless nodes time out together"
+STORED_WITHOUT_TIES = " in periods without a tie"
+"""Its form in a suite."""
 
 
 @dataclass(frozen=True)
@@ -139,11 +140,13 @@ class Failover:
     @property
     def stored(self) -> str:
         """The text that a suite records, whose time is exact."""
-        return self._length(exact_text(self.time)) + self.caveat
+        if self.has_forced_ties:
+            return "not bounded, since ties cannot be avoided"
+        return self._length(exact_text(self.time)) + (STORED_WITHOUT_TIES if self.caveat else "")
 
     def _length(self, time: str) -> str:
         if self.has_forced_ties:
-            return Text("not bounded, since ", _FORCED_TIES)
+            return "not bounded, since nodes cannot avoid timing out together"
         if self.time is None:
             return "unbounded"
         if self.is_upper_bound:
@@ -157,12 +160,10 @@ class Failover:
     @property
     def note(self) -> str:
         definition = "the time without a leader counts from the start, or from the last leader or fault"
+        explanation = self.explanation if self.is_exact else render(self.explanation, Context.LOWER_BOUND)
         if self.trace is None or self.time is None:
-            return self.explanation or definition
-        hint = "--all shows the run"
-        if self.explanation:
-            return join_clauses(self.explanation, hint)
-        return Phrase(f"{definition}; {hint}", {Context.TERMINAL: hint})
+            return explanation or definition
+        return join_clauses(explanation or ("" if self.is_exact else definition), "--all shows the run")
 
     def as_dict(self) -> dict[str, Any]:
         """Scripts take an inexact ``time`` for a lower bound, so it is one whenever one is known."""

@@ -17,7 +17,7 @@ def detail(text: str, instead: str = "") -> Phrase:
 
 def brief_reason(text: str) -> str:
     """Return the wording of a default result."""
-    return render(render(text, Context.BRIEF), Context.TERMINAL)
+    return render(text, Context.BRIEF)
 
 
 class Rerun(Phrase):
