@@ -11,12 +11,14 @@ from conclave import (
     Range,
     Uniform,
     Var,
+    Weighted,
     check,
     rule,
     timeout,
     when,
     with_probability_1,
 )
+from conclave.errors import ModelMistake
 from tests.witnesses.marks import marks
 
 pytestmark = pytest.mark.soundness
@@ -101,19 +103,88 @@ def test_a_choice_of_the_scheduler_is_no_outcome():
     assert marks(Veto, "termination") == "✗"
 
 
-def test_an_outcome_that_the_guard_refuses_is_no_way_out():
-    class Loaded(Coin):
-        """Heads is enabled only in the first toss."""
+class Paced(Coin):
+    """Ticks search the short wait, and zones the long one."""
 
-        has_tossed = Var(bool)
+    shortest = Param(22)
+    has_tossed = Var(bool)
 
-        @rule(by=None, heads=Uniform(bool), prompt=True)
-        def toss(self, heads):
-            when(not (heads and self.has_tossed))
-            self.has_tossed = True
-            self.settle(heads)
+    @timeout(by=None, after=lambda m: (m.shortest, m.shortest + 1))
+    def wait(self):
+        when(not self.has_won and not self.is_due)
+        self.is_due = True
 
-    assert marks(Loaded, "termination") == "✗"
+
+class Loaded(Paced):
+    """Heads is enabled only in the first toss."""
+
+    @rule(by=None, heads=Uniform(bool), prompt=True)
+    def toss(self, heads):
+        when(not (heads and self.has_tossed))
+        self.has_tossed = True
+        self.settle(heads)
+
+
+class LoadedDie(Paced):
+    """One of two losing faces is never enabled."""
+
+    @rule(by=None, face=Weighted({0: 0.5, 1: 0.25, 2: ...}), prompt=True)
+    def toss(self, face):
+        when(face != 2)
+        self.settle(face == 0)
+
+
+class LoadedTimeout(Paced):
+    @timeout(by=None, face=Uniform(Range(3)), after=lambda m: m.shortest)
+    def toss(self, face):
+        when(face != 2)
+        self.settle(face == 0)
+
+
+class LoadedOnce(Paced):
+    """The coin of the loop is fair, and another one is not."""
+
+    @rule(by=None, heads=Uniform(bool), prompt=True)
+    def warm_up(self, heads):
+        when(heads and not self.has_tossed)
+        self.has_tossed = True
+
+
+class Harmless(Paced):
+    """The guard reads the value, but admits both in each reachable state."""
+
+    @rule(by=None, heads=Uniform(bool), prompt=True)
+    def toss(self, heads):
+        when(heads or not self.has_won)
+        self.settle(heads)
+
+
+class SureWin(Paced):
+    @rule(by=None, heads=Uniform(bool), prompt=True)
+    def toss(self, heads):
+        when(heads)
+        self.settle(True)
+
+
+class Shirking(LoadedDie):
+    """The scheduler may skip each toss, which refutes the claim whatever the odds are."""
+
+    @rule(by=None, prompt=True)
+    def withdraw(self):
+        self.settle(False)
+
+
+@pytest.mark.parametrize("shortest", [22, 1])
+@pytest.mark.parametrize("model", [Loaded, LoadedDie, LoadedTimeout, LoadedOnce])
+def test_a_guard_that_refuses_an_outcome_is_an_error_whatever_the_wait(model, shortest):
+    with pytest.raises(ModelMistake, match="enabled for some of the values that it chooses at random"):
+        marks(model, "termination", shortest=shortest)
+
+
+@pytest.mark.parametrize("shortest", [22, 1])
+@pytest.mark.parametrize(("model", "mark"), [(Shirking, "✗"), (SureWin, "✓"), (Harmless, "✓")])
+def test_a_guard_may_read_a_draw_if_the_verdict_needs_no_missing_odds(model, mark, shortest):
+    assert marks(model, "termination", shortest=shortest) == mark
 
 
 class Players(Coin):

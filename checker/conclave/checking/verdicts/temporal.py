@@ -63,6 +63,7 @@ from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBu
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.random_loops import (
     drawn_timers,
+    PartialDraw,
     draws_in_loop,
     needs_trap,
     random_rules_in_loop,
@@ -238,7 +239,13 @@ def _decide_almost_surely(
 
     from conclave.engines.probability.almost_sure import TrapSearch
 
-    search = TrapSearch(runs, formula, valuation_of(runs, formula))
+    try:
+        search = TrapSearch(runs, formula, valuation_of(runs, formula))
+    except PartialDraw:  # only a loop without random choices needs no probabilities
+        without_chance = decide(runs, refutable_by_one_run(prop, formula, runs.model))
+        if without_chance.holds:
+            raise
+        return without_chance, None
     if not search.traps.any():
         return TemporalResult(True), search.cut_lasso()
 

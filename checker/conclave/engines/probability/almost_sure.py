@@ -42,7 +42,7 @@ class TrapSearch:
 
     draws_durations: whether chance picks the random durations; see ``random_durations.py``. Else the scheduler does.
 
-    Raises ``ModelMistake`` if a guard depends on a random value, and ``MemoryError`` if the MDP does not fit.
+    Raises ``PartialDraw`` if a guard depends on a random value, and ``MemoryError`` if the MDP does not fit.
     """
 
     def __init__(self, runs: RunGraph, formula: Formula, valuation: Valuation, draws_durations: bool = False) -> None:

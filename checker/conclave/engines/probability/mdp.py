@@ -8,12 +8,12 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.base.errors import ModelMistake
 from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array, UInt32Array
 from conclave.engines.liveness.graph.fairness import FairnessGroups
 from conclave.engines.liveness.graph.stuttering import idle_states
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.language.classes.bound_rules import Rule
+from conclave.semantics.traces.random_loops import PartialDraw, count_outcomes
 
 MDP_BYTES_PER_TRANSITION = 96
 """Memory for the MDP, including its analysis."""
@@ -107,7 +107,7 @@ class ModelMdp(Mdp):
 def build_mdp(runs: RunGraph) -> ModelMdp:
     """Build the MDP of a model, with a stuttering choice in each idle or terminal state.
 
-    Raise ``ModelMistake`` if a guard depends on a random value, and ``MemoryError`` if the MDP does not fit.
+    Raise ``PartialDraw`` if a guard depends on a random value, and ``MemoryError`` if the MDP does not fit.
     """
     mdp = build_unweighted_mdp(runs, runs.graph)
     rules = runs.exploration.system.rules
@@ -174,18 +174,8 @@ def _odds(runs: RunGraph, labels: UInt32Array, stutter_label: int) -> NDArray[An
 
 
 def _check_complete(rules: list[Rule], chosen: Int32Array, sizes: Int64Array) -> None:
-    """Raise ``ModelMistake`` unless each choice has a branch for every random outcome."""
-    expected = np.ones(len(rules) + 1, np.int64)
-    for k, rule in enumerate(rules):
-        for parameter in rule.parameters:
-            if parameter.is_random:
-                expected[k] *= len(parameter.probabilities) or parameter.type.size
-
+    """Raise ``PartialDraw`` unless each choice has a branch for every random outcome."""
+    expected = np.array([*map(count_outcomes, rules), 1], np.int64)
     incomplete = np.flatnonzero(sizes != expected[chosen])
     if incomplete.size:
-        rule = rules[chosen[incomplete[0]]]
-        raise ModelMistake(
-            f"{rule.name} is enabled for some of the values that it chooses at random, but not for others",
-            "its when(...) must not depend on the random value; if a value does not fit, let the step do nothing",
-            rule.position,
-        )
+        raise PartialDraw.of(rules[chosen[incomplete[0]]])

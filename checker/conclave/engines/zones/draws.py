@@ -23,7 +23,8 @@ The proof then names that bound, and ``adapters/explorer/zones/horizon.py`` test
 Step 2 needs all outcomes to be enabled together, and to be one draw at the vertex, too. So the scheduler picks the
 outcomes of a rule unless the rule meets these conditions:
 
-* In each vertex of the whole graph, a draw has all of its outcomes or none. A guard may read the drawn value.
+* In each vertex of the whole graph, a draw has all of its outcomes or none. A guard that reads the drawn value may
+  break this. A claim with probability 1 then gets no help from chance at all, as in ticks (``partial_rule``).
 * The outcomes have the same clock guard, so they are enabled in the same part of a zone.
 * Each renaming maps a draw to a draw. The proof of a symmetry compares only single steps.
 * The label and the location determine the step. They do not if it also takes an element from a bag.
@@ -31,16 +32,20 @@ outcomes of a rule unless the rule meets these conditions:
 The converse fails: an end component may lack a run that stays in it. So one that remains refutes nothing.
 """
 
+from collections import Counter
 from collections.abc import Hashable, Iterable
-from math import prod
 
 import numpy as np
 
 from conclave.engines.liveness.graph.csr import BoolArray, Int64Array
 from conclave.engines.liveness.graph.labels import choice_of
-from conclave.engines.zones.automaton import Kind, Move
+from conclave.engines.zones.automaton import Kind
+from conclave.engines.zones.following import run_of
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.kernels_locations import FoldedEdge
+from conclave.engines.zones.schedule import schedule_to, stay_in
+from conclave.language.model import Model, Rule
+from conclave.semantics.traces.random_loops import count_outcomes
 
 _OUTCOMES = (Kind.STEP, Kind.CUT_OFF)
 
@@ -52,12 +57,13 @@ class Draws:
     """
 
     def __init__(self, zones: ZoneGraph) -> None:
+        self._zones = zones
         space = zones.space
         moves = space.automaton.moves
         draws = [(move.kind in _OUTCOMES, choice_of(space.system, move.block), move.block.place) for move in moves]
         self._draw = _first_alike(draws)
         self._outcome = _first_alike(zip(draws, (move.block.arguments for move in moves), strict=True))
-        self._size = np.array([*map(_count_outcomes, moves)], np.int64)
+        self._size = np.array([count_outcomes(move.rule) if move.kind in _OUTCOMES else 1 for move in moves], np.int64)
         self.labels: BoolArray = self._size > 1
 
         is_irregular = space.labels_of(lambda move: move.block.count > 1)
@@ -66,11 +72,29 @@ class Draws:
         for renaming in space.renamings:
             renamed = self._draw[renaming.old_labels]
             is_irregular |= renamed != renamed[self._draw]
-        is_partial = self.lack_outcomes(zones, np.arange(zones.graph.transitions))
-        is_irregular[zones.graph.labels[is_partial]] = True
+        self._partial = np.flatnonzero(self.lack_outcomes(zones, np.arange(zones.graph.transitions)))
+        is_irregular[zones.graph.labels[self._partial]] = True
 
         rules = np.array([move.block.rule for move in moves], np.int64)
         self.labels &= ~np.isin(rules, rules[is_irregular & self.labels])
+
+    def partial_rule(self, model: Model) -> Rule | None:
+        """Return a rule that the interpreter finds enabled for only some outcomes, after a run of the model.
+
+        Raise ``Undecided`` if the path to such a vertex is no run.
+        """
+        zones = self._zones
+        labels, first = np.unique(zones.graph.labels[self._partial], return_index=True)
+        locations = zones.locations[zones.sources[self._partial[first]]]
+        for label, location in zip(labels.tolist(), locations.tolist(), strict=True):
+            rule = zones.space.automaton.moves[label].rule
+            run = run_of(zones.space, model, schedule_to(zones.search, stay_in(zones.space, location, label=label)))
+            drawn = {parameter.name for parameter in rule.parameters if parameter.is_random}
+            steps = (outcome.step for outcome in run.interpreter.outcomes(run.state, {rule.name}))
+            sizes = Counter(tuple(one for one in step.arguments if one.name not in drawn) for step in steps)
+            if any(size < count_outcomes(rule) for size in sizes.values()):
+                return rule
+        return None
 
     def lack_outcomes(self, zones: ZoneGraph, transitions: Int64Array) -> BoolArray:
         """Return for each of some transitions whether its draw has an outcome that is not among them."""
@@ -86,14 +110,6 @@ class Draws:
         lacks = np.zeros_like(is_drawn)
         lacks[is_drawn] = found[draw_of] < self._size[labels]
         return lacks
-
-
-def _count_outcomes(move: Move) -> int:
-    """Return the number of outcomes of the draw to which a move belongs, or 1 if it belongs to none."""
-    if move.kind not in _OUTCOMES:
-        return 1
-    random = (parameter for parameter in move.rule.parameters if parameter.is_random)
-    return prod(len(parameter.probabilities) or parameter.type.size for parameter in random)
 
 
 def _first_alike(keys: Iterable[Hashable]) -> Int64Array:

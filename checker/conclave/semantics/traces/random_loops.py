@@ -1,5 +1,8 @@
 """Loops that repeat a random choice or duration. Such a run alone refutes no claim "with probability 1"."""
 
+from math import prod
+
+from conclave.base.errors import ModelMistake
 from conclave.language.classes.marks import mark_value
 from conclave.language.formulas.formula import Formula, always_eventually, step
 from conclave.language.model import Model, Rule
@@ -12,8 +15,26 @@ from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.traces.trace import Trace, TraceStep
 
 
+class PartialDraw(ModelMistake):
+    """In a reachable state, a guard admits only some outcomes of a random choice, so these have no probabilities."""
+
+    @classmethod
+    def of(cls, rule: Rule) -> "PartialDraw":
+        return cls(
+            f"{rule.name} is enabled for some of the values that it chooses at random, but not for others",
+            "its when(...) must not depend on the random value; if a value does not fit, let the step do nothing",
+            rule.position,
+        )
+
+
 def chooses_at_random(rule: Rule) -> bool:
     return any(parameter.is_random for parameter in rule.parameters)
+
+
+def count_outcomes(rule: Rule) -> int:
+    """Return the number of combinations of the values that a rule chooses at random."""
+    random = (parameter for parameter in rule.parameters if parameter.is_random)
+    return prod(len(parameter.probabilities) or parameter.type.size for parameter in random)
 
 
 def random_rules_in_loop(trace: Trace | None) -> list[str]:

@@ -51,7 +51,7 @@ from conclave.language.data.variant import variant_of
 from conclave.language.election import has_leaders
 from conclave.language.formulas.formula import TRUE, Atom, Formula, atom, atoms_of, avoids_faults, is_ctl, steps_of
 from conclave.language.formulas.negation_normal_form import to_nnf
-from conclave.language.model import Model
+from conclave.language.model import Model, Rule
 from conclave.language.properties import Property, TemporalProperty
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.timing import timing_of
@@ -62,7 +62,7 @@ from conclave.semantics.results.outage import Failover
 from conclave.semantics.results.reasons import WIDER, with_remedies
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder, horizon_of
-from conclave.semantics.traces.random_loops import chooses_at_random, needs_trap, random_rules_in_loop
+from conclave.semantics.traces.random_loops import PartialDraw, chooses_at_random, needs_trap, random_rules_in_loop
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT, none_starves
 from conclave.semantics.traces.trace import Trace
@@ -260,6 +260,8 @@ class ZoneRuns:
     def _violation(self, verdict: Verdict, trace: Trace, prop: TemporalProperty, formula: Formula) -> Verdict:
         """Confirm a run. If chance may end its loop, a claim with probability 1 needs another."""
         if needs_trap(prop, trace):
+            if self._partial_rule is not None:
+                raise PartialDraw.of(self._partial_rule)
             if doomed := self._doomed_run(formula):
                 return confirm_violation(verdict, self._trace(doomed), prop, formula, is_trapped=True)
             if not random_rules_in_loop(trace):
@@ -317,20 +319,33 @@ class ZoneRuns:
             yield from self._deposed(~self._faults)
         for shape in map(shape_of, conjuncts(formula)):
             if shape is not None and not shape.forbidden:
-                yield self._run_of_shape(shape, self._draws if prop.is_almost_sure else None)
+                yield from self._runs_despite_chance(shape) if prop.is_almost_sure else [self._run_of_shape(shape)]
             elif prop.function is not stability:
                 remedy = "write it with always, eventually or leads_to over state predicates"
                 raise Undecided("zones do not decide a formula of this form", remedy)
 
-    def _run_of_shape(self, shape: FormulaShape, draws: "Draws | None") -> Schedule | None:
-        """Return a run with the shape of a violation, or None if there is none. ``draws`` is as for ``LoopQuery``."""
+    def _runs_despite_chance(self, shape: FormulaShape) -> Iterator[Schedule | None]:
+        """Yield the suspects for a claim with probability 1, the best first. A partial draw has no probabilities."""
+        if self._partial_rule is None:
+            yield self._run_of_shape(shape, self._draws)
+        elif schedule := self._run_of_shape(shape):
+            yield self._run_of_shape(shape, barred=self._space.labels_of(lambda move: chooses_at_random(move.rule)))
+            yield schedule
+
+    def _run_of_shape(
+        self, shape: FormulaShape, draws: "Draws | None" = None, barred: BoolArray | np.bool_ = np.False_
+    ) -> Schedule | None:
+        """Return a run with the shape of a violation, or None if there is none.
+
+        ``draws`` is as for ``LoopQuery``. The loop takes none of the ``barred`` labels.
+        """
         zones = self.zones
         if shape.is_safety and shape.trigger is not None:
             return self._schedule_to(zones, self._where(shape.trigger))
 
         ceasing = self._ceasing(shape)
         spent = self._space.labels_of(lambda move: move.is_fault and move.rule.is_bounded)
-        query = LoopQuery(~ceasing & ~spent, [*map(self._conditions.of, shape.recur)], draws=draws)
+        query = LoopQuery(~ceasing & ~spent & ~barred, [*map(self._conditions.of, shape.recur)], draws=draws)
         ties = ceasing & self._ties
         if shape.hold == TRUE and shape.first == TRUE and shape.trigger is None:
             return self._loop_among(zones, self._where(shape.lasting), query, ties)
@@ -461,6 +476,10 @@ class ZoneRuns:
         from conclave.engines.zones.draws import Draws
 
         return Draws(self.zones)
+
+    @cached_property
+    def _partial_rule(self) -> Rule | None:
+        return None if self._draws is None else self._draws.partial_rule(self.model)
 
     @cached_property
     def _may_stop_time(self) -> bool:
