@@ -62,8 +62,8 @@ from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder, met_initially
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.random_loops import (
-    drawn_timers,
     PartialDraw,
+    drawn_timers,
     draws_in_loop,
     needs_trap,
     random_rules_in_loop,
