@@ -1,4 +1,4 @@
-"""Faults of links that have no effect on a model are refused, never reported as survived."""
+"""Each network gets the faults that it does not set itself. A result names a fault if and only if it has a step."""
 
 from __future__ import annotations
 
@@ -6,16 +6,17 @@ from typing import Any
 
 import pytest
 
-from conclave import ANY, Election, Network
+from conclave import ANY, FIFO, Election, Network, Param, Range, UnreliableLinks, Var, fault, override, when
 from conclave.base.errors import UsageError
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.kubernetes import Kubernetes
+from conclave.semantics.results.scope_text import describe_faults
 
 
 class Deaf(Election):
-    """Its network names a fault of its own, and so has none of the election."""
+    """Its network takes none of the faults of the election."""
 
-    net = Network(Election.Node, carries=Election.Node, losses=0)
+    net = Network(Election.Node, carries=Election.Node, losses=0, duplicates=0, order=FIFO)
 
 
 class HalfTold(Election):
@@ -25,7 +26,7 @@ class HalfTold(Election):
 
 
 class Mentions(Deaf):
-    """A method of its own asks for them."""
+    """A method of its own asks for them, but no step loses a message."""
 
     def can_elect(self) -> bool:
         return self.losses < 2
@@ -34,7 +35,7 @@ class Mentions(Deaf):
 @pytest.mark.parametrize("given", [{"losses": 1}, {"duplicates": 2}, {"order": ANY}])
 def test_faults_that_cannot_happen(given: dict[str, Any]) -> None:
     (name,) = given
-    with pytest.raises(UsageError, match=rf"{name}=\w+ has no effect on Deaf: .* {name}=Election.{name}\)"):
+    with pytest.raises(UsageError, match=rf"{name}=\w+ has no effect on Deaf: .* remove {name}= from the Network net"):
         Deaf(**given)
     with pytest.raises(UsageError, match=f"{name}=.* has no effect on Kubernetes: it has no network"):
         Kubernetes(**given)
@@ -43,6 +44,84 @@ def test_faults_that_cannot_happen(given: dict[str, Any]) -> None:
 
 def test_faults_that_may_happen() -> None:
     assert HalfTold(losses=2).networks["net"].losses == 1
-    assert Mentions(losses=2).parameters["losses"] == 2
-    with pytest.raises(UsageError, match="duplicates=1 has no effect on Mentions"):
-        Mentions(duplicates=1)
+    assert describe_faults(HalfTold(losses=2)) == "at most 1 lost message"
+
+
+@pytest.mark.parametrize("name", ["losses", "duplicates"])
+def test_reading_a_parameter_is_no_step(name: str) -> None:
+    with pytest.raises(UsageError, match=f"{name}=1 has no effect on Mentions"):
+        Mentions(**{name: 1})
+
+
+def test_a_default_that_no_network_takes_is_refused() -> None:
+    class Lossy(Deaf):
+        losses = Param(3)
+
+    with pytest.raises(UsageError, match="losses=3 has no effect on Lossy"):
+        Lossy()
+
+
+@pytest.mark.parametrize("base", [Election, UnreliableLinks])
+@pytest.mark.parametrize("own", [{}, {"losses": 0}, {"losses": 1}, {"duplicates": 0}, {"order": FIFO}])
+def test_each_argument_of_each_network_is_decided_alone(base: type, own: dict[str, Any]) -> None:
+    class Two(base):
+        plain = Network(Range(2), carries=None, capacity=lambda m: 1 + m.duplicates)
+        special = Network(Range(2), carries=None, **own)
+
+    given = {"losses": 3, "duplicates": 2, "order": ANY}
+    networks = Two(**given).networks
+    assert {name: getattr(networks["plain"], name) for name in given} == given
+    assert {name: getattr(networks["special"], name) for name in given} == given | own
+
+
+class Mixed(Election):
+    votes = Network(Election.Node, carries=None)
+    beats = Network(Election.Node, carries=None, losses=0, order=FIFO)
+
+
+class Fixed(Election):
+    net = Network(Election.Node, carries=None, losses=2, order=ANY)
+
+
+class Sending(Mixed):
+    crashes = Param(1)
+    partial_sends = Param(True)
+
+
+class Unrelated(UnreliableLinks):
+    partitions = Param(2)
+
+
+@pytest.mark.parametrize(
+    ("model", "given", "expected"),
+    [
+        (Mixed, {"losses": 3}, "at most 3 lost messages on votes"),
+        (Mixed, {"duplicates": 1}, "at most 1 duplicated message on each network"),
+        (Mixed, {"order": ANY}, "reordering links on votes"),
+        (Fixed, {}, "at most 2 lost messages, reordering links"),
+        (Sending, {}, "at most 1 crash, partial sends"),
+        (Unrelated, {}, "no faults"),
+    ],
+)
+def test_the_faults_are_read_off_the_steps(model: type, given: dict[str, Any], expected: str) -> None:
+    assert describe_faults(model(**given)) == expected
+
+
+class Immortal(Election):
+    crash = override(None)
+
+
+class Fragile(Immortal):
+    has_failed = Var(bool)
+
+    @fault
+    def fail(self) -> None:
+        when(self.crashes > 0)
+        self.has_failed = True
+
+
+def test_a_fault_whose_step_is_removed_is_refused() -> None:
+    assert describe_faults(Immortal()) == "no faults"
+    with pytest.raises(UsageError, match="crashes=1 has no effect on Immortal: Immortal has removed the fault crash"):
+        Immortal(crashes=1)
+    assert describe_faults(Fragile(crashes=1)) == "the fault fail"

@@ -44,6 +44,8 @@ _DETECTOR = {"suspects", "suspected", "suspect_wrongly", "trust_again"}
 
 def with_idle_parameters(result: Run) -> Run:
     """Add a warning for each such parameter about which ``result`` has none yet."""
+    # A warning is enough: each such fault has its steps, and was checked, or cannot occur in any run. Any other idle
+    # parameter gives the same runs with every value. A fault without its steps is refused when the model is bound.
     warned = {warning.parameter for warning in result.warnings if warning.kind == NO_EFFECT}
     model = result.model
     warnings = []

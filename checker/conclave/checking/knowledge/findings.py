@@ -26,7 +26,7 @@ _CALLBACKS = ("forget", "wake", "on_lost", "on_expired")
 """The code of a node that a fault calls."""
 OBSERVERS = ("is_leader", "leader_of", "term_of")
 """What these read is the result of the algorithm, and no history variable."""
-LINK_STATE = ("broken", "cut_for_good", "party_is_cut")
+LINK_STATE = ("broken", "cut_for_good", "party_is_cut", "_link_heals")
 
 
 class Use(Enum):

@@ -90,7 +90,7 @@ _DECORATORS |= {"timeout", "lemma", "measure", "override"}
 _DECORATED = ("function", "member", "more")
 """The parameters that only catch what a decorator is put on."""
 
-_INTERNAL = {"resolve", "links", "names_faults", "probabilities", "parts", "rebuild", "walk"}
+_INTERNAL = {"resolve", "links", "probabilities", "parts", "rebuild", "walk"}
 _INTERNAL |= {"check_environment", "spend_drift", "end_session", "text", "at"}
 """Methods of public classes that only Conclave calls."""
 

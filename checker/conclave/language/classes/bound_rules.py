@@ -16,6 +16,7 @@ from math import prod
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
+from conclave.language.classes.early_reads import reading_variables, reject_read
 from conclave.language.classes.marks import mark_value
 from conclave.language.data.counters import counters_in
 from conclave.language.data.domains import Domain, Uniform, as_domain, is_same_domain
@@ -250,7 +251,8 @@ def _method_rule(
         declaration = mark.parameters[argument]
         typ = resolve(declaration)
         _check_parameter_type(name, argument, typ, pos)
-        distribution = declaration.probabilities(typ, model) if isinstance(declaration, Weighted) else ()
+        with reading_variables(model, partial(reject_read, f"a probability of {argument}", position=pos)):
+            distribution = declaration.probabilities(typ, model) if isinstance(declaration, Weighted) else ()
         parameters.append(RuleParameter(argument, typ, isinstance(declaration, Uniform), distribution))
     _check_instance_count(name, parameters, pos)
 

@@ -137,15 +137,17 @@ def functions_of(classes: Iterable[type]) -> Iterator[FunctionType]:
 @lru_cache(maxsize=64)
 def is_assigned(cls: type, variable: str) -> bool:
     """Return whether a method of a model has a statement such as ``self.variable[i] = ...``."""
-    for function in functions_of(base for base in cls.__mro__[:-1] if not is_environment_class(base)):
-        if variable not in function.__code__.co_names:
-            continue
-        # The target of an assignment begins at the same place in the source as the attribute in it.
-        starts = [(op, op.positions and op.positions[::2]) for op in dis.get_instructions(function)]
-        uses = {start for op, start in starts if op.opname in _ATTRIBUTE_OPS and op.argval == variable}
-        if any(op.opname in ("STORE_SUBSCR", "STORE_ATTR") and start in uses for op, start in starts):
-            return True
-    return False
+    functions = functions_of(base for base in cls.__mro__[:-1] if not is_environment_class(base))
+    return any(assigns(function, variable) for function in functions)
+
+
+def assigns(function: FunctionType, variable: str) -> bool:
+    if variable not in function.__code__.co_names:
+        return False
+    # The target of an assignment begins at the same place in the source as the attribute in it.
+    starts = [(op, op.positions and op.positions[::2]) for op in dis.get_instructions(function)]
+    uses = {start for op, start in starts if op.opname in _ATTRIBUTE_OPS and op.argval == variable}
+    return any(op.opname in ("STORE_SUBSCR", "STORE_ATTR") and start in uses for op, start in starts)
 
 
 def reachable_functions(cls: type, function: FunctionType) -> list[FunctionType]:

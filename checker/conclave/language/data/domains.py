@@ -62,8 +62,6 @@ class Domain(Generic[T]):
     name: str | None = None
     position: Position | None
     """Source position of the declaration."""
-    keywords: frozenset[str]
-    """Names of the arguments that were passed by keyword."""
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
         """Return the concrete type for the given parameter values."""
@@ -100,7 +98,6 @@ class Domain(Generic[T]):
                 raise mistake_here(f"{cls.__name__}(...): {error}", f"write {example}") from None
             self = super().__new__(cls)
             self.position = current_position()
-            self.keywords = frozenset(named)
             return self
 
         def __ror__(self, other):

@@ -26,7 +26,6 @@ from conclave.language.data.types import Plain, Type
 from conclave.language.data.values import to_plain
 from conclave.language.diagnostics.arity import check_takes_model
 from conclave.language.diagnostics.source_positions import position_of
-from conclave.language.diagnostics.warnings import ModelWarning, warn
 
 MAX_LISTED_VALUES = 10_000
 """Maximum number of initial values that are enumerated for a union or a product of parts."""
@@ -91,14 +90,13 @@ def initial_values(typ: Type, initial: Any, model: Any) -> InitialValues:
         raise
 
     if _is_function_of_key(initial, typ):  # ``lambda i: i == 0`` gives every key False
-        warn(model, ModelWarning("initial", problem, _per_key_remedy(typ, model), position_of(initial)))
+        raise ModelMistake(problem, _per_key_remedy(typ, model), position_of(initial))
     return values
 
 
 def _is_function_of_key(function: FunctionType, typ: Type) -> bool:
     """Return whether a function maps the keys of a map to different values, which one of the model cannot."""
-    code = function.__code__
-    if not isinstance(typ, types.MapType) or not code.co_argcount or code.co_varnames[0] in ("m", "model", "self", "_"):
+    if not isinstance(typ, types.MapType):
         return False
     try:
         first, *others = map(function, typ.keys)

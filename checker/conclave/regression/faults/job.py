@@ -13,6 +13,7 @@ from typing import Any
 
 from conclave.base.channel import Channel
 from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, without_deadlines
+from conclave.base.errors import NoEffect
 from conclave.base.numerals import plural
 from conclave.base.scheduler import FIRST_TURN_SECONDS
 from conclave.checking.asking.unknown import all_unknown
@@ -24,7 +25,6 @@ from conclave.checking.loading.find_model import violated_by_mistake
 from conclave.checking.questions import asks_about_competition
 from conclave.checking.run_engine import run_engine
 from conclave.checking.shrinking.simplification import simplify_traces
-from conclave.language.faults.links import NoEffect
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate
 from conclave.language.properties import NO_MODEL_ERROR

@@ -264,8 +264,7 @@ class Provenance:
 
 def _initial_readings(model: Model, cells: Cells) -> Iterator[tuple[int, int]]:
     """Yield each cell whose ``initial=`` reads a clock, with that clock: the cell moves when the clock does."""
-    first = {name: typ.first for name, typ in model.variables.items()}
-    first |= {name: model.initial_values[name].listed[0] for name in clock_variables(model)}
+    first = {name: next(iter(model.initial_values[name])) for name in model.variables}
     unmoved = _initial_instants(model, cells, first)
     for name in clock_variables(model):
         clocks = cells.places[name].rows[0]

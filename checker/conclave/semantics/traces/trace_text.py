@@ -20,7 +20,7 @@ from conclave.language.data.types import EnumType, MapType, OptionalType, Plain,
 from conclave.language.diagnostics.source_positions import SHIPPED_DIRS
 from conclave.language.election import identities_of
 from conclave.language.model import InitialKind, Model, Rule, RuleAction, State
-from conclave.language.partitions import Partitions, side_of
+from conclave.language.partitions import LINK_HEALS, Partitions, side_of
 from conclave.language.party import PartyType
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step
@@ -214,7 +214,7 @@ def budget_names(model: Model) -> frozenset[str]:
     shared = {f"{fault}_left" for fault in faults}
     if budget_of(model) is not None:
         shared |= {EARLY_TIMEOUTS_LEFT, DUE}
-    shared |= hidden_names(model)
+    shared |= {*hidden_names(model), LINK_HEALS}
     per_link = {f"{name}_{fault}_left" for name in model.networks for fault in ("losses", "duplicates")}
     return frozenset((shared | per_link | StateWording.of(model).hidden_variables) & model.variables.keys())
 

@@ -12,10 +12,9 @@ from functools import cached_property
 from itertools import islice, product
 from typing import Any
 
-from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.errors import ModelMistake, NoEffect, UsageError
 from conclave.base.numerals import plural
 from conclave.language.data.counters import ABSOLUTE_SPREAD, map_counters
-from conclave.language.faults.links import depends_on_parameter
 from conclave.language.faults.party_cuts import PARTY_CUTS
 from conclave.language.model import Model, State
 from conclave.language.params import UNLIMITED
@@ -153,8 +152,11 @@ def parameters_for(model: type[Model], logs: Logs, chosen: Mapping[str, Any]) ->
     if model.__has_own_cuts__ and PARTY_CUTS in faults:  # logs show the steps of the model's own fault
         faults[PARTY_CUTS] = UNLIMITED
     nodes = {"n": len(logs.nodes)} if "n" in model.declared_parameters else {}
-    if "losses" in faults and not depends_on_parameter(model(**nodes), "losses", UNLIMITED):
-        del faults["losses"]
+    if "losses" in faults:
+        try:
+            model(**nodes, losses=UNLIMITED)
+        except NoEffect:
+            del faults["losses"]
     return faults | nodes | model.declared_parameters.renamed(logs.parameters) | dict(chosen)
 
 

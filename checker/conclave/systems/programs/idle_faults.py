@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
+from conclave.base.errors import NoEffect
 from conclave.language.diagnostics.warnings import NO_EFFECT, ModelWarning, warn
-from conclave.language.faults.links import NoEffect
 from conclave.language.network import ANY
 from conclave.semantics.results.verdict import Outcome, Run
 from conclave.systems.programs import departures
@@ -30,6 +30,7 @@ def reject_idle_faults(result: Run) -> Run:
         problem = f"{name}={parameter.show(model.parameters[name])} has no effect on {type(model).__name__}: {reason}"
         if outcomes <= {Outcome.HOLDS, Outcome.UNKNOWN}:
             raise NoEffect(name, problem, reason)
+        # A warning is enough: the fault cannot occur, so no run is missing, and the check fails anyway.
         warn(model, ModelWarning(NO_EFFECT, problem, "leave it out", parameter=name))
     return result
 

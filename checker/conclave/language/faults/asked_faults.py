@@ -1,0 +1,53 @@
+"""Refuses a built-in fault that was asked for, if the model has removed its steps: it would seem to survive it."""
+
+from typing import Any
+
+from conclave.base.errors import NoEffect
+from conclave.language.classes.bytecode import declaration_dependencies, is_user_class, reachable_functions, uses_in
+from conclave.language.classes.marks import mark_value
+from conclave.language.classes.overriding import suppressed_steps
+from conclave.language.faults.fault_bounds import budget_parameter
+from conclave.language.rules import RuleKind
+
+
+def is_asked_for(model: Any, name: str, off: object) -> bool:
+    """Return whether the user has turned a fault on, by a parameter or by a default in a class of their own."""
+    value = model.parameters.get(name, off)
+    if type(value) is not type(off) or value == off:
+        return False
+    owner = next(base for base in type(model).__mro__ if name in vars(base))
+    return value != model.declared_parameters[name].default or is_user_class(owner)
+
+
+def is_spent_by_own_step(model: Any, budget: str) -> bool:
+    """Return whether a step of the model counts against a budget, or a fault of the model depends on it."""
+    cls = type(model)
+    for rule in model.rules:
+        if rule.name not in cls.rule_names or rule.function.__module__.startswith("conclave.language."):
+            continue
+        uses = [use for function in reachable_functions(cls, rule.function) for use in uses_in(function)]
+        if any(use.name == f"{budget}_left" and use.is_assigned for use in uses):
+            return True
+        read = {use.name for use in uses if use.on_self}
+        read |= declaration_dependencies([cls.declared_variables.get(name) for name in read])
+        if rule.kind is RuleKind.FAULT and (budget in read or rule.bound == budget):
+            return True
+    return False
+
+
+def reject_faults_without_steps(model: Any) -> None:
+    """Raise ``NoEffect`` for the first such fault."""
+    cls = type(model)
+    faults = (rule.name for rule in model.rules if rule.kind is RuleKind.FAULT)
+    served = {budget_parameter(name, cls.declared_parameters) for name in faults}
+    for step in suppressed_steps(cls):
+        budget = budget_parameter(step.name, cls.declared_parameters)
+        if budget is None or budget in served or mark_value(step.environment, step.name).kind is not RuleKind.FAULT:
+            continue
+        if is_asked_for(model, budget, 0) and not is_spent_by_own_step(model, budget):
+            value = cls.declared_parameters[budget].show(model.parameters[budget])
+            reason = f"{step.owner.__name__} has removed the fault {step.name}"
+            place = f" ({step.position})" if step.position else ""
+            remedy = f"give {budget}=0, or keep {step.name} a @fault"
+            problem = f"{budget}={value} has no effect on {cls.__name__}: {reason}{place}"
+            raise NoEffect(budget, f"{problem}; {remedy}", reason)
