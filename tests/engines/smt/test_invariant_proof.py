@@ -37,7 +37,7 @@ def test_all_states_are_an_inductive_invariant() -> None:
     goal = goal_of(ChangRoberts(n=3))
     found = listed_proof(goal)
     assert found is not None and found.outcome is Outcome.HOLDS and found.invariant is not None
-    assert "the set of all 150 reachable states" in found.reason
+    assert "inductive invariant: the 150 reachable states" in found.reason
     assert first_unmet(goal, full_invariant(goal, found.invariant), Limits()) is None
 
 
