@@ -20,8 +20,10 @@ from conclave.base.deadline import Deadline
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.errors import ConclaveWarning
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import WIDENING_SECONDS
+from conclave.semantics.results.assumptions import ON_TIME
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
 
 HOLDS = "holds"
@@ -114,6 +116,7 @@ class Answer:
     cutoffs: the limits that the line of each ◐ names.
     widening: for each verdict, the factor by which the search that has found it has widened the limits.
     unfinished: the properties for which time or memory ran out. That depends on the machine, and obeys no law.
+    tick: the resolution of time, if a proof rests on the durations of timeouts.
     """
 
     verdicts: dict[str, str]
@@ -125,6 +128,7 @@ class Answer:
     figure: Figure | None
     assumptions: tuple[str, ...]
     warnings: tuple[str, ...]
+    tick: int | None = None
 
     @property
     def marks(self) -> dict[str, str]:
@@ -139,10 +143,6 @@ class Answer:
 
     def bounded_by(self, kinds: Collection[CutoffKind]) -> set[str]:
         return {name for name, cutoffs in self.cutoffs.items() if any(cutoff.kind in kinds for cutoff in cutoffs)}
-
-    @property
-    def tick(self) -> int | None:
-        return self._assumed(r"resolution of time is (\d[\d ]*)")
 
     @property
     def longest_stall(self) -> int | None:
@@ -182,6 +182,7 @@ def answer(question: Question) -> Answer:
         figure=figure,
         assumptions=run.assumptions,
         warnings=tuple(warning.problem for warning in run.warnings),
+        tick=timing_of(run.model).resolution if ON_TIME in run.assumptions else None,
     )
 
 

@@ -84,7 +84,7 @@ def told_by_run():
     }
     return (
         verdicts,
-        "own faults" in result.verdicts[0].scope,
+        "the fault " in result.verdicts[0].scope,
         str(result.failover),
         result.model.parameters["leader_within"],
     )
