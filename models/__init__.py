@@ -22,6 +22,6 @@ give two leaders, list it in ``__unsafe_delays__``, too: the verdict on uniquene
 parameter is the longest delay, so the model must also allow each shorter one. If that takes a rule, return its name
 from ``__switched_off__`` while the delay is 0: a rule that is never enabled would fail recorded suites.
 
-Users derive from these models, so their names are public. If you add a name to one, list it in
-``language/compatibility/shipped_additions.py``, so that a subclass which has that name already keeps its meaning.
+Users derive from these models, so their names are public. If you add a name to one, list it in ``CHANGELOG.md``: a
+subclass that has that name already overrides it, or is refused.
 """

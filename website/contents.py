@@ -9,6 +9,7 @@ from website.manual import Manual
 from website.reference import page_of_schema, write_reference
 
 _OUTSIDE_DOCS = {
+    "changelog": "CHANGELOG.md",
     "contributing": "CONTRIBUTING.md",
     "architecture": "ARCHITECTURE.md",
     "benchmarks": "benchmarks/README.md",

@@ -1,11 +1,10 @@
-"""Every public method of every base class, as a user's own rule: nothing of the environment is lost without a word."""
+"""The ways to replace a step of the environment on purpose; ``test_clashes.py`` has the accidents."""
 
 from __future__ import annotations
 
 import importlib
 import inspect
 import pkgutil
-from functools import cache
 
 import pytest
 
@@ -14,9 +13,8 @@ import conclave.models
 from conclave import Coordination, Election, Model
 from conclave.errors import ModelMistake
 from conclave.language.classes.bytecode import returns_nothing
-from conclave.language.classes.overriding import is_explicit_override, overriding_warnings, suppressed_steps
-from conclave.language.compatibility.additions import is_shadowed
-from conclave.language.diagnostics.warnings import warnings_of
+from conclave.language.classes.clashes import reject_clashes
+from conclave.language.classes.overriding import is_explicit_override, suppressed_steps
 from conclave.models.bully import Bully
 from conclave.models.patroni import Patroni
 from conclave.semantics.results.scope_text import describe_scope
@@ -48,26 +46,11 @@ TIMED = """
         when(self.clock[i] == 0 and self.level[i] == 1)
         self.level[i] = 2
 """
-FAULTS = {"crashes": 1, "restarts": 1, "pauses": 1, "hangs": 1, "drift": 1, "partitions": 1, "wrong_suspicions": 1}
+FAULTS = {name: 1 for name, parameter in Coordination.declared_parameters.items() if parameter.unlimited}
 
 
 def named(one):
     return getattr(one, "__name__", one)
-
-
-def bound(base, body, name="something_else"):
-    more = {"crashes": 1, "restarts": 1, "cuts": 1} if base is Coordination else FAULTS
-    return derive(base, TIMED + body, name)(n=2, **more)
-
-
-def shape(model, name="something_else"):
-    """The steps that leave each of the first states, in whichever order the rules are declared."""
-    return sorted(sorted(step.partition(" ->")[0] for step in steps) for steps in meaning(model, name, depth=3))
-
-
-@cache
-def renamed(base, body):
-    return shape(bound(base, body))
 
 
 def test_the_inspection_finds_steps_and_hooks():
@@ -75,25 +58,14 @@ def test_the_inspection_finds_steps_and_hooks():
     assert {"forget", "wake", "on_expired", "forget_party", "check_parameters"} <= {name for _, name in HOOKS}
 
 
-@pytest.mark.parametrize("role", ["rule", "fault"])
-def test_a_method_as_an_own_step_changes_nothing_or_is_reported(role):
-    for base, name in METHODS:
-        try:
-            model = bound(base, ROLES[role], name)
-        except (ModelMistake, conclave.errors.UsageError):
-            assert base is not Coordination and (hasattr(Model, name) or name == "cut_link")
-            continue
-        if not any(one.problem.startswith(f"{name} ") and one.position.line > 5 for one in warnings_of(model)):
-            assert name not in base.rule_names or is_shadowed(type(model), name), name
-            assert shape(model, name) == renamed(base, ROLES[role]), name
-
-
 @pytest.mark.parametrize(("base", "name"), STEPS, ids=named)
-def test_the_remedies_end_the_warning(base, name):
+def test_the_remedies_end_the_refusal(base, name):
     arguments = ", ".join(list(inspect.signature(getattr(base, name)).parameters)[1:])
     method = f"    def {name}(self, {arguments}):\n        self.level[0] = 1\n"
     for loud in (method, f"    {name} = None"):
-        assert [one.position.line >= 5 for one in overriding_warnings(derive(base, TIMED + loud))] == [True]
+        with pytest.raises(ModelMistake, match=f"{name} replaces the step") as refusal:
+            reject_clashes(derive(base, TIMED + loud), FAULTS)
+        assert refusal.value.position.line >= 5
     for quiet in (
         f"{method}        super().{name}({arguments})",
         f"{method}        Base.{name}(self, {arguments})",
@@ -102,7 +74,7 @@ def test_the_remedies_end_the_warning(base, name):
         f"    {name} = override(None)",
         f"    another = Base.{name}\n    {name} = None",
     ):
-        assert list(overriding_warnings(derive(base, TIMED + quiet))) == [], quiet
+        reject_clashes(derive(base, TIMED + quiet), FAULTS)
 
 
 @pytest.mark.parametrize(("base", "name"), HOOKS, ids=named)
@@ -120,16 +92,16 @@ def test_a_session_ends_whatever_forget_does(call):
 
 
 def test_a_part_of_a_step_is_not_lost_either():
-    (warning,) = overriding_warnings(derive(Coordination, ROLES["procedure"], "end_session"))
-    assert "Coordination.end_session" in warning.problem
+    with pytest.raises(ModelMistake, match=r"Coordination\.end_session"):
+        derive(Coordination, ROLES["procedure"], "end_session")()
 
 
-def test_variants_of_algorithms_and_shipped_models_get_no_warning():
-    assert not list(overriding_warnings(derive(Bully, "    def notice(self, i):\n        when(False)")))
-    assert not list(overriding_warnings(derive(Patroni, "    def resume(self, i):\n        when(False)")))
+def test_variants_of_algorithms_and_shipped_models_are_accepted():
+    reject_clashes(derive(Bully, "    def notice(self, i):\n        when(False)"), FAULTS)
+    reject_clashes(derive(Patroni, "    def resume(self, i):\n        when(False)"), FAULTS)
     for module in pkgutil.walk_packages(conclave.models.__path__, "conclave.models."):
         for cls in vars(importlib.import_module(module.name)).values():
-            if isinstance(cls, type) and issubclass(cls, Model):  # marked, so that a copy has no warning either
+            if isinstance(cls, type) and issubclass(cls, Model):  # marked, so that a copy is accepted, too
                 assert all(is_explicit_override(one.owner, one.name) for one in suppressed_steps(cls))
 
 
@@ -137,13 +109,6 @@ def test_variants_of_algorithms_and_shipped_models_get_no_warning():
     ("body", "words"),
     [
         ("", "at most 1 crash, at most 1 restart"),
-        (ROLES["rule"], "at most 1 crash, the built-in restart replaced"),
-        ("    restart = None", "at most 1 crash, the built-in restart replaced"),
-        ("    @override" + ROLES["rule"], "at most 1 crash"),
-        (
-            ROLES["fault"],
-            "restarts=1, at most 1 crash, the fault restart at most 1 time, the built-in restart replaced",
-        ),
         ("    @override" + ROLES["fault"], "at most 1 crash, at most 1 restart, the fault restart"),
     ],
 )

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from conclave import Bool, Election, Param, check, timeout, when
-from conclave.command.common import EXIT_FAILED, EXIT_OK
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from conclave.errors import ConclaveWarning, UsageError
 from conclave.models.client_go import ClientGo
@@ -170,8 +170,6 @@ def test_a_rejected_setting_only_warns_a_subclass():
     [
         ("client-go", "the border", ""),
         ("client-go", "half a second", "ClientGo was corrected in version 0.13.0"),
-        ("client-go", "in seconds", "write lease=15s, or lease=15ms if that is meant"),
-        ("client-go", "in seconds", "An earlier version accepted that"),
         ("read-lease", "drift", "ReadLease was corrected in version 0.13.0"),
     ],
 )
@@ -181,6 +179,11 @@ def test_a_suite_of_0_12_names_the_correction(suite, name, words, tmp_path, caps
     assert status == (EXIT_FAILED if words else EXIT_OK)
     assert words in out
     assert ("was corrected" in out) == bool(words)
+
+
+def test_a_suite_of_0_12_with_a_setting_that_client_go_rejects_says_what_to_write(tmp_path, capsys):
+    assert main(["check", shutil.copy(RELEASED / "client-go.toml", tmp_path), "--only", "in seconds"]) == EXIT_USAGE
+    assert "write lease=15s, or lease=15ms if that is meant" in " ".join(capsys.readouterr().out.split())
 
 
 @pytest.mark.parametrize(("margin", "is_vacuous"), [(14999, False), (15000, True)])

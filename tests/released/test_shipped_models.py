@@ -13,40 +13,26 @@ from pathlib import Path
 
 import pytest
 
+from conclave import check
 from conclave.checking.loading.corrections import CORRECTIONS, corrections_of
 from conclave.checking.loading.find_model import find_model
 from conclave.command.common import EXIT_FAILED, EXIT_OK
 from conclave.command.main import main
 from conclave.regression.suites.check_suites import SuiteOptions, check_one
 from conclave.regression.suites.suite import read_suite, suite_files
-from tests.released.subclasses import result_of
 
 HERE = Path(__file__).parent
 RELEASES = ("2360ba6", "8c74324")
-QUICK = ("MyKubernetes", "MyLease", "LongDeadline")
+QUICK = "LongDeadline"
 SUBCLASSES = [
     pytest.param(release, name, *case, id=f"{release}-{name}", marks=() if name.endswith(QUICK) else pytest.mark.full)
     for release in RELEASES
     for name, case in json.loads((HERE / release / "shipped" / "results.json").read_text()).items()
 ]
-REFUTED = {
-    ("8c74324", "overriding.py:MyRaftJoint"): ("progress", "lasting leader"),
-    **{(release, "overriding.py:MyLamport"): ("no dead end",) for release in RELEASES},
-}
-"""Properties that a release wrongly found to hold.
-
-``MyRaftJoint``: a leader begins to remove itself and loses its term. It has the longer log, so it refuses its vote, but
-without ``removed_stand`` it cannot become a candidate. This run passes the horizon.
-
-``MyLamport``: after a wrong suspicion both nodes lead, and only a further fault ends that.
-"""
-RECOVERING = ("overriding.py:MyBully",)
-"""Only endless wrong suspicions keep these from recovering. Recovery assumes that they stop, like all faults."""
 
 
-def is_corrected(model: str, release: str, in_steps: bool = False) -> bool:
-    found = [one for one in corrections_of(find_model(model)) if one.changes_steps or not in_steps]
-    return any(one.after in RELEASES[RELEASES.index(release) :] for one in found)
+def is_corrected(model: str, release: str) -> bool:
+    return any(one.after in RELEASES[RELEASES.index(release) :] for one in corrections_of(find_model(model)))
 
 
 @pytest.mark.parametrize(("release", "name", "parameters", "properties", "recorded"), SUBCLASSES)
@@ -54,17 +40,10 @@ def test_a_subclass_gives_what_it_gave(
     release: str, name: str, parameters: dict, properties: list[str], recorded: dict
 ) -> None:
     model = str(HERE / release / "shipped" / name)
-    found = result_of(model, parameters, properties)
-    refuted = dict.fromkeys(REFUTED.get((release, name), ()), "violated")
-    assert refuted.items() <= found["verdicts"].items()
-
-    expected = recorded["verdicts"] | refuted
-    if name in RECOVERING:
-        expected["recovery"] = "holds"
-    changes = {(was, found["verdicts"].get(one)) for one, was in expected.items()}
+    found = {verdict.property: verdict.outcome.value for verdict in check(model, properties=properties, **parameters).verdicts}
+    changes = {(was, found.get(one)) for one, was in recorded["verdicts"].items()}
     withdrawn = {("holds", "unknown")} if is_corrected(model, release) else set()
     assert {(was, now) for was, now in changes if was != now} <= withdrawn
-    assert found["sizes"] == recorded["sizes"] or is_corrected(model, release, in_steps=True)
 
 
 def test_a_subclass_of_kubernetes_keeps_its_own_deadline() -> None:

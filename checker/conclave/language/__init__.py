@@ -15,7 +15,7 @@ Start with ``model.py`` and ``rules.py``, then read ``election.py``, the base cl
   steps out of a state are allowed.
 * ``classes/`` makes a bound model of a class, and ``diagnostics/`` tells its author of mistakes. A warning at the
   verdicts takes one call of ``warn`` (``diagnostics/warnings.py``).
-* A new name in a base class or a shipped model is listed in ``compatibility/``, so that users' subclasses keep theirs.
+* A new name in a base class or a shipped model may clash with one of a user's subclass, so ``CHANGELOG.md`` lists it.
 
 ``ModelFault`` is the exception for a model error in a reachable state, and ``ModelMistake`` that for an invalid model.
 Everywhere else, a *fault* is a failure in the modeled system, such as a crash.
@@ -29,7 +29,7 @@ A verdict should not depend on how a model is spelled. Advice may guess from the
 * ``semantics/interpreter/timer_guards.py`` finds the last guard of a timeout.
 * ``timeouts/durations.py`` reads its numbers for a default limit, which the verdict states.
 * ``classes/time_inference.py`` follows its parameters, to tell which of them take a unit.
-* ``faults/ignored_defaults.py`` warns of an unread member that hides a fault.
+* ``classes/clashes.py`` and ``faults/impossible.py`` tell by the names in it whether to refuse the model.
 
 The guide of ``data/`` says how to declare a new type. The compiler needs its symbolic value, conversions and
 comparisons (``semantics/compiler/typed_values.py``, ``semantics/compiler/conversion.py``,

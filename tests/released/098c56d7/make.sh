@@ -2,7 +2,6 @@
 # Wrote the files beside the models, with Conclave as of commit 098c56d7 installed: cd here, and run it.
 set -euo pipefail
 
-python ../surface.py > surface.txt
 
 suite() {  # NAME MODEL PARAMETERS...: a configuration for each
   echo "model = \"$2\"" > $1.toml

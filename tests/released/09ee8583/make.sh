@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
-# Wrote the suites and surface.txt, with Conclave as of commit 09ee8583 installed: cd here, and run it.
+# Wrote the suites, with Conclave as of commit 09ee8583 installed: cd here, and run it.
 set -euo pipefail
 
-python ../surface.py > surface.txt
 
 suite() {  # NAME MODEL LINES...: a configuration for each, by the explorer and by the default engine
   echo "model = \"$2\"" > $1.toml

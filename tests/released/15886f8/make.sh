@@ -11,7 +11,6 @@ from conclave.actors.runtime import Reply, Request, Runtime, running
 from conclave.actors.serve import serve
 PYTHON
 
-python ../surface.py > surface.txt
 
 # The checkpoints of all releases are of one model.
 cp ../8c3c9ae/{greeting.py,greeting.toml,test_greeting.py} .

@@ -6,9 +6,7 @@ set -euo pipefail
 models=$(python -c "import conclave; print(*conclave.__path__)")/models
 grep -rhE '^from conclave\.' --include '*.py' "$models"/ | sort -u > imports.txt
 
-python ../surface.py > surface.txt
 
-python ../subclasses.py
 
 conclave new greeting
 cat >> greeting.toml <<'SUITE'

@@ -2,5 +2,5 @@
 
 Start with ``find_model.py``. ``sibling_modules.py`` isolates the imports of each folder. ``dependencies.py`` tells
 caches and checkpoints when a model has changed, and ``corrections.py`` lists the shipped models that changed after a
-release. ``probes.py`` helps to find out which parameters a model reads.
+release.
 """

@@ -8,8 +8,8 @@
    rules.
 3. ``model_state.py`` lists the initial states, and holds the state that rules read and write through ``self``.
 
-``bytecode.py`` and ``referenced_names.py`` find out what methods use, without their source. ``overriding.py`` warns of
-a method that replaces one of the environment by accident. ``probing.py`` observes whether a model reads a parameter
-that has the name of a fault. ``time_inference.py`` finds the parameters that take a unit, with ``unit_flow.py`` and
-``quantities.py``.
+``bytecode.py`` and ``referenced_names.py`` find out what methods use, without their source. ``defaults.py`` applies
+a value that the class gives to a built-in parameter. ``overriding.py`` finds what a model replaces of its environment,
+and ``clashes.py`` refuses that if it changes what is checked without being marked. ``time_inference.py`` finds the
+parameters that take a unit, with ``unit_flow.py`` and ``quantities.py``.
 """

@@ -15,7 +15,7 @@ from typing import Any
 
 from conclave.base.annotations import own_members
 from conclave.base.lazy_imports import global_value
-from conclave.language.classes.referenced_names import names_in, user_functions
+from conclave.language.classes.referenced_names import is_users, names_in, reachable, user_functions
 from conclave.language.data.domains import Domain
 from conclave.language.data.expressions import Expression
 from conclave.language.data.sizes import all_declarations
@@ -148,6 +148,32 @@ def assigns(function: FunctionType, variable: str) -> bool:
     starts = [(op, op.positions and op.positions[::2]) for op in dis.get_instructions(function)]
     uses = {start for op, start in starts if op.opname in _ATTRIBUTE_OPS and op.argval == variable}
     return any(op.opname in ("STORE_SUBSCR", "STORE_ATTR") and start in uses for op, start in starts)
+
+
+def names_in_classes(classes: Iterable[type]) -> set[str]:
+    """Return the names in all methods, and in the helpers and helper classes that they may use."""
+    found = set[str]()
+    for cls in classes:
+        methods = [*functions_of([cls])]
+        _, functions = reachable(object, methods)  # without the inherited methods, which read the fault
+        named = (function.__globals__.get(name) for function in functions for name in names_in(function.__code__))
+        helpers = [base for value in named if isinstance(value, type) for base in value.__mro__ if is_users(base)]
+        foreign = set(functions_of(helpers)) - set(methods)
+        names, functions = reachable(object, [*methods, *foreign])
+        for function in functions:
+            own = _own_attributes(function) if function in foreign else set()
+            found |= set(names_in(function.__code__)) - own
+        if names & {"getattr", "parameters"}:
+            found |= {text for function in functions for text in function.__code__.co_consts if isinstance(text, str)}
+    return found
+
+
+def _own_attributes(method: FunctionType) -> set[str]:
+    """Return the names that a method uses only on its own object."""
+    if method.__code__.co_varnames[:1] != ("self",):  # a static method may get the model first
+        return set()
+    uses = uses_in(method)
+    return {use.name for use in uses} - {use.name for use in uses if not use.on_self}
 
 
 def reachable_functions(cls: type, function: FunctionType) -> list[FunctionType]:

@@ -12,5 +12,5 @@ With ``start_within``, ``late_starts.py`` keeps each node down until it starts.
 In a model with instants, ``skew.py`` lets wall clocks differ and jump.
 In a model with time, ``suspends.py`` lets a host stand still with its clocks.
 ``survived.py`` reads which faults a model is meant to survive.
-``ignored_defaults.py`` warns of a member that seems to turn a fault on, but does not.
+``impossible.py`` refuses the default of a fault that a model cannot have.
 """

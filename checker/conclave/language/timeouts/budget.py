@@ -39,6 +39,7 @@ class EarlyTimeouts(Parameter):
     def __init__(self, default: int, doc: str) -> None:
         super().__init__(default, doc, least=0, most=None, unlimited=True)
         self.name = EARLY_TIMEOUTS
+        self.is_built_in = True
 
     def accept(self, value: Any) -> Any:
         if isinstance(value, str) and value in _WORDS:
@@ -77,6 +78,8 @@ def declare_budget(cls: Any) -> None:
         parameter = declared
     elif declared is None:
         parameter = EarlyTimeouts(UNSTATED, "timeouts that expire early in a run; auto: any number for safety, else 1")
+    elif type(declared) is int:
+        parameter = EarlyTimeouts(declared, "timeouts that expire early in a run")
     elif type(declared) is Parameter and type(declared.default) is int:
         parameter = EarlyTimeouts(declared.default, declared.doc or "timeouts that expire early in a run")
         parameter.position = declared.position

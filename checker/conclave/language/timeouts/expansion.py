@@ -24,7 +24,7 @@ from conclave.language.timeouts.timing import Timing, timing_of
 DUE = "_timeout_is_due"
 """The variable that says which nodes may still time out together with the one that just has."""
 
-_REPAIRS = {
+REPAIRS = {
     "heal": ("partitions", "broken_links"),
     "resume": ("pauses",),
     "stop_hanging": ("hangs",),
@@ -68,12 +68,12 @@ def fairness_for_starvation(model: Any) -> dict[str, Fairness]:
 
 def active_repairs(model: Any) -> set[str]:
     """Return the steps of the environment that end a fault which is turned on."""
-    return {name for name in _repairs_of(model) if any(map(model.parameters.get, _REPAIRS[name]))}
+    return {name for name in _repairs_of(model) if any(map(model.parameters.get, REPAIRS[name]))}
 
 
 def _repairs_of(model: Any) -> set[str]:
     bases = filter(is_environment_class, type(model).__mro__)
-    declared = {name for base in bases for name in _REPAIRS if name in vars(base)}
+    declared = {name for base in bases for name in REPAIRS if name in vars(base)}
     return declared | {"reconnect_party"} if has_party_cuts(model) else declared
 
 

@@ -3,9 +3,10 @@
 from typing import Any
 
 from conclave.base.exact import Time, exact
+from conclave.language.classes.defaults import declare_parameter
 from conclave.language.data.expressions import Expression
 from conclave.language.params import Parameter
-from conclave.language.timeouts.parameters import AUTOMATIC, declare_unless_own, has_durations
+from conclave.language.timeouts.parameters import AUTOMATIC, has_durations
 
 SUSPENDS = "suspends"
 SUSPEND_LENGTH = "suspend_length"
@@ -15,7 +16,7 @@ _MAX_SUSPENDS = 8
 
 
 class SuspendParameter(Parameter):
-    """``suspends`` or ``suspend_length``, unless the model has its own of that name."""
+    """``suspends`` or ``suspend_length``."""
 
 
 class SetBySuspends(Expression):
@@ -30,19 +31,19 @@ class SetBySuspends(Expression):
 
 
 def declare_suspends(cls: Any) -> None:
-    """Add the parameters to a class with time. They are no members, so that any subclass may have its own.
+    """Add the parameters to a class with time.
 
     A parameter ``suspends`` would be the budget of a rule ``suspend``, so a class with such a rule gets none.
     """
     if "suspend" in cls.rule_names:
         return
     doc = "times a host stands still in a run, with its monotonic clock and timers"
-    declare_unless_own(cls, SUSPENDS, SuspendParameter(0, doc, least=0, most=_MAX_SUSPENDS, unlimited=False))
+    declare_parameter(cls, SUSPENDS, SuspendParameter(0, doc, least=0, most=_MAX_SUSPENDS, unlimited=False))
     if has_suspend_parameter(cls) and has_durations(cls):
         doc = "time that each suspend lasts; 0: the sum of all timeouts"
         length = SuspendParameter(AUTOMATIC, doc, least=0, most=None, unlimited=False)
         length.is_time = True
-        declare_unless_own(cls, SUSPEND_LENGTH, length)
+        declare_parameter(cls, SUSPEND_LENGTH, length)
 
 
 def has_suspend_parameter(cls: Any, name: str = SUSPENDS) -> bool:

@@ -1,7 +1,5 @@
 """Static checks when a model is loaded. They cover every function reachable from its rules and properties."""
 
-import linecache
-import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
@@ -10,7 +8,6 @@ from weakref import WeakKeyDictionary
 
 from conclave.base.errors import ModelMistake
 from conclave.language.classes.bytecode import is_environment_class
-from conclave.language.classes.overriding import variable_clashes
 from conclave.language.data.variant import variant_of
 from conclave.language.diagnostics.source_positions import class_position, is_checker_file, is_environment_file
 from conclave.language.diagnostics.warnings import ModelWarning, warn
@@ -110,11 +107,6 @@ def blame_model(model: Model) -> Iterator[None]:
         position = mistake.position
         if position is None or not is_environment_file(position.file):
             raise
-
-        line = linecache.getline(position.file, position.line)
-        for name, clash in variable_clashes(type(model)).items():
-            if re.search(rf"\.{name}\b", line):
-                raise ModelMistake(clash.problem, "rename it", clash.position) from None
 
         model_position = class_position(type(model))
         if model_position is None:
