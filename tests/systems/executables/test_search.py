@@ -152,7 +152,7 @@ def test_a_node_that_depends_on_the_time_of_its_restart_gets_no_proof():
 
 
 @pytest.mark.soundness
-@pytest.mark.parametrize(("quirk", "sign"), [(0, "✓"), (1, "◐")])
+@pytest.mark.parametrize(("quirk", "sign"), [(1, "◐"), (0, "✓")])
 def test_other_seeds_are_tried_on_a_node_that_gets_no_event_after_its_start(quirk, sign):
     assert search("Starter", n=2, quirk=quirk).verdict("uniqueness").sign == sign
 
