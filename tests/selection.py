@@ -1,7 +1,8 @@
 """The pytest plugin that chooses which tests run, and reports how many it has left out.
 
-``pytest`` runs one case of each test in ``DEFAULT``: the first that is not marked ``middle`` or ``full``. ``--middle``
-runs all cases that are not marked ``full``, and ``--full`` runs everything. ``--sample`` thins out the middle tests.
+``pytest`` runs the tests in ``DEFAULT``, without the cases that are marked ``middle`` or ``full``. Of a test that is
+not marked ``soundness``, or is in ``COSTLY``, it runs only the first case. ``--middle`` runs all cases that are not
+marked ``full``, and ``--full`` runs everything. ``--sample`` thins out the middle tests.
 """
 
 from __future__ import annotations
@@ -17,17 +18,22 @@ import pytest
 
 DEFAULT = (
     "tests/laws/",  # Rewriting a model changes its verdicts only as the laws allow.
-    "soundness",  # The engines agree with the interpreter, with independent computations, and with each other.
+    "soundness",  # The code that a proof trusts agrees with a reference, and proves nothing false.
     "tests/released/test_stored_files.py",  # The files that earlier releases wrote still work.
+    "tests/released/test_saved_zones.py",  # Saved zones resume, and their layout belongs to their format.
     "tests/test_docs.py::test_everything_works_as_it_is_written[README.md]",  # The README's examples work.
     "tests/test_architecture.py",  # The layers import each other only in their order.
     "quick",  # The basic functions of every package work.
 )
 """What a plain ``pytest`` checks. An entry is the name of a marker, or the beginning of a test's id."""
 
+COSTLY = ("tests/laws/", "costly")
+"""The tests of soundness of which only the first case runs by default. The entries are like those of ``DEFAULT``."""
+
 NEVER_SAMPLED = (
     # The promises to users.
     "tests/released/test_stored_files.py",
+    "tests/released/test_saved_zones.py",
     "tests/test_docs.py",
     "tests/systems/executables/test_libraries.py",
     "tests/command/test_new_executable.py",
@@ -108,7 +114,8 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
 @pytest.hookimpl(wrapper=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> Generator[None]:
     """Mark the tests before pytest applies ``-k`` and ``-m``, and choose among those that it keeps."""
-    default = _first_cases(filter(_may_be_default, items))
+    candidates = [*filter(_may_be_default, items)]
+    default = _first_cases(candidates) | {*filter(_is_cheap_soundness, candidates)}
     for item in items:
         if item not in default:
             item.add_marker(pytest.mark.middle)
@@ -194,6 +201,10 @@ def _is_full(item: pytest.Item) -> bool:
 
 def _may_be_default(item: pytest.Item) -> bool:
     return _matches(item, DEFAULT) and not _matches(item, ("middle", "full"))
+
+
+def _is_cheap_soundness(item: pytest.Item) -> bool:
+    return _matches(item, ("soundness",)) and not _matches(item, COSTLY)
 
 
 def _matches(item: pytest.Item, entries: tuple[str, ...]) -> bool:

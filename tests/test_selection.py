@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.selection import DEFAULT, NEVER_SAMPLED
+from tests.selection import COSTLY, DEFAULT, NEVER_SAMPLED
 
 TOP = Path(__file__).parent.parent
 
@@ -39,6 +39,26 @@ def test_long(case):
 @pytest.mark.soundness
 @pytest.mark.parametrize("case", ["x", middle("y")])
 def test_verdicts(case):
+    pass
+"""
+SOUNDNESS = """
+import pytest
+from tests.random_cases import large, middle
+
+@pytest.mark.quick
+@pytest.mark.parametrize("case", "gh")
+def test_basics(case):
+    pass
+
+@pytest.mark.soundness
+@pytest.mark.parametrize("case", [*"ij", middle("k"), large("l")])
+def test_cheap(case):
+    pass
+
+@pytest.mark.soundness
+@pytest.mark.costly
+@pytest.mark.parametrize("case", [middle("m"), *"op"])
+def test_costly(case):
     pass
 """
 
@@ -98,6 +118,13 @@ def test_a_case_runs_or_is_counted(
     assert re.findall(r"left out: (?:at least )?(\d+)\. Add (--\w+)", output) == expected
 
 
+@pytest.mark.quick
+def test_all_cheap_cases_of_soundness_run_by_default(project: Path) -> None:
+    (project / "tests" / "laws" / "test_laws.py").write_text(f"{LAWS}\npytestmark = pytest.mark.soundness\n")
+    (project / "tests" / "test_others.py").write_text(SOUNDNESS)
+    assert passed_in(run(project, "")) == "agijo"
+
+
 def test_five_samples_share_the_middle_cases_and_each_has_all_laws(project: Path) -> None:
     others = OTHERS.replace('"gh"', '"123456789"').replace('middle("y")', '*map(middle, "yz")')
     (project / "tests" / "test_others.py").write_text(others)
@@ -129,7 +156,7 @@ def test_the_commit_chooses_the_sample_in_a_shallow_clone(project: Path) -> None
 
 
 @pytest.mark.quick
-@pytest.mark.parametrize("entry", sorted({*DEFAULT, *NEVER_SAMPLED}))
+@pytest.mark.parametrize("entry", sorted({*DEFAULT, *COSTLY, *NEVER_SAMPLED}))
 def test_each_entry_of_the_tables_exists(entry: str, pytestconfig: pytest.Config) -> None:
     """Otherwise, renaming a file would silently take its tests out of a selection."""
     path, _, case = entry.partition("::")
@@ -137,3 +164,11 @@ def test_each_entry_of_the_tables_exists(entry: str, pytestconfig: pytest.Config
     assert entry in markers or (TOP / path).exists()
     if case:
         assert f"def {case.partition('[')[0]}(" in (TOP / path).read_text()
+
+
+@pytest.mark.quick
+def test_the_guide_for_contributors_lists_the_default_tests() -> None:
+    section = (TOP / "CONTRIBUTING.md").read_text().partition("## The default tests")[2]
+    table = next(paragraph for paragraph in section.split("\n\n") if paragraph.startswith("|"))
+    listed = re.findall(r"^\|[^|`]*`([^`]+)`", table, re.M)
+    assert listed == [entry.partition("::")[0] for entry in DEFAULT]

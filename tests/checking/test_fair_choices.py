@@ -2,7 +2,11 @@
 
 from random import Random
 
+import pytest
+
 from conclave import Model, Range, Var, check, eventually, rule, temporal, when
+
+pytestmark = pytest.mark.soundness
 
 
 def walk(targets: tuple[int, ...], fair: str) -> type[Model]:

@@ -11,6 +11,8 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.random_models import RandomModel
 
+pytestmark = pytest.mark.soundness
+
 MODEL = """
 from conclave import *
 

@@ -121,6 +121,7 @@ def test_an_image_may_leave_the_only_state_of_the_abstract_model():
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("engine", ["bmc", "induction", "simulate"])
 @seeded(4)
 @given(strategy_of(random_case))

@@ -8,6 +8,8 @@ from conclave.semantics.requests.request import Request
 from tests.checking.scopes.test_easier import FOLDS
 from tests.engines.zones.test_drift import Handover
 
+pytestmark = pytest.mark.soundness
+
 
 @pytest.mark.parametrize(
     ("engine", "primary"),

@@ -15,6 +15,8 @@ from tests import breadth_first
 from tests.random_cases import large
 from tests.semantics.compiler.comparing import difference
 
+pytestmark = pytest.mark.soundness
+
 TICKS = 2
 
 

@@ -15,6 +15,8 @@ from conclave.language.model import State
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.interpreter import Interpreter
 
+pytestmark = pytest.mark.soundness
+
 
 class Plain(Model):
     n = Param(3)

@@ -16,6 +16,8 @@ from conclave.semantics.transitions.evaluate_expr import evaluate
 from conclave.specs.election import termination
 from tests.language.own_names import derive, meaning
 
+pytestmark = pytest.mark.soundness
+
 
 class Slippery(Model):
     """A node steps up, and may slip down."""

@@ -34,6 +34,8 @@ from conclave.language.formulas.formula import (
 from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.rules import Fairness
 
+pytestmark = pytest.mark.soundness
+
 ONE = Graph.from_arrays([0, 1], [0], [0], [0])
 TRUE = {"p": np.array([True])}
 

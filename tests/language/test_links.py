@@ -12,6 +12,8 @@ from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.kubernetes import Kubernetes
 from conclave.semantics.results.scope_text import describe_faults
 
+pytestmark = pytest.mark.soundness
+
 
 class Deaf(Election):
     """Its network takes none of the faults of the election."""

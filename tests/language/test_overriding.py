@@ -91,6 +91,7 @@ def test_a_session_ends_whatever_forget_does(call):
     assert with_hook == without and any(step.startswith("expire") for steps in without for step in steps)
 
 
+@pytest.mark.soundness
 def test_a_part_of_a_step_is_not_lost_either():
     with pytest.raises(ModelMistake, match=r"Coordination\.end_session"):
         derive(Coordination, ROLES["procedure"], "end_session")()

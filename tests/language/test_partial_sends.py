@@ -97,6 +97,8 @@ def reachable(model: Model) -> list[State]:
     return states
 
 
+@pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.middle) for seed in (1, 2))])
 @pytest.mark.parametrize("timing", ["rule", "timeout", "duration"])
 @pytest.mark.parametrize("is_ordered", [True, False])

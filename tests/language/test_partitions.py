@@ -74,6 +74,7 @@ def test_a_link_fails_in_one_direction() -> None:
     assert model.suspects(0, 1) and model.suspects(1, 0)  # no answer comes
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(
     "faults",
     [
@@ -90,6 +91,7 @@ def test_as_many_states_as_the_interpreter_finds(faults: dict[str, Any]) -> None
     assert (figures.states, figures.transitions) == (expected.states, expected.transitions)
 
 
+@pytest.mark.soundness
 def test_every_topology_is_explored() -> None:
     """Links are there or not in both directions alike, and no run changes that."""
     model = Greeting(n=4, links=Topology.ANY)
@@ -130,6 +132,7 @@ def test_a_majority_has_to_be_linked() -> None:
     assert model.can_elect()
 
 
+@pytest.mark.soundness
 def test_a_partition_gives_bully_two_leaders() -> None:
     found = check(Bully, properties="uniqueness", n=2, partitions=1).violated["uniqueness"]
     assert found.trace is not None

@@ -31,7 +31,7 @@ from conclave.semantics.interpreter.interpreter import Interpreter
 from tests import breadth_first
 from tests.semantics.compiler.comparing import difference
 
-pytestmark = pytest.mark.quick
+pytestmark = [pytest.mark.soundness, pytest.mark.quick]
 
 
 class Everywhere(Model):

@@ -56,6 +56,7 @@ def test_recovery_keeps_its_meaning(name):
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(
     "spelling",
     [

@@ -301,8 +301,10 @@ def test_a_split_changes_no_need_for_luck(rounds, open_for) -> None:
 
 
 @pytest.mark.filterwarnings("ignore:no node leads")
-def test_no_search_refutes_a_claim_by_bad_luck() -> None:
-    assert [marks(Rounds, "termination", open_for=time) for time in (10, 11)] == ["✗", "?"]
+@pytest.mark.parametrize(("open_for", "mark"), [(10, "✗"), (11, "?")])
+def test_no_search_refutes_a_claim_by_bad_luck(open_for, mark) -> None:
+    """The second case searches until its time is over."""
+    assert marks(Rounds, "termination", open_for=open_for) == mark
 
 
 def test_a_loop_violates_a_formula_within_a_wait() -> None:

@@ -64,6 +64,10 @@ AREAS = {
         "draws",
     ),
     "saturation": Area(("checking/sizes/saturation.py",), "saturat"),
+    "numbers": Area(("semantics/compiler/number_uses.py", "checking/sizes/growing_numbers.py"), "saturat|growing"),
+    "timer_guards": Area(("semantics/interpreter/timer_guards.py",), "timer_guards|loop_sizes"),
+    "prepared": Area(("semantics/compiler/prepared.py",), "prepared"),
+    "executables": Area(("systems/executables/search/*.py",), "systems/executables"),
     "any_stall": Area(("checking/scopes/any_stall.py", "engines/zones/folding.py::can_fold"), "any_stall|fold"),
     "checkpoints": Area(
         (
@@ -92,6 +96,11 @@ TESTS = (
     "tests/laws/test_zones.py",
     "tests/released/test_saved_zones.py",
     "tests/checking/sizes/test_saturated_gaps.py",
+    "tests/checking/sizes/test_loop_sizes.py",
+    "tests/checking/scopes/test_prepared.py",
+    "tests/semantics/interpreter/test_timer_guards.py",
+    "tests/systems/executables/test_search.py",
+    "tests/systems/executables/test_against_milliseconds.py",
     "tests/checking/beyond",
     "tests/checking/certificates/test_zones.py",
     "tests/checking/test_decision.py",

@@ -93,6 +93,7 @@ class Tables:
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("seed", [*range(8), *map(middle, range(8, 23)), *map(large, range(23, 48))])
 def test_engines_agree_with_the_definitions(seed: int) -> None:
     random = Random(seed)

@@ -211,6 +211,7 @@ class Isolated(Voters):
         return i == j or (i != 0 and j != 0 and i + j != 3)
 
 
+@pytest.mark.soundness
 def test_an_isolated_old_leader_does_not_hide_endless_elections() -> None:
     assert recovery(Isolated, n=5) is Outcome.VIOLATED
     assert recovery(Isolated, n=5, sticky=True) is Outcome.HOLDS

@@ -88,6 +88,7 @@ def walk(**parts: str) -> Model:
     return RandomModel(WALK.format_map(HARMLESS | parts), ()).model()
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(("place", "code"), HIDDEN)
 def test_the_interpreter_hides_no_use_of_a_counter(place: str, code: str) -> None:
     random = Random(code)

@@ -173,6 +173,7 @@ STYLES = {
 }
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(
     "name", ["plain", "no bound", "tuple", *map(middle, sorted({*STYLES} - {"plain", "no bound", "tuple"}))]
 )

@@ -95,6 +95,7 @@ def outcome(model, name, **options):
     return check(model, properties=[name], engine="explorer", **options).verdict(name).outcome
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(("case", "number", "bound"), some([*product(ENUMERATED, [LITERAL, *NAMES], BOUNDS)], 6))
 def test_a_range_that_ends_with_the_bound_refutes_nothing(case, number, bound):
     name, blanks = case
@@ -109,6 +110,7 @@ def test_a_real_violation_is_found(case, number, bound):
     assert outcome(draft(number, bound, **blanks), name) is Outcome.VIOLATED
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(("number", "bound"), some([*product([LITERAL, *NAMES], BOUNDS)], 3))
 @pytest.mark.parametrize("typ", ["int", "Term"])
 def test_a_goal_just_beyond_the_horizon_is_reachable(number, bound, typ):

@@ -43,6 +43,7 @@ CLAIMS = {
 }
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("broken_way", [0, 3, -1])
 @pytest.mark.parametrize("shape", CLAIMS)
 def test_only_the_way_that_fails_with_any_bound_is_reported(shape, broken_way):

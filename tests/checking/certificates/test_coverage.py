@@ -38,6 +38,7 @@ def decide(model: Model, name: str, engine: str, certificate: Path | None = None
     return verdict
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("far", DISTANCES)
 @pytest.mark.parametrize("family", [*DEAD, *OTHERS])
 def test_lemmas_prove_nothing_by_a_limit(family: type[Model], far: int, tmp_path: Path) -> None:
@@ -57,6 +58,7 @@ def test_no_other_engine_proves_the_false_claims(family: type[Model], engine: st
         assert decide(family(), "close", engine).outcome is not Outcome.HOLDS
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("far", DISTANCES)
 @pytest.mark.parametrize("family", BOUNDED)
 def test_a_bound_ends_no_run_for_every_n(family: type[Model], far: int) -> None:
@@ -79,6 +81,7 @@ def test_a_proof_for_one_file_of_each_client_is_withdrawn(tmp_path: Path) -> Non
     assert not [*tmp_path.iterdir()]
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("path", STORED, ids=lambda path: path.stem)
 def test_a_stored_certificate_of_a_false_claim_is_refused(path: Path) -> None:
     _, check = check_certificate(path, f"{models.__file__}:{path.stem.partition('-')[0]}")
@@ -150,6 +153,7 @@ def test_a_true_claim_is_proved(family: type[Model], engine: str, has_horizon: b
     assert check_certificate(verdict.certificate)[1].accepted
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(("is_bounded", "sign"), [(True, "?"), (False, "✓")], ids=["bounded", "saturated"])
 def test_a_proof_is_withheld_if_the_only_run_ends_at_the_horizon(is_bounded: bool, sign: str, tmp_path: Path) -> None:
     path = tmp_path / "proof.smt2"

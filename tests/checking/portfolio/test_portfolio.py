@@ -231,6 +231,7 @@ class Overshoot(Climb):
     height = Var(Range(8))
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("engine", ["simulate", "bmc", "bdd", "induction"])
 def test_a_model_error_that_is_found_first_hides_no_violation(engine, monkeypatch) -> None:
     only(monkeypatch, engine)

@@ -16,6 +16,8 @@ from conclave.semantics.compiler.prepared import Prepared, preparing
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
 
+pytestmark = pytest.mark.soundness
+
 PUNCTUAL = "is punctual"
 
 

@@ -10,6 +10,8 @@ from conclave.language.data.variant import copy_model
 from conclave.language.timeouts.timing import timing_of
 from conclave.models.raft_timed import RaftTimed
 
+pytestmark = pytest.mark.soundness
+
 
 def shortened(rate):
     model = RaftTimed(n=2, shortest=1000, longest=2000, latency=5, drift_rate=rate)

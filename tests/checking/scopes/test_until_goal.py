@@ -55,6 +55,7 @@ def test_a_proof_for_any_stall_ends_the_check(threads) -> None:
     assert any("later model errors" in note for note in result.notes)
 
 
+@pytest.mark.soundness
 def test_each_goal_gets_its_answer() -> None:
     result, _ = checked(Stages(leads_at=9), "termination", "ends")
     assert decided(result) == {"termination": "✗", "ends": "✓"}
@@ -65,6 +66,7 @@ def test_a_proof_covers_drifting_clocks() -> None:
     assert result.holds and decided(result) == {"termination": "✓"}
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("ending", [KeyboardInterrupt, MemoryError])
 def test_an_ending_keeps_the_proof_and_no_other(ending) -> None:
     def end(request, engine):

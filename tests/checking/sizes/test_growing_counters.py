@@ -11,6 +11,8 @@ from conclave.engines.smt.symbolic_engines import SymbolicEngines
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.results.verdict import Outcome
 
+pytestmark = pytest.mark.soundness
+
 
 class Tickets(Model):
     """One node sends another a larger ticket each time, and stops after the third."""

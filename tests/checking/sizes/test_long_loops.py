@@ -4,6 +4,8 @@ import pytest
 
 from conclave import Fifo, Model, Param, Range, Var, check, rule, when
 
+pytestmark = pytest.mark.soundness
+
 
 class Laps(Model):
     length = Param(2)

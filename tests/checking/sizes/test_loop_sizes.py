@@ -10,6 +10,8 @@ from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.timer_guards import has_sized_loops
 
+pytestmark = pytest.mark.soundness
+
 
 class Countdown(Model):
     """In the state x, the loop takes x iterations. Its condition is too wide to be enumerated."""

@@ -96,6 +96,7 @@ def all_states(model):
     return seen
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("seed", range(4))
 def test_found_sizes_change_no_verdict_and_no_count(seed):
     chance = random.Random(seed)
@@ -107,6 +108,7 @@ def test_found_sizes_change_no_verdict_and_no_count(seed):
     assert any(size.startswith("net capacity=") for size in found.sizes)
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("order", [FIFO, ANY])
 def test_an_open_link_is_never_too_full_to_duplicate(order):
     run = check(burst(order, duplicates=1, count=1))
@@ -222,6 +224,7 @@ def test_sizes_cover_initial_values_and_literals():
     assert run.holds and run.figures.states == 2
 
 
+@pytest.mark.soundness
 def test_size_dependent_code_is_refused():
     with pytest.raises(ModelMistake, match="parameter x"):
         rule(x=int)(lambda self, x: None)
@@ -327,6 +330,7 @@ class Hops(Model):
             self.net.send(i, sender, Ping(message.hops + 1, (*message.trail, True) if self.most > 0 else ()))
 
 
+@pytest.mark.soundness
 def test_sizes_inside_of_messages():
     run = check(Hops)
     assert run.holds and run.figures.states == 9
@@ -365,6 +369,7 @@ class Late(Model):
         return eventually_always(self.small)
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("engine", [name for name in engines() if name not in ("every-n", "auto", "simulate")])
 def test_no_engine_proves_what_holds_of_small_sizes_alone(engine):
     for name in ("small", "short", "stays small"):

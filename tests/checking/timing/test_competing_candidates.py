@@ -86,6 +86,7 @@ def test_the_page_has_the_verdict_of_run(timing, outcome):
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("options", ["--bounded", "--engine explorer", "--engine por", "--engine bdd", "--threads 1"])
 def test_no_option_leaves_the_rivals_out(options, capsys):
     assert main(["run", "raft", "n=2", "quorum=1", "--property", "uniqueness", *options.split()]) == 1

@@ -55,6 +55,7 @@ class Rivals(Election):
 """
 
 
+@pytest.mark.soundness
 @settings(max_examples=cases(8), derandomize=True)
 @given(st.booleans(), st.booleans(), st.booleans())
 def test_a_verdict_on_ties_is_that_of_real_timers_or_names_the_difference(trials, are_nodes, first, second):
@@ -95,6 +96,7 @@ class Outage(Election):
 """
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(("budget", "pauses"), [(0, 1), (2, 0), ("auto", 0), ("unlimited", 0), ("any", 0)])
 def test_a_proof_names_what_it_assumes_of_timeouts_and_no_more(budget, pauses):
     run = explore(OUTAGE, early_timeouts=budget, pauses=pauses)

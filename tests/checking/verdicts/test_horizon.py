@@ -31,6 +31,8 @@ from conclave.errors import ModelMistake
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 
+pytestmark = pytest.mark.soundness
+
 HOLDS, VIOLATED = Outcome.HOLDS, Outcome.VIOLATED
 
 

@@ -168,6 +168,7 @@ def test_a_predicate_that_cannot_be_evaluated_is_a_model_error_of_its_property()
     assert found.position is not None and found.position.file.endswith("runs.py")
 
 
+@pytest.mark.soundness
 def test_recovery_is_checked_with_and_without_crashes() -> None:
     assert run(ChangRoberts(n=2)).verdict("recovery").outcome is Outcome.HOLDS
     found = run(ChangRoberts(n=2, crashes=1), "recovery").verdict("recovery")
@@ -200,6 +201,7 @@ def test_recovery_is_vacuous_if_no_leader_crashes() -> None:
     assert found.vacuous == "no leader ever crashes"
 
 
+@pytest.mark.soundness
 def test_a_search_that_is_not_complete_decides_nothing() -> None:
     model = ChangRoberts(n=13, identities=tuple(3 * i % 13 + 1 for i in range(13)))
     found = run(model, "termination", memory=8 << 20).verdict("termination")
@@ -373,6 +375,7 @@ class Climb(Model):
         return always(self.is_low) & eventually(self.is_low)
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("engine", ["explorer", "bmc"])
 def test_a_run_ends_where_nothing_can_make_up_for_it(engine: str) -> None:
     found = run_engine(Request(Climb(), "model", (), MEMORY), engine)
@@ -405,6 +408,7 @@ class Silent(Election):
         return i if self.is_leader(i) else None
 
 
+@pytest.mark.soundness
 def test_a_goal_unreached_before_the_horizon_is_unknown() -> None:
     verdict = run(Silent(n=2), "no dead end").verdict("no dead end")
     assert verdict.outcome is Outcome.UNKNOWN

@@ -44,6 +44,7 @@ def pairs() -> Iterator[Any]:
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(("entry", "name"), list(pairs()))
 @pytest.mark.filterwarnings("ignore:the model has only one state")
 def test_pair(entry: str, name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

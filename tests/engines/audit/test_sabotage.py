@@ -75,6 +75,7 @@ def test_a_property_that_conclave_wraps_has_the_position_of_its_method(name):
     assert ".py:35:5: " in str(error)
 
 
+@pytest.mark.soundness
 def test_wrong_machine_code_is_caught(monkeypatch, coverage_alone):
     monkeypatch.setitem(expressions._TRANSLATE, Op.BITXOR, lambda *_: ("1",))
     assert "compiled:     x = 1" in error_of(model_with(DEEP, "self.x = self.x ^ self.y"), ["no model error"])
@@ -85,6 +86,7 @@ def test_a_search_from_disk_is_audited_by_coverage(monkeypatch, tmp_path):
     assert "ticks = 300" in error_of(model_with(300, OF_STEPS[0].line), ["no model error"], checkpoint=tmp_path)
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("engine", ["bmc", "pdr", "induction", "bdd"])
 def test_a_prover_is_audited_along_random_runs(engine, monkeypatch):
     OF_STEPS[0].apply(monkeypatch)

@@ -22,6 +22,8 @@ from conclave.models.bully import Bully
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.request import Request
 
+pytestmark = pytest.mark.soundness
+
 
 @cache
 def proved() -> Proved:

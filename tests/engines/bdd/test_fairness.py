@@ -55,6 +55,8 @@ def test_any_step_of_a_group_serves_it(fair: str) -> None:
     assert not is_proved(choosing=f"{fair} per rule", **parts)
 
 
+@pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("fair", ["weak", "strong", "strong per rule"])
 def test_a_message_behind_a_blocked_one_need_not_arrive(fair: str) -> None:
     parts = {"may_choose": False, "choosing": "weak", "receiving": fair}

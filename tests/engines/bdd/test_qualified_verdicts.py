@@ -61,6 +61,7 @@ def both_verdicts(waits: bool, formulas: list[str], hints: str = "") -> list[lis
     return [[run.verdict(name) for name in names] for run in runs]
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(("waits", "expected"), [(True, Outcome.UNKNOWN), (False, Outcome.HOLDS)])
 def test_no_temporal_property_is_proved_while_a_timeout_starves(waits: bool, expected: Outcome) -> None:
     formulas = [

@@ -120,6 +120,7 @@ def test_random_actors(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     assert is_reduced or seed != 1
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(
     "catch", some([catch for family in CAUGHT.values() for catch in family], 1), ids=lambda c: c.mutant.__name__
 )

@@ -45,6 +45,7 @@ def test_the_proof_goes_on_if_there_are_many_states() -> None:
     assert run.figures.states < 10_000
 
 
+@pytest.mark.costly
 @pytest.mark.usefixtures("costly")
 @pytest.mark.parametrize("is_brief", [False, True])
 @pytest.mark.soundness

@@ -156,6 +156,7 @@ def test_raft_with_terms_in_a_union_is_reduced() -> None:
     assert 5 * reduced.figures.states < check(SmallRaft, engine="explorer").figures.states
 
 
+@pytest.mark.soundness
 def test_a_second_vote_is_found() -> None:
     verdict = check(VotesTwice, engine="por").verdict("safe")
     assert (verdict.outcome, verdict.engine) == (Outcome.VIOLATED, "por")
@@ -190,6 +191,7 @@ class LongLink(Model):
         return not self.is_stale
 
 
+@pytest.mark.soundness
 def test_a_stale_counter_far_behind_the_head_is_seen() -> None:
     verdict = check(LongLink, engine="por").verdict("safe")
     assert (verdict.outcome, verdict.engine, len(verdict.trace)) == (Outcome.VIOLATED, "por", SLOTS + 3)
@@ -253,6 +255,7 @@ class WaitsForLink(Tells):
         self.term[i] += 1
 
 
+@pytest.mark.soundness
 def test_crashes_do_not_hide_a_quantifier_over_a_link() -> None:
     assert check(WaitsForLink, engine="por", n=2, crashes=1).verdicts[0].engine == "por"
 

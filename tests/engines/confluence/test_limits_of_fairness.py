@@ -6,6 +6,8 @@ from conclave.semantics.results.verdict import Outcome
 from tests.engines.confluence.test_endless_runs import both_engines
 from tests.language.snippets import load_class
 
+pytestmark = pytest.mark.soundness
+
 FRAME = """
 from conclave import *
 class Trap(Election):

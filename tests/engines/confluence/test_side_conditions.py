@@ -32,6 +32,8 @@ from conclave.base.deadline import Cause
 from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import large
 
+pytestmark = pytest.mark.soundness
+
 
 class Sender(Model):
     """Node 0 sends 1 and then 2 to node 1, which notes the last message. Subclasses add a step of node 1."""
@@ -360,6 +362,7 @@ def test_links_that_were_kept_short_are_not_said_to_suffice() -> None:
     assert run.holds and not run.sizes
 
 
+@pytest.mark.middle
 def test_a_counterexample_is_shortened_but_not_called_shortest() -> None:
     verdict = check("ring", properties="agreement", n=3, crashes=1, engine="por").verdict("agreement")
     shortest = check("ring", properties="agreement", n=3, crashes=1, engine="explorer").verdict("agreement")

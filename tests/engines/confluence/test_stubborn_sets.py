@@ -21,6 +21,8 @@ from conclave import (
     when,
 )
 
+pytestmark = pytest.mark.soundness
+
 Node = Range(2)
 
 
@@ -191,6 +193,7 @@ def test_without_a_conflict_the_other_node_waits() -> None:
     assert [run.figures.transitions for run in runs] == [7, 4]  # node 1 acts only after the choice
 
 
+@pytest.mark.middle
 def test_the_states_of_a_ring_grow_slowly() -> None:
     """With eager steps alone, there is a state for each set of nodes that have started."""
     ring = {"n": 13, "identities": one_order(13)[0]}

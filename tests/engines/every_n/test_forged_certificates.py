@@ -17,6 +17,8 @@ from conclave.engines.smt.smtlib import NotSmtLib
 from conclave.specs.election import uniqueness
 from tests.random_cases import cases
 
+pytestmark = pytest.mark.soundness
+
 
 class Higher(Election):
     """Wrong: who sees no higher leader leads, and a lower one goes on."""

@@ -7,6 +7,8 @@ from conclave.engines.every_n.coverage import Coverage
 from conclave.engines.every_n.translation.transitions import translate_rules
 from conclave.semantics.results.limits import WITHOUT_MODEL_ERRORS
 
+pytestmark = pytest.mark.soundness
+
 
 @pytest.mark.parametrize("fault", ["crashes", "losses", "partitions"])
 def test_a_fault_adds_no_horizon(fault):

@@ -212,6 +212,7 @@ def test_a_proof_uses_the_stated_lemmas() -> None:
     assert "Only the first node ever had a rank." in prover.describe_lemmas(proof)
 
 
+@pytest.mark.soundness
 def test_a_lemma_that_is_false_proves_nothing() -> None:
     found = InvariantProver(small.Succeeded()).prove(uniqueness)
     assert isinstance(found, ProofGap)

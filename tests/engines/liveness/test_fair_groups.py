@@ -140,6 +140,8 @@ KEYS = {
 }
 
 
+@pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("kind", ["weak", "strong"])
 @pytest.mark.parametrize("per", KEYS)
 def test_a_group_is_equivalent_to_its_ltl_premise(kind, per):

@@ -12,6 +12,8 @@ from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import middle
 
+pytestmark = pytest.mark.soundness
+
 
 class Circling(Model):
     """A message goes through ``period`` values until it is accepted."""

@@ -34,6 +34,7 @@ class Replacing(Model):
         return eventually(self.has_heard)
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(("low", "outcome"), [(True, Outcome.VIOLATED), (False, Outcome.UNKNOWN)])
 def test_messages_that_differ_only_in_high_bits_give_no_proof(low: bool, outcome: Outcome) -> None:
     verdict = check(Replacing, low=low, properties="arrives", engine="explorer").verdict("arrives")

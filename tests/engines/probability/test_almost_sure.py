@@ -180,6 +180,7 @@ def test_without_the_claim_the_notes_give_the_probabilities() -> None:
     assert not any("with_probability_1" in note for note in result.notes)
 
 
+@pytest.mark.soundness
 def test_a_scheduler_that_sees_the_coins_refutes_the_claim() -> None:
     result = check(Coins, n=2, may_veto=True, properties="termination")
     verdict = result.verdict("termination")
@@ -191,6 +192,7 @@ def test_a_scheduler_that_sees_the_coins_refutes_the_claim() -> None:
     assert replayed.is_unknown and "only a search can tell" in replayed.reason
 
 
+@pytest.mark.soundness
 def test_a_run_that_ends_refutes_the_claim_although_ties_come_first() -> None:
     result = check(Coins, n=2, crashes=1, checks_leader=False, properties=["termination", "recovery"])
     verdict = result.verdict("recovery")
@@ -200,6 +202,7 @@ def test_a_run_that_ends_refutes_the_claim_although_ties_come_first() -> None:
     assert replayed.verdict is not None and replayed.verdict.outcome is Outcome.VIOLATED
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(
     ("model", "may_veto", "sign"),
     [(BoundedCoins, False, "✓"), (BoundedCoins, True, "✗"), (WornCoins, False, "◐")],

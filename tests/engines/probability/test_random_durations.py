@@ -73,6 +73,7 @@ def test_zones_show_the_unlucky_loop():
     assert verdict.trace.loop_start is not None
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(
     "arguments",
     [

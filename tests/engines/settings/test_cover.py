@@ -88,6 +88,7 @@ def is_true(text: str, point: Point) -> bool:
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("ctrl_c_after", [None, 12])
 @pytest.mark.parametrize("seed", range(8))
 def test_the_printed_formula_agrees_with_the_region(seed: int, ctrl_c_after: int | None) -> None:

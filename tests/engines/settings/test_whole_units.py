@@ -93,6 +93,7 @@ class Booting(Election):
         return i == 0 and self.stage == 2
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(("model", "renewals"), [(Renewed, 1), (RenewedTimer, 3)])
 def test_each_renewal_comes_a_unit_before_the_expiry(model, renewals) -> None:
     found = find_settings(model, renewals=renewals, patience=(50, 500), seconds=NO_LIMIT)

@@ -157,6 +157,7 @@ CASES = {
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("case", CASES)
 def test_parts_agree_with_the_ordinary_search(case) -> None:
     model, grid = CASES[case]()

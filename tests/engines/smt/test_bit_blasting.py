@@ -12,6 +12,8 @@ import z3
 from conclave.engines.smt.bit_blasting import BitBlaster
 from conclave.engines.smt.circuit import Circuit
 
+pytestmark = pytest.mark.soundness
+
 WIDTH = 4
 NUMBERS: dict[str, Callable[[Any, Any], Any]] = {
     "+": lambda a, b: a + b + b,

@@ -123,6 +123,7 @@ def test_the_solver_resumes_if_enumeration_is_incomplete(monkeypatch: pytest.Mon
     assert search(rounds_of(system), system.predicates[0], Scope.ALWAYS, 20).outcome is Outcome.VIOLATED
 
 
+@pytest.mark.soundness
 def test_a_bound_alone_proves_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(bmc, "MAX_FINAL_ENUMERATED", 100)
     system = compile_model(ChangRoberts(n=4), [PROPERTIES["one leader"]])

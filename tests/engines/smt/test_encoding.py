@@ -40,6 +40,7 @@ def outcomes_by_interpreter(system: TransitionSystem, cells: CellState) -> dict[
     }
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("name", some([*SAMPLES], 4))
 @given(data=st.data())
 @RELAXED
@@ -68,6 +69,7 @@ def test_relation_holds_for_the_successor_alone(name: str, data: st.DataObject) 
     assert found == expected
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("name", some([*SAMPLES], 4))
 @given(data=st.data())
 @RELAXED
@@ -103,6 +105,7 @@ def _is_of_its_types(system: TransitionSystem, cells: CellState) -> bool:
     return typed and system.encode(state) == cells
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("name", SAMPLES)
 def test_initial_states_are_those_of_the_model(name: str) -> None:
     system, encoding = sample(name), encoding_of(name)
@@ -117,6 +120,7 @@ def test_initial_states_are_those_of_the_model(name: str) -> None:
     assert found == expected
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("name", some([*SAMPLES], 4))
 @given(data=st.data())
 @RELAXED

@@ -26,6 +26,8 @@ from tests.engines.smt.sample_models import Elapsing, Standing, Token
 from tests.engines.smt.states import assignment
 from tests.random_cases import cases, some
 
+pytestmark = pytest.mark.soundness
+
 
 def goal_of(model: Model) -> SafetyGoal:
     prop = PROPERTIES["one leader"]

@@ -63,6 +63,7 @@ def test_a_sound_model_is_proved_and_z3_confirms_it(model: type[Model]) -> None:
     assert list(Obligations(subject, claim, proof).unmet(Limits())) == []
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("model", FLAWED)
 def test_a_flawed_model_is_not_proved(model: type[Model]) -> None:
     assert proved(model()) == {}

@@ -22,6 +22,8 @@ from conclave.semantics.transitions.system import CellState
 from tests.engines.smt.sample_models import SAMPLES, Token
 from tests.random_cases import cases
 
+pytestmark = pytest.mark.soundness
+
 SYSTEM = compile_model(Token())
 GOAL = SafetyGoal(Encoding(SYSTEM), SYSTEM.predicates[0], Scope.ALWAYS)
 STATES: list[CellState] = list(product((0, 1), repeat=len(SYSTEM.cells)))

@@ -28,6 +28,8 @@ from tests.engines.smt.listed_proofs import listed_proof
 from tests.engines.smt.sample_models import Token
 from tests.random_cases import cases
 
+pytestmark = pytest.mark.soundness
+
 SYSTEM = compile_model(Token())
 GOAL = SafetyGoal(Encoding(SYSTEM), SYSTEM.predicates[0], Scope.ALWAYS)
 _PROOF = listed_proof(GOAL)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from random import Random
 from typing import Any
 
+import pytest
 import z3
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -17,6 +18,8 @@ from conclave.semantics.transitions.evaluate_expr import evaluate
 from conclave.semantics.transitions.expr import Sort
 from tests.random_cases import cases
 from tests.semantics.native.expressions import random_case, undefined
+
+pytestmark = pytest.mark.soundness
 
 
 def plain(value: Any) -> Any:

@@ -122,6 +122,7 @@ def followed_steps(model, seed) -> int:
     return count
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("family", GENERATORS)
 @batches(4, full=300)
 def test_every_run_of_the_interpreter_is_a_path(seeds: range, family, tmp_path) -> None:

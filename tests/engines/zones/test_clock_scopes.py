@@ -48,6 +48,7 @@ def test_an_own_clock_does_not_get_its_skew_twice() -> None:
     assert signs(Own(skew=501), "uniqueness") == "✗"
 
 
+@pytest.mark.soundness
 def test_only_the_holder_may_renew_a_shared_deadline() -> None:
     class Renewing(OneDeadline):
         @rule(i=Election.Node)

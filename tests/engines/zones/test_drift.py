@@ -197,6 +197,7 @@ def verdict_on(name, model, engine="explorer"):
 
 # The lease is safe while latency + hold / (1 - r) < ttl / (1 + r).
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(
     ("cls", "parameters", "last_safe"),
     [
@@ -232,6 +233,7 @@ def test_the_border_of_a_budget(cls) -> None:
 
 # With 1%, a leader's time on a slow clock must be below 99/101 of the rival's on a fast one. Each phase costs a tick.
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(
     ("model", "parameters", "name", "safe", "unsafe"),
     [

@@ -81,6 +81,7 @@ class Shifts(Election):
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(("cls", "border"), [(Shifts, 9802), (Key, 9802), (KeyByWallClock, 9900), (OneDeadline, 9802)])
 def test_both_sides_of_the_border(cls, border) -> None:
     assert signs(cls(drift_rate="1%", lease=border - 3), "uniqueness") == "✓"

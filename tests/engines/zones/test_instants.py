@@ -93,6 +93,7 @@ def test_instants_that_are_equal_pass_together():
     assert "clocks show whole units" in [one.text for one in proof.assumptions]
 
 
+@pytest.mark.soundness
 def test_one_more_unit_gives_two_leaders():
     found = verdict(Lease(n=2, pauses=1, excess=1))
     assert found.outcome is Outcome.VIOLATED
@@ -165,6 +166,7 @@ class Senior(Election):
         return self.born[i] is not None and self.born[i] == min(t for t in self.born.values() if t is not None)
 
 
+@pytest.mark.soundness
 def test_old_instants_keep_their_order():
     assert verdict(Senior(n=3)).outcome is Outcome.HOLDS
 
@@ -214,6 +216,7 @@ class Renewal(Election):
         return self.monotonic(0) - self.last[0] < 3000
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(("period", "outcome"), [(2999, Outcome.HOLDS), (3000, Outcome.VIOLATED)])
 def test_a_renewal_races_its_own_lease(period, outcome):
     assert verdict(Renewal(n=1, period=period), "is_fresh").outcome is outcome
@@ -245,6 +248,7 @@ class Polling(Election):
         return self.polled != self.rung + 3
 
 
+@pytest.mark.soundness
 def test_a_strict_comparison_takes_one_more_unit():
     assert verdict(Polling(n=1), "keeps_pace").outcome is Outcome.HOLDS
     assert duration(verdict(Polling(n=1, is_strict=True), "keeps_pace").trace) == 303
@@ -262,6 +266,7 @@ def test_a_loop_that_a_later_comparison_ends_is_no_lasso():
         confirm_lasso(loop, eventually(atom(is_late)))
 
 
+@pytest.mark.soundness
 def test_a_run_does_not_end_before_a_later_comparison():
     model = Handover(n=1)
     with pytest.raises(ReplayError, match="time still changes"):
@@ -274,6 +279,7 @@ def test_settings_without_whole_units_are_rejected(parameters):
         Lease(**parameters)
 
 
+@pytest.mark.soundness
 def test_an_initial_instant_beyond_all_zones_gets_no_verdict():
     class Distant(Renewal):
         last = Map(Election.Node, Instant, initial=START + 10**10)

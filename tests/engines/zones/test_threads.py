@@ -105,6 +105,7 @@ def test_threads_change_nothing(approximation, helped):
     assert any(task.result() for task in helped)
 
 
+@pytest.mark.soundness
 def test_a_round_that_overflows_loses_no_successor(monkeypatch):
     monkeypatch.delenv(LOW_THRESHOLDS)
     search = begun(heartbeat(), 1)

@@ -186,6 +186,7 @@ BORDERS = {
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("case", BORDERS)
 def test_the_least_safe_limit(case) -> None:
     cls, faults, border = BORDERS[case]

@@ -169,6 +169,7 @@ def setting_where_the_phase_matters(seed):
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("seed", range(12))
 def test_the_verdicts_are_those_of_a_simulation(seed):
     setting = setting_where_the_phase_matters(seed) if seed % 2 else random_setting(Random(seed))
@@ -338,6 +339,7 @@ class Once(Election):
         return 0 if self.is_leader(0) else None
 
 
+@pytest.mark.soundness
 def test_passing_seconds_hide_no_stuck_state_and_make_none():
     names = ("no stuck state", "no dead end", "termination")
     assert signs(Once(), *names) == "✓✓✓"

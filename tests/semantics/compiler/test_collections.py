@@ -13,6 +13,8 @@ from tests.generation.source import Source
 from tests.random_cases import cases
 from tests.semantics.frontend.beside_python import compare
 
+pytestmark = pytest.mark.soundness
+
 DEFINITIONS = """
 from collections import deque
 from enum import Enum, Flag, IntFlag

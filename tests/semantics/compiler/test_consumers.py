@@ -13,6 +13,8 @@ from tests.generation.source import Source
 from tests.random_cases import cases
 from tests.semantics.frontend.beside_python import compare
 
+pytestmark = pytest.mark.soundness
+
 
 def compare_program(body: Source, seed: int) -> Counter[str]:
     try:

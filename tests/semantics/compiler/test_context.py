@@ -8,6 +8,8 @@ from conclave import Model, Var
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.compiler.context import READ, Cells, Context
 
+pytestmark = pytest.mark.soundness
+
 X, P, Q = range(3)
 
 

@@ -28,6 +28,8 @@ from conclave.semantics.transitions.system import Cell, Instance
 from tests.semantics.native.calling import native_words
 from tests.semantics.native.expressions import bare_system, undefined
 
+pytestmark = pytest.mark.soundness
+
 BITS, CAPACITY = 2, 3
 LEAVES = [ScalarLeaf(0, 1), ScalarLeaf(0, 1), ScalarLeaf(-4, 4), ScalarLeaf(-3, 5), ScalarLeaf(0, 3), ScalarLeaf(0, 7)]
 CELLS = [Cell(k, f"cell{k}", "cells", leaf, k < 2) for k, leaf in enumerate([*LEAVES, FifoLeaf(BITS, CAPACITY)])]

@@ -11,6 +11,8 @@ from conclave.semantics.transitions.expr import Op, Sort, cells_in
 from conclave.semantics.transitions.intervals import Boxes, Interval
 from tests.semantics.compiler.test_every_operator import LEAVES, SAMPLES
 
+pytestmark = pytest.mark.soundness
+
 BOXES = 30
 
 

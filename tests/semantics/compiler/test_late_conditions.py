@@ -10,6 +10,8 @@ from conclave.language.properties import invariants_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.semantics.compiler.comparing import difference
 
+pytestmark = pytest.mark.soundness
+
 
 def at_most(x: int, most: int) -> int:
     assert x <= most, "too large"

@@ -6,6 +6,8 @@ from conclave.semantics.compiler import execute
 from conclave.semantics.compiler.compile import compile_model
 from tests.semantics.frontend.beside_python import compare, load
 
+pytestmark = pytest.mark.soundness
+
 EMPTYING = [
     "while self.s:\n    k = min(self.s)\n    self.s.remove(k)\n    self.out = 2 * self.out + k",
     "while len(self.log) > 0:\n    self.out = 2 * self.out + self.log.pop(0)",

@@ -47,6 +47,8 @@ from tests.random_models import random_models
 from tests.semantics.compiler.comparing import difference
 from tests.test_random_models import FIRST_SCOPES, compare
 
+pytestmark = pytest.mark.soundness
+
 
 class Everywhere(Crashes):
     """Endless numbers of two kinds, wherever there may be some."""

@@ -23,6 +23,8 @@ from tests.generation.examples import map_examples
 from tests.random_cases import cases, large
 from tests.random_models import RandomModel, random_models
 
+pytestmark = pytest.mark.soundness
+
 
 class Numbers:
     """The same number for expressions that are built alike, whichever system they belong to."""

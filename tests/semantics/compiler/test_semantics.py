@@ -42,6 +42,8 @@ from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.random_cases import cases
 from tests.semantics.compiler.comparing import difference
 
+pytestmark = pytest.mark.soundness
+
 
 class Color(Enum):
     RED = 3

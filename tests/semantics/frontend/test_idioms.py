@@ -10,6 +10,8 @@ from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.semantics.frontend.beside_python import compare, load
 
+pytestmark = pytest.mark.soundness
+
 VALUES = """
 len([j for j in self.Node if self.a[j] > 0])
 [self.a[j] for j in self.Node if self.a[j] != 1][-1]

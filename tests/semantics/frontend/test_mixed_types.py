@@ -16,7 +16,7 @@ from tests.generation.source import Source
 from tests.random_cases import cases
 from tests.semantics.frontend.beside_python import compare, faults
 
-pytestmark = pytest.mark.filterwarnings("ignore::SyntaxWarning")
+pytestmark = [pytest.mark.soundness, pytest.mark.filterwarnings("ignore::SyntaxWarning")]
 
 
 def _listed(text: str) -> list[str]:

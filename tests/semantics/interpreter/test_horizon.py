@@ -26,6 +26,8 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
 from tests.semantics.compiler.comparing import difference
 
+pytestmark = pytest.mark.soundness
+
 
 class Outbidding(Election):
     """Proposers outbid each other; whoever is not outbid in time leads."""

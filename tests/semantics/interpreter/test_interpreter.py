@@ -32,7 +32,7 @@ from conclave.language.model import State
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter, Message, StepOutcome, as_model_error
 
-pytestmark = pytest.mark.quick
+pytestmark = [pytest.mark.soundness, pytest.mark.quick]
 
 
 class Mail(Crashes):

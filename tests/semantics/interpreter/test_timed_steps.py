@@ -51,6 +51,7 @@ def test_the_explorer_counts_as_the_interpreter_does(ring, budget):
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("engine", ["por", "bdd", "induction", "bmc"])
 @settings(max_examples=cases(12), derandomize=True)
 @given(rings(), st.integers(0, 1))

@@ -6,6 +6,8 @@ from conclave import Model, Range, Var, restart_timer, timeout, when
 from conclave.base.errors import Disabled
 from conclave.semantics.interpreter.timer_guards import up_to_last_guard
 
+pytestmark = pytest.mark.soundness
+
 
 def require_small(number):
     when(number < 2)

@@ -60,6 +60,7 @@ def some_states(system: TransitionSystem, most: int) -> list[CellState]:
     return list(seen)
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(("of", "bindings"), CASES)
 def test_skipped_successors_are_omitted(of: type[Model], bindings: dict[str, Any]) -> None:
     system = compile_model(of(**bindings))
@@ -109,6 +110,7 @@ def test_steps_and_checks_are_those_of_slow_evaluation(of: type[Model], bindings
     assert (of is Faulty) == (faults > 0) == (undefined > 0)
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(("of", "bindings"), some(CASES, 4))
 def test_steps_are_those_of_the_interpreter(of: type[Model], bindings: dict[str, Any]) -> None:
     model = of(**bindings)
@@ -134,6 +136,7 @@ def test_steps_are_those_of_the_interpreter(of: type[Model], bindings: dict[str,
                 assert mask >> 62 & 1
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(("of", "bindings"), some(CASES, 4))
 def test_a_check_depends_on_nothing_but_the_relevant_bits(of: type[Model], bindings: dict[str, Any]) -> None:
     system = compile_model(of(**bindings))

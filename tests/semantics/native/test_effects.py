@@ -27,6 +27,8 @@ from tests.horizon import UpToHorizon
 from tests.random_models import RandomModel
 from tests.semantics.native.calling import native_steps
 
+pytestmark = pytest.mark.soundness
+
 HEAD = """
 from conclave import *
 

@@ -17,6 +17,8 @@ from conclave.semantics.transitions.evaluate_expr import evaluate
 from conclave.semantics.transitions.expr import Terms
 from tests.random_cases import some
 
+pytestmark = pytest.mark.soundness
+
 MODELS = [
     ("lamport", {"n": 2, "crashes": 1, "spread": 3, "idle_ticks": 4}),
     ("paxos", {"n": 2, "crashes": 1, "wrong_suspicions": 2}),

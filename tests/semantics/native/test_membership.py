@@ -15,6 +15,8 @@ from conclave.semantics.transitions.system import Cell, Predicate
 from tests.semantics.native.calling import native_mask
 from tests.semantics.native.expressions import bare_system
 
+pytestmark = pytest.mark.soundness
+
 
 def any_element(
     terms: Terms, queue: Expr, field: tuple[int, int], wanted: Expr, equal: bool, places: list[int]

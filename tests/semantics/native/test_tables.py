@@ -10,6 +10,8 @@ from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.transitions.evaluate_expr import successors
 from tests.random_cases import large
 
+pytestmark = pytest.mark.soundness
+
 SIZE = 20_011
 
 

@@ -17,6 +17,8 @@ from conclave.semantics.results.limits import WITHOUT_MODEL_ERRORS, Limit, Limit
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import Outcome, Verdict
 
+pytestmark = pytest.mark.soundness
+
 BOUND = Limit(LimitKind.WITHIN, "term < 2")
 OF_ENGINE = Limit(LimitKind.SPREAD, "counters are at most 3 apart", is_of_engine=True)
 OPEN_SIZE = Limit(LimitKind.OPEN_SIZE, "runs with at most 2 files")
@@ -71,6 +73,7 @@ def test_a_bound_on_messages_is_named(model, capsys):
     assert any(limit["kind"] == "within" and "room()" in limit["text"] for limit in limits)
 
 
+@pytest.mark.middle
 def test_each_report_of_a_suite_names_the_horizon(tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     parameters = '{ n = 2, crashes = "unlimited", restarts = "unlimited" }'

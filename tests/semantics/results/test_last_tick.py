@@ -7,6 +7,8 @@ import pytest
 from conclave import check
 from conclave.semantics.results.limits import LimitKind
 
+pytestmark = pytest.mark.soundness
+
 SOURCE = """
 from conclave import *
 class WarmUp(Model):

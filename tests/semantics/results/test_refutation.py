@@ -16,6 +16,8 @@ from conclave.semantics.traces.replay import ReplayError, replay
 from conclave.semantics.traces.trace import Trace
 from tests.examples.coin import Counter, Greedy
 
+pytestmark = pytest.mark.soundness
+
 
 def run_of(model: Model, *names: str) -> Trace:
     """The run with these steps out of the first initial state."""

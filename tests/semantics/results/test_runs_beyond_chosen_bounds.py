@@ -6,6 +6,8 @@ from conclave import Election, Param, Var, check, rule
 from conclave.base.errors import InternalError
 from conclave.semantics.results.merging import merge
 
+pytestmark = pytest.mark.soundness
+
 
 class Standby(Election):
     patience = Param(1000)

@@ -12,7 +12,7 @@ from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict
 
-pytestmark = pytest.mark.quick
+pytestmark = [pytest.mark.soundness, pytest.mark.quick]
 
 PACKAGE = Path(conclave.__file__).parent
 STOP = Stop(Cause.TIME, "out of time", Safeguard.STARVATION)

@@ -18,6 +18,8 @@ from tests.generation.drawing import seeded
 from tests.random_cases import cases, some
 from tests.random_models import RandomModel, random_models
 
+pytestmark = pytest.mark.soundness
+
 RELAXED = settings(max_examples=cases(15), suppress_health_check=list(HealthCheck))
 
 

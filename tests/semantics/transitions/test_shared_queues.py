@@ -1,9 +1,13 @@
 """If both sides of each branch send, a queue has exponentially many paths. No walk may follow them all."""
 
+import pytest
+
 from conclave.engines.search.memory.sleep_sets import _pushed_terms
 from conclave.semantics.transitions.evaluate_expr import evaluate
 from conclave.semantics.transitions.expr import Expr, Sort, Terms
 from conclave.semantics.transitions.system import _keeps_head
+
+pytestmark = pytest.mark.soundness
 
 QUEUE = 0
 BRANCHES = 60

@@ -13,7 +13,7 @@ from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import Outcome, Verdict
 
-pytestmark = pytest.mark.usefixtures("short_audit")
+pytestmark = [pytest.mark.soundness, pytest.mark.usefixtures("short_audit")]
 
 COUNTER = """
 from conclave import Actor, Param

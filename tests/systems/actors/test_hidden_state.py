@@ -115,6 +115,7 @@ def test_state_that_lies(tmp_path, threshold):
     assert "count as equal" in mistake.problem and mistake.remedy.endswith("look at x")
 
 
+@pytest.mark.soundness
 def test_state_that_lies_to_an_invariant(tmp_path):
     body = "def state(self):\n    return ()\n@invariant\ndef small(self):\n    return self.x < 3"
     with pytest.raises(ModelMistake, match="differ for an invariant"):
@@ -127,6 +128,7 @@ def test_state_may_omit_irrelevant_attributes(tmp_path):
     assert run.holds and run.figures.states == 1 and "what state() returns" in run.notes[-1]
 
 
+@pytest.mark.soundness
 def test_the_order_of_a_set_is_found_out(tmp_path):
     step = "if len(self.s) < 2:\n    self.s.add(self.choose([0, 8]))\nelse:\n    self.x = next(iter(self.s))"
     assert "sorted" in refusal(written(tmp_path, step, start="self.s = set()")).remedy
@@ -160,6 +162,7 @@ COUNTERS = {
 }
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("name", COUNTERS)
 def test_state_in_unusual_places_is_seen(tmp_path, name):
     top, start, step = COUNTERS[name]

@@ -85,6 +85,7 @@ def test_a_second_exchange_does_not_starve_the_one_that_restarts_a_timer(tmp_pat
     assert checked(tmp_path, {0: [1], 1: [1], 2: [2]}, reaction).verdict("uniqueness").outcome.value == "holds"
 
 
+@pytest.mark.soundness
 def test_a_goal_behind_a_timelock_is_neither_unreachable_nor_improbable(tmp_path):
     options = {"chances": True, "until": "resigns"}
     result = checked(tmp_path, {0: [0]}, timeout="self.leader = None", properties=["resigns"], options=options)
@@ -98,6 +99,7 @@ def raising(error):
     return function
 
 
+@pytest.mark.soundness
 def test_a_partial_result_proves_nothing_before_the_test(tmp_path, monkeypatch):
     monkeypatch.setattr("conclave.systems.actors.checking._with_findings", raising(OutOfTime("out of time")))
     assert checked(tmp_path, {0: [0]}, engine="por", seconds=600).verdict("uniqueness").cause is Cause.TIME

@@ -46,6 +46,8 @@ def test_a_proof_names_what_it_assumes():
     assert "timers may have any length" in assumed
 
 
+@pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(
     ("faults", "delay"),
     [
@@ -68,6 +70,7 @@ def test_a_lease_is_safe_exactly_if_its_holder_gives_it_up_in_time(faults, delay
     assert search("Tenant", n=2, hold=60 - delay, **faults).verdict("uniqueness").outcome is Outcome.VIOLATED
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("is_timed", [False, True])
 @pytest.mark.parametrize("restarts_timer", [False, True])
 def test_termination_says_if_it_needs_a_restarted_timer_to_expire(is_timed, restarts_timer):
@@ -85,10 +88,12 @@ def test_only_a_node_with_a_range_has_a_rule_for_ranges(slack):
     assert [rule.enabled > 0 for rule in run.rules if rule.name == "on_timeout_in_range"] == [True] * bool(slack)
 
 
+@pytest.mark.soundness
 def test_a_stall_of_any_length_breaks_a_lease():
     assert "slow_link" in str(search("Tenant", n=2, hold=10).verdict("uniqueness").trace.names)
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(("lease", "outcome"), [(20, Outcome.HOLDS), (30, Outcome.MODEL_ERROR)])
 def test_a_timer_expires_from_its_least_length_on(lease, outcome):
     """The node asks again at least 10 + 20 ms after a grant, and fails if the store refuses."""
@@ -121,6 +126,7 @@ def test_a_run_that_fits_the_real_times_needs_no_ticks():
     assert verdict.trace.remark.endswith("after 150 ms")
 
 
+@pytest.mark.soundness
 def test_heartbeats_need_a_bound_on_the_links_or_on_the_delays():
     unbounded = search("Voter", n=2, heartbeats=True).verdict("uniqueness")
     assert unbounded.outcome is Outcome.UNKNOWN
@@ -129,6 +135,7 @@ def test_heartbeats_need_a_bound_on_the_links_or_on_the_delays():
     assert search("Voter", n=2, heartbeats=True, slow_links=0).verdict("uniqueness").qualifier == " while term <= 1"
 
 
+@pytest.mark.soundness
 def test_an_incomplete_state_is_an_error_that_shows_both_histories():
     with pytest.raises(ModelMistake, match=r'two histories of node . end in the same "state"') as error:
         search("Tenant", n=2, quirk=3, slow_links=0)
@@ -140,11 +147,13 @@ def test_an_incomplete_state_is_an_error_that_shows_both_histories():
     assert '"leader": null' not in other
 
 
+@pytest.mark.soundness
 def test_a_node_that_depends_on_its_seed_gets_no_plain_proof():
     verdict = search("Tenant", n=2, quirk=1, slow_links=0).verdict("uniqueness")
     assert (verdict.sign, verdict.qualifier) == ("◐", " for one seed of each node")
 
 
+@pytest.mark.soundness
 def test_a_node_that_depends_on_the_time_of_its_restart_gets_no_proof():
     verdict = search("Tenant", n=2, quirk=2, crashes=1, restarts=1, slow_links=0).verdict("uniqueness")
     assert verdict.outcome is Outcome.UNKNOWN

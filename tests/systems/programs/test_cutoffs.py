@@ -49,6 +49,7 @@ def test_each_departure_that_is_a_limit_has_a_text_with_its_numbers(tmp_path):
     assert [cutoff.text for cutoff in cutoffs.machine_cutoffs(model)] == ["in ticks of 1 s"]
 
 
+@pytest.mark.soundness
 def test_a_bug_between_the_ends_of_a_range_gets_no_proof(tmp_path):
     path = write_program(tmp_path, "time.sleep(1)\nassert random.randint(1, 10**3) != 500", TOP)
     verdict = check(path, n=1, engine="explorer").verdict("no model error")

@@ -289,6 +289,7 @@ def test_a_refusal_comes_at_the_call(jobs):
             jobs.run(f"import concurrent.futures, ctypes, mmap, multiprocessing, subprocess\n{call}")
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("kind", ["Box", large("types.ModuleType")])
 def test_states_that_differ_only_behind_a_weak_proxy_are_told_apart(tmp_path, kind):
     (tmp_path / "proxy.py").write_text(
@@ -429,6 +430,7 @@ def test_without_the_guard_a_compiled_package_has_to_be_called_harmless(install,
     assert check(write_doubler(tmp_path, head, "harmless = ('leaky',)"), n=1).holds
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("matches", ["re.match('.', 'a'), re.match('.', 'b')", large("*re.finditer('.', 'ab')")])
 def test_states_that_differ_only_in_a_match_are_told_apart(tmp_path, matches):
     (tmp_path / "matching.py").write_text(

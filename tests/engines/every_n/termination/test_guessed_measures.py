@@ -191,6 +191,7 @@ def test_runs_are_proved_to_end_well_exactly_if_they_do(kind: str, seed: int) ->
         assert is_guessed(cls()) == holds_with_few_nodes(cls) == (choices is right)
 
 
+@pytest.mark.soundness
 def test_a_mistake_that_needs_more_nodes_than_any_sample_is_not_proved() -> None:
     assert not is_guessed(model_class(PING_PONG, '"a"', "self.n > 7")())
 
@@ -273,6 +274,7 @@ FORGERIES: dict[str, dict[str, Any]] = {
 }
 
 
+@pytest.mark.soundness
 def test_a_certificate_with_a_forged_measure_is_refused(tmp_path: Path) -> None:
     _, certificate = keep_proof(tmp_path, RETRY, ', fair="strong"')
     text = certificate.read_text().replace("; version: ", "; version: old ")  # so that the obligations may differ

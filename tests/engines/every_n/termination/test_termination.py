@@ -57,6 +57,7 @@ def test_elections_with_a_mistake_are_not_proved(of: type[Model]) -> None:
         proof_of(of(), "termination")
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(("of", "why"), some([*endless.SMALL.items()], 4))
 def test_infinite_runs_and_bad_ends_are_not_proved(of: type[Model], why: str) -> None:
     with pytest.raises(NotProved, match=why):

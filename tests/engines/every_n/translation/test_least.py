@@ -197,6 +197,7 @@ FIRST_OF = (
 )
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(("use", "items"), [*product(FIRST_OF, SET_DISPLAYS)])
 def test_no_proof_relies_on_the_order_in_which_a_set_is_written(use: str, items: str) -> None:
     model = model_with(f"guess == {use.format(items)}")

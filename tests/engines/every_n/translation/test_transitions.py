@@ -35,6 +35,8 @@ from tests.generation.examples import choices, map_examples
 from tests.random_cases import cases, large, some
 from tests.random_models import RandomModel, random_models
 
+pytestmark = pytest.mark.soundness
+
 EVERYTHING = {"crashes": 1, "restarts": 1, "losses": 1, "duplicates": 1, "wrong_suspicions": 1}
 
 

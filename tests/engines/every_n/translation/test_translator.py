@@ -29,6 +29,8 @@ def test_every_node_has_an_entry() -> None:
     assert set(BUILTINS) <= set(library.BUILTINS)
 
 
+@pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("of", late_claims.ALL)
 def test_a_false_property_is_not_proved_even_without_validation(of: type[late_claims.Claim]) -> None:
     try:

@@ -22,6 +22,8 @@ from tests.engines.every_n.small_models import Promoted
 from tests.engines.every_n.validation.test_refinement import mistaken
 from tests.random_models import RandomModel
 
+pytestmark = pytest.mark.soundness
+
 
 @pytest.fixture(autouse=True)
 def _few_states(monkeypatch: pytest.MonkeyPatch) -> None:

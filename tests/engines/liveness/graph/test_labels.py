@@ -19,6 +19,8 @@ from conclave.semantics.requests.request import Request
 from tests.examples.runs import Alternate, Overtaking, Refresh, Resend, Ties
 from tests.semantics.compiler.test_compile import Draws
 
+pytestmark = pytest.mark.soundness
+
 MEMORY = 64 << 20
 
 

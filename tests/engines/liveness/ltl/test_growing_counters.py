@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from conclave import (
     ANY,
     UNLIMITED,
@@ -21,6 +23,8 @@ from conclave import (
 from conclave.checking.run_engine import run_engine
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
+
+pytestmark = pytest.mark.soundness
 
 
 class InOrder(Model):

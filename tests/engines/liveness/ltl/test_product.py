@@ -19,6 +19,8 @@ from tests.engines.liveness.oracle import Case
 from tests.generation.drawing import seeded
 from tests.random_cases import cases
 
+pytestmark = pytest.mark.soundness
+
 EXAMPLES = cases(300)
 """Random cases."""
 

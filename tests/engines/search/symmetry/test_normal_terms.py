@@ -19,6 +19,8 @@ from tests.generation.examples import map_examples
 from tests.random_cases import cases, some
 from tests.random_models import RandomModel, random_models
 
+pytestmark = pytest.mark.soundness
+
 MOST = 30
 """States that are looked at."""
 
