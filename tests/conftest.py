@@ -22,6 +22,9 @@ os.environ["PATH"] = os.pathsep.join([str(Path(sys.executable).parent), *os.get_
 # How far a check widens its limits unasked depends on the machine. Tests of that demand a scope, or set a time.
 os.environ["CONCLAVE_WIDENING_SECONDS"] = "0"
 
+# A bug in a hint or an explanation costs users one line, but fails a test, in whichever process it shows.
+os.environ["CONCLAVE_RAISE_BUGS"] = "1"
+
 # Shells start what runs in the background with Ctrl-C ignored, for its child processes, too.
 signal.signal(signal.SIGINT, signal.default_int_handler)
 
@@ -68,18 +71,6 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 def pytest_sessionfinish() -> None:
     """Spare the collector its last scans of everything that the tests have imported and built."""
     gc.freeze()
-
-
-@pytest.fixture(autouse=True, scope="session")
-def strict_explanations() -> Iterator[None]:
-    """Fail a test in which a part of *Why* raises. Users get a note in its place."""
-
-    def fail(part: str, name: str, error: Exception) -> str:
-        raise pytest.fail.Exception(f"{part} of {name}: {error!r}") from error
-
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("conclave.checking.shrinking.effort.failure_note", fail)
-        yield
 
 
 @pytest.fixture(autouse=True, scope="session")

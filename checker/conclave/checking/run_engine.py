@@ -15,7 +15,7 @@ the way there each add one thing:
 from dataclasses import replace
 from functools import partial
 
-from conclave.base.deadline import ENDINGS
+from conclave.base.deadline import ENDINGS, Cause
 from conclave.base.errors import UsageError
 from conclave.base.stack import on_large_stack
 from conclave.base.work import recording_backstops
@@ -36,6 +36,7 @@ from conclave.checking.scopes.beside import SideSearches
 from conclave.checking.time_method import Drift, Fallback, method_of_timed_runs, time_method
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import listed_claims
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, POR, SIMULATE
@@ -127,6 +128,10 @@ def _check_in_steps(request: Request, name: str, supervisor: Supervisor) -> Run:
     # Decide.
     result = beside.conclude()
     result = note_marks(decide(result, first_runs.evidence(result)), "first runs")
+    if _has_open_goals(request, result):
+        from conclave.checking.further.initial_goals import initial_goals
+
+        result = note_marks(decide(result, initial_goals(request, result)), "initial states")
     return _explain_unknowns(result, request, name)
 
 
@@ -180,6 +185,13 @@ def _require_zones_for_instants(request: Request, name: str) -> None:
 
 
 # After the search.
+
+
+def _has_open_goals(request: Request, result: Run) -> bool:
+    """Return whether a search of the author's rules has ended too early for a temporal property."""
+    asked = (verdict for verdict in result.verdicts if verdict.property in request.selection.temporal_names)
+    is_open = any(one.lacked_resources or one.cause in (Cause.UNBOUNDED, Cause.NOT_NEEDED) for one in asked)
+    return is_open and not result.interrupted and Traits.of(request.model).has_editable_rules
 
 
 def _explain_unknowns(result: Run, request: Request, name: str) -> Run:

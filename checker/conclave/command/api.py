@@ -8,7 +8,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
-from functools import wraps
+from functools import partial, wraps
 from inspect import unwrap
 from os import PathLike, fspath
 from os.path import relpath
@@ -41,11 +41,12 @@ def library_call(function: Callable[P, T]) -> Callable[P, T]:
     @wraps(function)
     def call(*arguments: P.args, **keywords: P.kwargs) -> T:
         from conclave.base.deadline import reraising_ctrl_c
+        from conclave.base.extras import reporting_bugs_once
         from conclave.base.worker import contained
 
         __tracebackhide__ = True  # for pytest
         with contained() as let_finish:
-            with reraising_ctrl_c():
+            with reraising_ctrl_c(), reporting_bugs_once():
                 result = function(*arguments, **keywords)
             if keywords.get("seconds") is None:
                 let_finish()  # the optimizer of the kernels, which takes seconds once and fills the cache
@@ -89,6 +90,7 @@ def check(
         print(result.violated["uniqueness"].trace)
     """
     from conclave.base.deadline import Deadline
+    from conclave.checking.asking.extras import with_extra
     from conclave.checking.asking.supervisor import Supervisor
     from conclave.checking.faults.deposals import with_deposals
     from conclave.checking.hints.idle_parameters import with_idle_parameters
@@ -132,19 +134,22 @@ def check(
     single = request.with_question(is_single=True)
     supervisor = Supervisor(single)
     with supervisor.supervising():
-        result = with_idle_parameters(run_engine(single, engine))
-    result = with_deposals(request, result)
-    result = simplify_traces(suggest_sizes(request, result), None, deadline)
+        result = run_engine(single, engine)
+    result = with_extra("the hints on parameters", with_idle_parameters, request, result)
+    result = with_extra("the hints on deposed leaders", partial(with_deposals, request), request, result)
+    result = with_extra("the hints on sizes", partial(suggest_sizes, request), request, result)
+    result = simplify_traces(result, None, deadline)
     if count is not None:
-        result = with_counterexamples(request, result, count)
+        further = partial(with_counterexamples, request, count=count)
+        result = with_extra("the further counterexamples", further, request, result, is_timed=False)
     emit_warnings(result.warnings)
-    notes = [*result.notes, *_notes_on_where(bound)]
+    result = replace(result, notes=(*result.notes, *_notes_on_where(bound)))
     if not result.holds:
-        from conclave.checking.advice.advise import advise
+        from conclave.checking.advice.advise import with_advice
 
         with supervisor.supervising():
-            notes += advise(request, result)
-    result = replace(result, notes=tuple(notes), parameters=as_given(result.parameters))
+            result = with_extra("the advice", partial(with_advice, request), request, result)
+    result = replace(result, parameters=as_given(result.parameters))
     return with_plain_strings(result, Run, Verdict, Counterexamples, Counterexample)
 
 

@@ -8,8 +8,8 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from conclave.base.deadline import GaveUp
 from conclave.base.errors import UsageError
+from conclave.base.extras import extra
 
 if TYPE_CHECKING:
     from conclave.engines.counterexamples.questions.answering import WhyAnswerer
@@ -117,17 +117,14 @@ def _limited_answer(run: WhyAnswerer, question: WhyQuestion, name: str) -> WhyAn
 
 
 def _growing_answers(run: WhyAnswerer, question: WhyQuestion, name: str) -> Iterator[WhyAnswer]:
-    from conclave.checking.shrinking import effort
     from conclave.semantics.results.answers import WhyAnswer
 
-    try:
+    with extra(f"the answer to {question.text} for {name}"):
         if value := run.bare_value(question):
             yield value
         yield run.answer(question)
-    except (GaveUp, MemoryError):
-        raise
-    except Exception as error:  # No failure may cost the verdict.
-        yield WhyAnswer(question.text, effort.failure_note("this answer", name, error))
+        return
+    yield WhyAnswer(question.text, "no answer")
 
 
 def print_replies(replies: Replies, verbose: bool, replay_arguments: Sequence[str] = ()) -> None:

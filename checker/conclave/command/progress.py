@@ -31,6 +31,9 @@ _QUIET_SECONDS = 1.0
 _QUIET_CHECK_SECONDS = 3.0
 """After this time they do, since a check may consist of many short searches."""
 
+_QUIET_EXTRA_SECONDS = 2.0
+"""The longest time for which shrinking, *Why* and hints hold back the marks."""
+
 _PLAIN_SECONDS = 10.0
 """Interval between two lines of progress if the output is not a terminal."""
 
@@ -101,6 +104,21 @@ class ProgressDisplay:
         if self.watch is not None:
             self.end()
             print(wrap_text(line, "so far, ", 8), file=sys.stderr, flush=True)
+
+    @contextmanager
+    def showing_marks(self, result: Run) -> Iterator[None]:
+        """Show the marks of a result first, if the block that prepares its lines and its run is slow."""
+
+        def show() -> None:
+            self.on_easier_answer(", ".join(f"{verdict.sign} {verdict.property}" for verdict in result.verdicts))
+
+        timer = threading.Timer(_QUIET_EXTRA_SECONDS, show)
+        timer.start()
+        try:
+            yield
+        finally:
+            timer.cancel()
+            timer.join()
 
     def end(self) -> None:
         """Clear the display."""

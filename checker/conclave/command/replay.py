@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
+from conclave.base.extras import extra
 from conclave.command.ask_why import answer_questions, parse_questions, print_replies, replies_as_dict
 from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands, add_why, parse_seconds
@@ -206,5 +207,6 @@ def _violation_text(args: argparse.Namespace, verdict: Verdict, answer: str, has
         parts.append(violations_text([verdict], args.all, args.diagram))
     if not args.why:
         arguments = [*filter(None, [args.file]), *args.changes]
-        parts.append(labeled("next", replay_command(verdict, arguments, has_all_steps=args.all)))
+        with extra("the next command"):
+            parts.append(labeled("next", replay_command(verdict, arguments, has_all_steps=args.all)))
     return PARAGRAPH.join(filter(None, parts))

@@ -22,8 +22,9 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import Deadline, GaveUp, deferring_first_ctrl_c, time_limit
 from conclave.base.errors import UsageError
+from conclave.base.extras import extra
 from conclave.base.stopwatch import activity, recording_activities
-from conclave.checking.asking.findings import unless_ended
+from conclave.checking.asking.extras import with_extra, with_overtime
 from conclave.checking.asking.log import recording
 from conclave.checking.asking.simplest import is_timed_run
 from conclave.checking.engine import engines, with_total_time
@@ -258,13 +259,8 @@ def _check_and_print(args: argparse.Namespace, limits: ExpressionLimits, on_resu
         with supervisor.supervising():
             result = run_engine(request, args.engine or AUTO)
 
-    result = unless_ended(partial(_add_hints, args, request), request, result)
-    if any(verdict.trace is not None or verdict.failover for verdict in result.verdicts):
-        result = unless_ended(lambda found: _simplify_counterexamples(args, found, display, deadline), request, result)
-    result = unless_ended(partial(_add_isolated_failover, args, request), request, result)
-    result = display.with_printed(result)
-    if args.counterexamples is not None:
-        result = unless_ended(partial(_add_further_counterexamples, args, request, display), request, result)
+    with display.showing_marks(result):
+        result = _with_extras(args, request, display, result)
     result = with_total_time(with_choice(result, choice), time.perf_counter() - args.started)
 
     on_result(result)
@@ -300,6 +296,20 @@ def _parse_grid(args: argparse.Namespace, model: type[Model]) -> "Grid | None":
 
     ranges = parse_ranges(model, args.parameters)
     return Grid(args.model, args.parameters, ranges) if ranges else None
+
+
+def _with_extras(args: argparse.Namespace, request: Request, display: "ProgressDisplay", result: Run) -> Run:
+    """Add what the lines of the verdicts and the counterexample show. The advice comes after these."""
+    result = with_extra("the hints", partial(_add_hints, args, request), request, result)
+    if any(verdict.trace is not None or verdict.failover for verdict in result.verdicts):
+        simplify = partial(_simplify_counterexamples, args, display=display, deadline=request.deadline)
+        result = with_extra("the shrinking of the counterexamples", simplify, request, result, is_timed=False)
+    failover = partial(_add_isolated_failover, args, request)
+    result = display.with_printed(with_extra("the time without a working leader", failover, request, result))
+    if args.counterexamples is not None:
+        further = partial(_add_further_counterexamples, args, request, display)
+        result = with_extra("the further counterexamples", further, request, result, is_timed=False)
+    return result
 
 
 def _add_hints(args: argparse.Namespace, request: Request, result: Run) -> Run:
@@ -377,7 +387,9 @@ def _keep_for_replay(result: Run, first: Verdict | None) -> Verdict | None:
         return None
     from conclave.checking.saved.last_run import keep_last_run
 
-    return first if keep_last_run(result, first) else None
+    with extra("the run for conclave replay"):
+        return first if keep_last_run(result, first) else None
+    return None
 
 
 def _add_further_counterexamples(
@@ -465,13 +477,17 @@ def _print_with_advice(
         _print_result(args, result, printed, None)
         sys.stdout.flush()
 
-    replies = None if answer is None else answer()
+    replies = None
+    with extra("the answers to --why"):
+        replies = None if answer is None else answer()
     if expression_limits().is_interrupted:
         result = replace(result, interrupted=True)
 
     known_notes = len(result.notes)
     if not result.holds:
-        result = unless_ended(partial(_add_advice, request), request, result)
+        from conclave.checking.advice.advise import with_advice
+
+        result = with_extra("the advice", partial(with_advice, request), request, result)
     advice = result.notes[known_notes:]
 
     if args.json:
@@ -483,19 +499,16 @@ def _print_with_advice(
     if not args.json:
         from conclave.command.next_step import next_text
 
-        if step := next_text(args, result, kept):
+        step = ""
+        with extra("the next command", Deadline(with_overtime(request.deadline).remaining)):
+            step = next_text(args, result, kept)
+        if step:
             print(step)
     if replies is not None and not args.json:
         from conclave.command.ask_why import print_replies
 
         print_replies(replies, args.verbose or args.all)
     return result
-
-
-def _add_advice(request: Request, result: Run) -> Run:
-    from conclave.checking.advice.advise import advise
-
-    return replace(result, notes=(*result.notes, *advise(request, result)))
 
 
 @deferring_first_ctrl_c()

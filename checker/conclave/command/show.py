@@ -17,6 +17,7 @@ import sys
 from collections.abc import Collection, Hashable, Sequence
 from dataclasses import replace
 
+from conclave.base.extras import extra
 from conclave.base.numerals import format_count, plural
 from conclave.base.text import beyond_headline
 from conclave.command.show_counterexamples import several_text
@@ -75,12 +76,14 @@ def show_run(
     # The reason for an unknown stands with the verdicts.
     drawn = [replace(verdict, reason="") if verdict.outcome is Outcome.UNKNOWN else verdict for verdict in shown]
     drawn = [verdict for verdict in drawn if verdict.counterexamples is None]
-    if not verbose and len(drawn) == 1 and drawn[0].outcome is Outcome.VIOLATED:
-        runs = counterexample_text(drawn[0], diagram, _sentence_naming_property(result, drawn[0], violated))
-        hints = []
-    else:
-        runs = violations_text([*drawn, *reached], everything, diagram, verbose)
-        hints = [_hidden_traces_hint(violated, shown)]
+    runs = ""
+    hints = []
+    with extra("the drawing of the counterexample"):
+        if not verbose and len(drawn) == 1 and drawn[0].outcome is Outcome.VIOLATED:
+            runs = counterexample_text(drawn[0], diagram, _sentence_naming_property(result, drawn[0], violated))
+        else:
+            runs = violations_text([*drawn, *reached], everything, diagram, verbose)
+            hints = [_hidden_traces_hint(violated, shown)]
     if witnesses != reached:
         hints.append("add --all to see the run to each state that is reached")
     parts = [

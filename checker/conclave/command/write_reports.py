@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from conclave.base.errors import Position, UsageError
+from conclave.base.extras import extra
 from conclave.command.reports.output import OutputFormat, output_formats
 from conclave.semantics.results.verdict import Outcome, Run
 from conclave.semantics.traces.variable_choice import ALL_VARIABLES, VariableChoice
@@ -69,8 +70,11 @@ def with_example(
     from conclave.checking.asking.follow_up import with_grace
     from conclave.checking.example_runs import find_example
 
+    example = None
+    deadline = with_grace(request.deadline)
     try:
-        example = find_example(request.model, result, with_grace(request.deadline))
+        with extra("the example run", deadline):
+            example = find_example(request.model, result, deadline)
     except KeyboardInterrupt:
         return replace(result, interrupted=True)
     if example is None:

@@ -10,10 +10,10 @@ import pytest
 
 from conclave import check
 from conclave.base.deadline import check_deadlines
+from conclave.base.extras import RAISE_BUGS
 from conclave.base.work import INTERPRETED_STEP, spend
 from conclave.checking import budgets
-from conclave.checking.shrinking import deciding_lines, effort
-from conclave.checking.shrinking.effort import failure_note
+from conclave.checking.shrinking import deciding_lines
 from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.command.main import main
 from conclave.command.show import violations_text
@@ -50,8 +50,8 @@ def model_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture
 def lenient(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Give the notes that users get. In other tests, an explanation that raises is a failure."""
-    monkeypatch.setattr(effort, "failure_note", failure_note)
+    """Give the line that users get. In other tests, an explanation that raises is a failure."""
+    monkeypatch.delenv(RAISE_BUGS)
 
 
 def fail(*arguments: object) -> None:
@@ -83,18 +83,20 @@ def test_the_verdict_outlives_its_explanation(trouble, part, monkeypatch, capsys
 
 
 @pytest.mark.parametrize("command", [RUN, ["replay", "run.json"]], ids=["run", "replay"])
-def test_a_slice_that_raises_leaves_a_note(command, monkeypatch, capsys, lenient) -> None:
+def test_a_slice_that_raises_leaves_a_line(command, monkeypatch, caplog, lenient) -> None:
     main([*RUN, "--save", "run.json"])
-    assert "Why lacks" not in capsys.readouterr().out
+    assert not caplog.text
     monkeypatch.setattr(deciding_lines, "find_deciding_lines", fail)
     main(command)
-    note = "Why lacks the deciding lines of uniqueness due to a bug in Conclave (KeyError: 'unforeseen')"
-    assert note in " ".join(capsys.readouterr().out.split())
+    (line,) = caplog.messages
+    assert (
+        "a bug in Conclave has cost the deciding lines of uniqueness, but no verdict (KeyError: 'unforeseen')" in line
+    )
 
 
 def test_a_slice_that_raises_fails_a_test(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(deciding_lines, "find_deciding_lines", fail)
-    with pytest.raises(pytest.fail.Exception, match="unforeseen"):
+    with pytest.raises(KeyError, match="unforeseen"):
         check("grabs.py", properties=["uniqueness"])
 
 

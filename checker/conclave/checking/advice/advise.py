@@ -2,14 +2,16 @@
 
 from collections.abc import Iterator
 from contextlib import suppress
+from dataclasses import replace
 
-from conclave.base.deadline import Cause, Deadline, OutOfTime, deadline_scope
+from conclave.base.deadline import Cause, OutOfTime, deadline_scope
 from conclave.base.errors import ConclaveError
 from conclave.base.work import Allowance, spending
 from conclave.checking import budgets
 from conclave.checking.advice import settings, terms, timing
 from conclave.checking.advice.suggestion import Suggestion
-from conclave.checking.advice.trials import AdviceTrial, TrialBug, run_trials
+from conclave.checking.advice.trials import AdviceTrial, run_trials
+from conclave.checking.asking.extras import with_overtime
 from conclave.checking.asking.supervisor import Supervisor
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.timeouts.timing import timing_of
@@ -24,12 +26,17 @@ _MINOR = ("no dead leader", "agreement", "no stuck state", "no dead end")
 """These mostly fail along with termination or recovery, and for the same reason."""
 
 
+def with_advice(request: Request, result: Run) -> Run:
+    """Add the advice as notes."""
+    return replace(result, notes=(*result.notes, *advise(request, result)))
+
+
 def advise(request: Request, result: Run) -> list[str]:
     work = budgets.TIMED_TRIAL_WORK if timing_of(result.model).has_durations else budgets.TRIAL_WORK
     if not work or result.interrupted:
         return []
     supervisor = Supervisor.of(request)
-    deadline = _with_overtime(request.deadline)
+    deadline = with_overtime(request.deadline)
     with deadline_scope(deadline):
         trials = list(_trials(request.with_resources(memory=supervisor.search_memory), result))
     for trial in trials:
@@ -37,13 +44,7 @@ def advise(request: Request, result: Run) -> list[str]:
 
     with supervisor.supervising():
         outcomes = run_trials(trials, deadline, supervisor)
-    return [str(one) if isinstance(one, TrialBug) else in_words([one]) for one in outcomes]
-
-
-def _with_overtime(deadline: Deadline) -> Deadline:
-    if deadline.seconds is None:
-        return Deadline()
-    return Deadline(deadline.seconds + budgets.ADVICE_OVERTIME_SECONDS, deadline.started)
+    return [in_words([one]) for one in outcomes]
 
 
 def _failures(result: Run) -> list[Verdict]:

@@ -58,7 +58,8 @@ def _longer_timeouts(model: Model, contest: Contest) -> Iterator[tuple[Change, s
     unit = _unit(model)
     deficit = -_margin(model, contest)
     for name in dict.fromkeys(wait.name for wait in reversed(contest.early) if wait.timer):
-        after = mark_value(type(model), name).after
+        mark = mark_value(type(model), name)  # the timers of a late start and of faults are no methods
+        after = None if mark is None else mark.after
         if not isinstance(after, int | float):
             continue
         with suppress(ConclaveError, KeyError):

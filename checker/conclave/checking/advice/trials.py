@@ -10,6 +10,7 @@ from dataclasses import dataclass
 
 from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.extras import extra
 from conclave.base.work import Allowance, spending
 from conclave.checking import budgets
 from conclave.checking.advice.suggestion import Suggestion
@@ -31,14 +32,6 @@ _NAMED_BY_ADVICE = (AssumptionKind.EARLY_TIMEOUTS, AssumptionKind.TIES_STOP, Ass
 """The parameters, ``random=True`` and ``prompt=True`` state these."""
 
 
-@dataclass(frozen=True)
-class TrialBug:
-    problem: str
-
-    def __str__(self) -> str:
-        return f"a trial of advice met a bug in Conclave, please report it: {self.problem}"
-
-
 @dataclass
 class AdviceTrial:
     """A suggestion for the verdicts ``failed`` of a request. It was made for the first of them."""
@@ -49,13 +42,12 @@ class AdviceTrial:
     work: float = 0.0
     """Its own budget in nominal seconds, so that the number of cores does not decide which trials end."""
 
-    def run(self) -> Iterator[TrialResult | TrialBug]:
+    def run(self) -> Iterator[TrialResult]:
         """Yield the result, unless the model does not accept the change, or the resources end."""
-        try:
-            with suppress(UsageError, ModelMistake, GaveUp, MemoryError):
-                yield from self._tried()
-        except Exception as bug:  # advice must not cost the verdicts, but the bug has to show
-            yield TrialBug(f"{type(bug).__name__}: {bug}".strip().splitlines()[-1])
+        results = []
+        with extra("a trial of advice"), suppress(UsageError, ModelMistake, GaveUp, MemoryError):
+            results = self._tried()
+        yield from results
 
     def _tried(self) -> list[TrialResult]:
         with spending(Allowance(self.work, "a trial of advice")) as deadline:
@@ -117,12 +109,10 @@ def _differences(model: Model, other: Model) -> dict[str, int]:
     return {name: other.parameters[name] for name in shared if other.parameters[name] != model.parameters[name]}
 
 
-def run_trials(
-    trials: Sequence[AdviceTrial], deadline: Deadline, supervisor: Supervisor
-) -> list[TrialResult | TrialBug]:
+def run_trials(trials: Sequence[AdviceTrial], deadline: Deadline, supervisor: Supervisor) -> list[TrialResult]:
     """Return the results that arrive by the deadline. The cores go to the trials in turn."""
     tasks = [supervisor.task(trial.run, trial.request.model) for trial in trials]
-    results: list[TrialResult | TrialBug] = []
+    results: list[TrialResult] = []
     with recording():  # their searches are no questions of the plan
         with suppress(GaveUp), interruptible(deadline):
             supervisor.finish(tasks)

@@ -7,4 +7,5 @@ user's, ``log.py`` notes what it took, and ``unknown.py`` gives a reason and a r
 ``cluster.py`` runs tasks on other machines, which get the request from ``sent_request.py``.
 ``search_sequence.py`` asks a list of stand-ins for the model what is still open.
 ``findings.py`` receives each violation as soon as it is replayed, and keeps it however the check ends.
+``extras.py`` adds hints and advice to a result, which they can never cost.
 """

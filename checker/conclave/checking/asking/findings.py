@@ -5,9 +5,7 @@ A *finding* is a verdict with a replayed run that no further question can take b
 listens there hears of each finding once, while the check goes on, and again only if a simpler run turns up.
 """
 
-from collections.abc import Callable
-
-from conclave.base.deadline import ENDINGS, Cause, GaveUp
+from conclave.base.deadline import Cause, GaveUp
 from conclave.checking.asking.simplest import supersedes
 from conclave.checking.asking.unknown import all_unknown, stop_for_ending
 from conclave.checking.decision import decide, has_run
@@ -49,14 +47,6 @@ class Findings:
             raise ending
         unknown = all_unknown(request, engine, stop_for_ending(ending, request.deadline))
         return self.added_to(cut_short(request, unknown, ending))
-
-
-def unless_ended(improve: Callable[[Run], Run], request: Request, result: Run) -> Run:
-    """Return ``improve(result)``, or else ``result`` if the time, the memory or the user ends that work."""
-    try:
-        return improve(result)
-    except ENDINGS as ending:
-        return cut_short(request, result, ending)
 
 
 def cut_short(request: Request, result: Run, ending: BaseException) -> Run:

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.extras import extra
 from conclave.checking.faults.faults import (
     CLOCK_RATE,
     CLOCK_SKEW,
@@ -138,7 +139,9 @@ def untried_in(result: Run) -> UntriedFaults | None:
     if not proofs:
         return None
     is_for_every_n = any(proof.engine == EVERY_N and not proof.is_beside_explorer for proof in proofs)
-    return untried_faults(result.model, idle_parameters(result), is_for_every_n)
+    with extra("the hint on untried faults"):
+        return untried_faults(result.model, idle_parameters(result), is_for_every_n)
+    return None
 
 
 def faults_to_add(model: Model) -> dict[str, str]:

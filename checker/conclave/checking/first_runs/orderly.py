@@ -7,13 +7,16 @@ from collections import defaultdict
 from collections.abc import Iterator
 from random import Random
 
-from conclave.checking.lifted.stepper import Action, Stepper, Walk
+from conclave.base.deadline import check_deadlines
+from conclave.checking.lifted.stepper import LOOK_UP, Action, Stepper, Walk
 from conclave.language.model import State
 from conclave.language.rules import Pace
 from conclave.semantics.interpreter.growth import growth_between, shape_of
 
 _MAX_SWEEPS = 24
 """Over all links, after one step. A token that circulates forever must leave turns to the other steps."""
+_COMPARISON = 4
+"""The work of comparing the numbers of two states, in executed steps."""
 
 
 class OrderlyRun:
@@ -69,17 +72,24 @@ class OrderlyRun:
         walk = self._walk
         end = len(walk.edges)
         ends = self._ends[self._stepper.outline(walk.last)]
-        starts = (start for start in reversed(ends) if walk.vertices[start] is walk.last or self._has_repeated(start))
-        start = next(starts, None)
+        start = next(filter(self._may_start_loop, reversed(ends)), None)
         ends.append(end)
         return start
+
+    def _may_start_loop(self, start: int) -> bool:
+        """Each round looks at all earlier ones, which soon costs more than its steps."""
+        check_deadlines()
+        self._stepper.work.spend(LOOK_UP)
+        return self._walk.vertices[start] is self._walk.last or self._has_repeated(start)
 
     def _has_repeated(self, start: int) -> bool:
         walk = self._walk
         model = self._stepper.model
-        earlier = 2 * start - len(walk.edges)
-        if earlier < 0 or walk.moves(earlier)[: start - earlier] != walk.moves(start):
+        edges = walk.edges
+        earlier = 2 * start - len(edges)
+        if earlier < 0 or any(edges[earlier + k].move != edges[start + k].move for k in range(start - earlier)):
             return False
+        self._stepper.work.spend(_COMPARISON)
         middle = walk.vertices[start].state
         if shape_of(model, middle) != shape_of(model, walk.last.state):  # a history grows
             return False

@@ -5,4 +5,5 @@ no verdict: ``decision.py`` does. To add one, give it a file here and a line in 
 that a suite may have recorded, it also needs a ``Safeguard``. If it leaves a limit, ``cutoffs.py`` has to list that.
 
 ``changing_leaders.py`` comes last, after the wider scopes of ``scopes/``.
+``initial_goals.py`` is asked even if the plan has not ended, by ``run_engine.py``.
 """

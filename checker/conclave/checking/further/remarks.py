@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
 from conclave.base.deadline import Cause, GaveUp
+from conclave.base.extras import extra
 from conclave.checking.asking.search import Check
 from conclave.checking.evidence import Assumed, Evidence
 from conclave.checking.hints.reachable_parties import assumed_reachable
@@ -24,8 +25,7 @@ from conclave.semantics.traces.trace_text import join_with_and, join_with_or
 
 def remarks(check: Check, compiled: Sequence[CompiledSteps]) -> Iterator[Evidence]:
     result = check.result
-    yield from (hint for hint in dict.fromkeys(_hints_on_errors(result)) if hint not in result.notes)
-    yield from _hints_on_chosen_bounds(check)
+    yield from _hints(check)
     if any(verdict.is_beside_explorer for verdict in result.verdicts):
         from conclave.checking.verdicts.credits import credits_of
 
@@ -43,6 +43,13 @@ def remarks(check: Check, compiled: Sequence[CompiledSteps]) -> Iterator[Evidenc
         yield from _timing_by_hand(check)
         knowledge = [*assumed_knowledge(result.model, compiled), *assumed_omissions(result.model)]
         yield from (Assumed(proof.property, knowledge) for proof in check.proofs)
+
+
+def _hints(check: Check) -> list[str]:
+    with extra("the hints on ranges and bounds"):
+        on_errors = (hint for hint in dict.fromkeys(_hints_on_errors(check.result)) if hint not in check.result.notes)
+        return [*on_errors, *_hints_on_chosen_bounds(check)]
+    return []
 
 
 def limits_duplicates(model: Model) -> bool:

@@ -19,7 +19,7 @@ from conclave.checking.decision import carried, decide
 from conclave.checking.evidence import Carries, Evidence, Relation, StandIn, Unasked, Widened
 from conclave.checking.scopes.answers import SideAnswers
 from conclave.checking.scopes.side_search import CheckScope, Need, Report, SideSearch, Situation
-from conclave.checking.time_method import time_method
+from conclave.checking.time_method import allows_zones
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
@@ -35,7 +35,7 @@ _NAME = "up to the goal"
 
 def _with_goals(request: Request) -> list[str]:
     """Return the properties to search for. A side search has the first limits, so it cannot answer ``--wider``."""
-    if request.question.wider > 1 or not time_method(request).is_by_zones:
+    if request.question.wider > 1 or not allows_zones(request):
         return []
     from conclave.checking.verdicts.goals import goal_of
 
@@ -89,7 +89,8 @@ def _work(request: Request, check: CheckScope) -> Iterator[Report | Verdict]:
 
     proofs: list[tuple[Request, Run]] = []
     for name in _with_goals(request):
-        question = request.for_properties([name]).with_policy(ends_at_goal=True).with_tactics(budget=Budget())
+        question = request.for_properties([name]).with_policy(ends_at_goal=True, prefers_zones=True)
+        question = question.with_tactics(budget=Budget())
         with suppress(ModelMistake, ModelFault):  # the user's question reports these
             with asking_all(_title(name)):
                 found = check(question, FoldedSearch())

@@ -1,11 +1,13 @@
 """The budget of one explanation. It counts work, so that *Why* is the same on every machine."""
 
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 
 from conclave.base.deadline import GaveUp, deadline_scope
+from conclave.base.extras import extra
 from conclave.base.work import (
     EXAMINED_LINE,
+    FOLLOWED_VALUE,
     INTERPRETED_STEP,
     RECORDED_STEP,
     TRIAL_STEP,
@@ -20,19 +22,18 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.interpreter.timer_waits import forget_lengths
 from conclave.semantics.traces.replayer import Replayer
 
-_UNITS = frozenset({EXAMINED_LINE, INTERPRETED_STEP, RECORDED_STEP, TRIAL_STEP})
+_UNITS = frozenset({EXAMINED_LINE, FOLLOWED_VALUE, INTERPRETED_STEP, RECORDED_STEP, TRIAL_STEP})
 """The moves of actors do not count, since a search may have cached them."""
 
 
 class Effort:
-    """The work on the explanation of one property. ``failures`` has a note for each part that has raised."""
+    """The work on the explanation of one property."""
 
     def __init__(self, model: Model, name: str) -> None:
         self._model = model
         self._name = name
         share = budgets.WHY_SHARE_OF_OBJECTS if Traits.of(model).holds_objects else 1
         self._allowance = Allowance(share * budgets.WHY_WORK, f"the explanation of {name}", _UNITS)
-        self.failures: list[str] = []
         forget_lengths()
 
     def portion(self, share: float) -> Callable[[], bool]:
@@ -40,27 +41,20 @@ class Effort:
 
     @contextmanager
     def on(self, part: str, expected: tuple[type[Exception], ...] = ()) -> Iterator[None]:
-        """Abandon the block once the budget is spent, or if it raises. No failure may cost the verdict.
+        """Abandon the block once the budget is spent, or if it raises.
 
-        expected: what the author's code may cause in states that no run reaches. It gets no note.
+        expected: what the author's code may cause in states that no run reaches. That is no bug.
         """
-        try:
-            with (
-                unmetered(),
-                spending(self._allowance) as deadline,
-                deadline_scope(deadline),
-                _without_live_steps(),
-                Replayer.of(self._model).speculation(),
-            ):
-                yield
-        except Exception as error:
-            if not isinstance(error, (GaveUp, *expected)):
-                self.failures.append(failure_note(part, self._name, error))
-
-
-def failure_note(part: str, name: str, error: Exception) -> str:
-    problem = ": ".join([type(error).__name__, *str(error).splitlines()[:1]])
-    return f"Why lacks {part} of {name} due to a bug in Conclave ({problem}); the verdict is not affected"
+        with (
+            extra(f"{part} of {self._name}"),
+            suppress(GaveUp, MemoryError, *expected),
+            unmetered(),
+            spending(self._allowance) as deadline,
+            deadline_scope(deadline),
+            _without_live_steps(),
+            Replayer.of(self._model).speculation(),
+        ):
+            yield
 
 
 @contextmanager

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interruptible
 from conclave.base.errors import ConclaveError, ModelFault
+from conclave.base.extras import extra
 from conclave.checking.asking.backstops import with_backstop_notes
 from conclave.checking.asking.simplest import keeps_its_length
 from conclave.checking.shrinking.diagnosis import Diagnosis
@@ -30,7 +31,6 @@ from conclave.language.timeouts.rates import drift_rate_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.advisor import Advisor
-from conclave.semantics.results.deciding_lines import DecidingFact
 from conclave.semantics.results.engine_names import REPLAY
 from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.refutation import describe_violation as why_refuted
@@ -67,11 +67,14 @@ def simplify_traces(
     deadline: the command's deadline. After it, or after Ctrl-C, counterexamples are not made simpler.
     may_search: whether to search the model again, with fewer faults.
     """
-    return with_backstop_notes(lambda: _simplify_traces(result, explain, deadline, may_search))
+    with extra("the shrinking of the counterexamples"):
+        return with_backstop_notes(lambda: _simplify_traces(result, explain, deadline, may_search))
+    return result
 
 
 def _simplify_traces(result: Run, explain: Collection[str] | None, deadline: Deadline | None, may_search: bool) -> Run:
-    result = replace(result, verdicts=tuple(map(_with_failover_sum, result.verdicts)))
+    with extra("the sum of a failover", _time_limit(result, deadline, _EXPLANATION_SECONDS)):
+        result = replace(result, verdicts=tuple(map(_with_failover_sum, result.verdicts)))
     if all(verdict.trace is None for verdict in result.verdicts):
         return result
 
@@ -100,13 +103,12 @@ def sliced(result: Run, verdict: Verdict) -> Verdict:
         return verdict
     model = result.in_other_instances.get(verdict.property, result.model)
     alone = replace(result, model=model, verdicts=(verdict,))
-    effort = Effort(model, verdict.property)
-    verdict = _Presentation(alone, {}, None, None).sliced(verdict, effort)
-    verdict = replace(verdict, deciding_lines=(*verdict.deciding_lines, *map(DecidingFact, effort.failures)))
+    with extra(f"the facts on {verdict.property}"):
+        from conclave.checking.shrinking.run_facts import with_run_facts
 
-    from conclave.checking.shrinking.run_facts import with_run_facts
-
-    return with_run_facts(verdict, verdict.statements)
+        verdict = _Presentation(alone, {}, None, None).sliced(verdict, Effort(model, verdict.property))
+        return with_run_facts(verdict, verdict.statements)
+    return verdict
 
 
 class _Presentation:
@@ -137,7 +139,6 @@ class _Presentation:
         self._targets: dict[str, Property | Formula] = {prop.name: prop for prop in self._selection.states}
         self._targets |= {name: formula for name, (_, formula) in self._temporal.items()}
         self._limit = _time_limit(result, deadline)
-        self._failures: list[str] = []
 
     def prepare(self) -> Run:
         result = self._result
@@ -151,13 +152,12 @@ class _Presentation:
             self._limit = _time_limit(result, self._deadline)
         verdicts = [self._in_time(partial(_add_false_parts, self._selection.states), verdict) for verdict in verdicts]
         interrupted = result.interrupted or self._limit.is_interrupted
-        notes = (*result.notes, *self._failures)
-        return replace(result, verdicts=tuple(verdicts), notes=notes, interrupted=interrupted)
+        return replace(result, verdicts=tuple(verdicts), interrupted=interrupted)
 
     def _in_time(self, change: Callable[[Verdict], Verdict], verdict: Verdict) -> Verdict:
-        with _attempt(self._result.model, None if self._deadline is None else self._limit):
+        with _attempt(f"a part of Why for {verdict.property}", self._result.model, self._limit, self._deadline):
             return change(verdict)
-        return verdict  # the time has ended
+        return verdict  # the attempt was abandoned
 
     def _reordered(self, verdict: Verdict) -> Verdict:
         if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED or verdict.keeps_order:
@@ -178,9 +178,9 @@ class _Presentation:
         if verdict.property in self._to_explain:
             effort = Effort(self._result.model, verdict.property)
             verdict = self._in_time(partial(self.sliced, effort=effort), verdict)
-            explained = self._in_time(partial(self._explained, effort=effort), verdict)
-            self._failures += effort.failures
-            verdict = self._completed(explained)
+            verdict = self._in_time(partial(self._explained, effort=effort), verdict)
+            with extra(f"the facts on {verdict.property}", _time_limit(self._result, self._deadline)):
+                verdict = self._completed(verdict)
         return self._with_shown_reason(verdict)
 
     def _with_shown_reason(self, verdict: Verdict) -> Verdict:
@@ -305,7 +305,7 @@ def _shrink_all(
     verdicts = {verdict.property: verdict for verdict in result.verdicts}
     diagnoses = {verdict.property: Diagnosis() for verdict in todo}
     for name in diagnoses:
-        with _attempt(result.model, None if deadline is None else limit):
+        with _attempt(f"the shrinking of the run for {name}", result.model, limit, deadline):
             smaller, diagnosis = shrink(verdicts[name], search)
             if not is_due_to_rounding(smaller) and _fits_real_times(smaller):
                 verdicts[name] = smaller
@@ -345,13 +345,14 @@ def _may_shrink(verdict: Verdict) -> bool:
 
 
 @contextmanager
-def _attempt(model: Model, limit: Deadline | None) -> Iterator[None]:
-    """Abandon the block if the time ends, or the subject gives it up."""
+def _attempt(part: str, model: Model, limit: Deadline, deadline: Deadline | None) -> Iterator[None]:
+    """Abandon the block if it fails, or the subject gives it up. Without a ``deadline``, no limit applies."""
     with ExitStack() as stack:
-        stack.enter_context(Replayer.of(model).speculation())
-        if limit is not None:
+        if deadline is not None:
             stack.enter_context(suppress(GaveUp))
             stack.enter_context(interruptible(limit))
+        stack.enter_context(extra(part, None if deadline is None else limit))
+        stack.enter_context(Replayer.of(model).speculation())
         yield
 
 

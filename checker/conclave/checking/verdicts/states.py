@@ -13,6 +13,7 @@ from collections.abc import Container, Sequence
 from dataclasses import replace
 
 from conclave.base.deadline import Cause, OutOfTime
+from conclave.base.extras import extra
 from conclave.base.numerals import plural
 from conclave.base.text import Text
 from conclave.checking.asking.unknown import SMALLER, WILL_NOT_FIT, remedy_for, stop_with_remedy
@@ -99,7 +100,8 @@ def exploration_result(exploration: Exploration) -> Run:
     rules = _rule_statistics(exploration)
     # An incomplete search may have stopped short of a rule.
     notes = never_enabled_notes(exploration.model, rules) if exploration.is_complete else []
-    notes += [*lint_model(exploration, rules), *reading_notes(exploration.model)]
+    with extra("the hints on the rules"):
+        notes += [*lint_model(exploration, rules), *reading_notes(exploration.model)]
 
     left_out = inapplicable_properties(exploration.properties, exploration.system)
     model = exploration.model

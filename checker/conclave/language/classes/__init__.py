@@ -7,6 +7,7 @@
 2. When it is instantiated, ``binding.py`` resolves them for the given parameters, and ``bound_rules.py`` makes the
    rules.
 3. ``model_state.py`` lists the initial states, and holds the state that rules read and write through ``self``.
+   ``by_hand.py`` takes the steps that a user calls on an instance.
 
 ``bytecode.py`` and ``referenced_names.py`` find out what methods use, without their source. ``defaults.py`` applies
 a value that the class gives to a built-in parameter. ``overriding.py`` finds what a model replaces of its environment,

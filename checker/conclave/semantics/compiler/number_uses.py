@@ -79,6 +79,23 @@ class RecordingTerms(Terms):
         return super().mod(a, b)
 
 
+class UndecidedTerms(RecordingTerms):
+    """Lets no range decide a comparison, so that a narrow ``int`` hides no code, as behind ``sent - acked > 25``."""
+
+    def eq(self, a: Expr, b: Expr) -> Expr:
+        return self._undecided(Op.EQ, a, b, super().eq(a, b))
+
+    def lt(self, a: Expr, b: Expr) -> Expr:
+        return self._undecided(Op.LT, a, b, super().lt(a, b))
+
+    def le(self, a: Expr, b: Expr) -> Expr:
+        return self._undecided(Op.LE, a, b, super().le(a, b))
+
+    def _undecided(self, op: Op, a: Expr, b: Expr, test: Expr) -> Expr:
+        is_by_range = test.is_const and a is not b and any(x.kind is Sort.INT and not x.is_const for x in (a, b))
+        return self._make(op, Sort.BOOL, (a, b), None, 0, 1) if is_by_range else test
+
+
 @dataclass(frozen=True)
 class _Form:
     """A value from ``low`` to ``high``, to which a subclass adds something."""

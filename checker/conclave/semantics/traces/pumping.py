@@ -131,15 +131,18 @@ class PumpingResult:
     int_peaks: dict[str, int] = field(default_factory=dict)
 
 
-def find_pump(trace: Trace, overflow: Overflow) -> PumpingResult:
-    """Repeat the segments of a run that increase the use of the overflowed size, shortest first."""
+def find_pump(trace: Trace, overflow: Overflow, ignored: str = "") -> PumpingResult:
+    """Repeat the segments of a run that increase the use of the overflowed size, shortest first.
+
+    ignored: a size that a loop may use up without being a pump, as that of saturated numbers.
+    """
     model = trace.model
     if not overflow.size.is_in_state:
         return PumpingResult()
     if not overflow.size.is_open:
         model = resized(model, {overflow.size.name: overflow.needed})
     large = with_large_sizes(model, _MAX_LENGTH + INTERPRETER_CAPACITY, INT_BITS)
-    return _PumpSearch(large).search(trace, overflow.size.name)
+    return _PumpSearch(large).search(trace, overflow.size.name, ignored)
 
 
 def fullest_slot(trace: Trace, size: Size) -> str | None:
@@ -179,7 +182,7 @@ class _PumpSearch:
         self._outburst: list[State] = []
         """The states of a loop that takes a number beyond any size that a search can have."""
 
-    def search(self, trace: Trace, name: str) -> PumpingResult:
+    def search(self, trace: Trace, name: str, ignored: str) -> PumpingResult:
         steps = [entry.step for entry in trace]
         states = list(trace.states)
         if len(states) == len(steps):
@@ -198,7 +201,8 @@ class _PumpSearch:
                 if self._steps_left <= 0 or not self._may_pump(used[start], used[end], name):
                     continue
                 loop = tuple(steps[start:end])
-                if grown := self._repeat(states[end], loop):
+                grown = {size: part for size, part in self._repeat(states[end], loop).items() if size.name != ignored}
+                if grown:
                     self._result.pump = self._pump(tuple(steps[:start]), loop, states[start : end + 1], grown)
                     return self._result
         if Size(name).is_int:

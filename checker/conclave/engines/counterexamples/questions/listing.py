@@ -36,9 +36,12 @@ class Listing:
         self.wording = wording
         self._model = wording.model
         self._addressing = Addressing(wording.model)
+        self._listed: set[Value | Branch] = set()
+        """What the list in progress has explained. In a loop, each value depends on all earlier turns."""
 
     def of_effect(self, effect: Effect, number: int) -> tuple[DecidingLine, ...]:
         """Return the way to an effect, with the earlier writes of its step that it has read."""
+        self._listed.clear()
         effects = [effect]
         for one in effects:  # grows during the loop
             tested = (value for branch in one.controls for value in branch.deciding_values)
@@ -54,6 +57,7 @@ class Listing:
 
     def of_step(self, number: int) -> tuple[DecidingLine, ...]:
         """Return the conditions and effects of a step in the order of the source, and say what each has skipped."""
+        self._listed.clear()
         recording = self.wording.history.recording(number)
         events: list[Branch | Effect] = [*recording.branches, *recording.effects]
         lines: list[DecidingLine] = []
@@ -68,11 +72,13 @@ class Listing:
 
     def of_guard(self, guard: Branch, at: int) -> tuple[DecidingLine, ...]:
         """Return the way to a guard in a step that the run does not take."""
+        self._listed.clear()
         branches = (*guard.controls, guard)
         return _without_repeats(line for branch in branches for line in self._condition(branch, at, None))
 
     def of_values(self, values: Sequence[Value], at: int) -> tuple[DecidingLine, ...]:
         """Return the lines that compute some values in a state, each with what all its executions have read."""
+        self._listed.clear()
         lines = [*self.wording.assignments(values, at, None), *self._helpers(values, at, None)]
         read: dict[object, dict[Reading, None]] = {}
         for line in lines:
@@ -106,15 +112,20 @@ class Listing:
 
     def _helpers(self, values: Sequence[Value], at: int, number: int | None) -> Iterator[DecidingLine]:
         """Yield the conditions that have chosen some values, and the lines of the helpers that have returned them."""
-        for value in inputs_of(values):
+        for value in filter(self._is_new, inputs_of(values)):
             tests = [branch for branch in value.branches if branch.kind is not BranchKind.OPERAND]
-            for test in tests:
+            for test in filter(self._is_new, tests):
                 yield from self.wording.assignments(test.deciding_values, at, number)
                 yield self._test(test, at, number)
             if is_from_helper(value):
                 yield from self.wording.assignments(value.sources, at, number)
                 assert value.site is not None
                 yield replace(self.wording.returned(value, at, number), is_detail=_hands_over(value.site))
+
+    def _is_new(self, part: Value | Branch) -> bool:
+        is_new = part not in self._listed
+        self._listed.add(part)
+        return is_new
 
     def _outcome(self, effect: Effect) -> str:
         if isinstance(effect, Send):

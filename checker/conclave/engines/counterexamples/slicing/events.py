@@ -12,7 +12,9 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Any, NamedTuple
 
+from conclave.base.deadline import check_deadlines
 from conclave.base.errors import Position
+from conclave.base.work import FOLLOWED_VALUE, spend
 from conclave.language.data.types import Plain
 from conclave.language.model import State
 from conclave.language.steps import Message
@@ -188,11 +190,18 @@ class Recording:
         return next((guard for guard in self.guards if not guard.result), None)
 
 
+def count_followed() -> None:
+    """Charge for one value. A loop in a rule chains its values, and the walks along such chains add up."""
+    spend(FOLLOWED_VALUE)
+    check_deadlines()
+
+
 def inputs_of(values: Iterable[Value]) -> Iterator[Value]:
     """Yield the values and all that they come from through locals and helpers, nearest first."""
     queue = list(dict.fromkeys(values))
     seen = set(queue)
     for value in queue:  # grows during the loop
+        count_followed()
         yield value
         tested = (read for branch in value.branches for read in branch.deciding_values)
         for source in (*value.sources, *tested):

@@ -19,6 +19,7 @@ from conclave.engines.counterexamples.slicing.events import (
     Site,
     Value,
     ValueKind,
+    count_followed,
     inputs_of,
 )
 from conclave.engines.counterexamples.slicing.history import History, TimerStart, Writer
@@ -51,6 +52,7 @@ class Wording:
         self.model = history.model
         self.events = _BriefEvents(history.trace)
         self._own_names = own_names(self.model)
+        self._assigned: dict[tuple[Value, int], tuple[Reading, ...]] = {}
 
     def condition(self, branch: Branch, at: int, step: int | None = None) -> DecidingLine:
         """Describe a condition with the values that decide it. A trivial one is a detail."""
@@ -66,12 +68,15 @@ class Wording:
         """Yield the lines of one function that have assigned the local variables behind some values."""
         own = list(dict.fromkeys(values))
         for value in own:  # grows during the loop
+            count_followed()
             if not is_from_helper(value):
                 own += (source for source in value.sources if source not in own)
         for value in reversed(own):
             site = value.site
             if value.kind is ValueKind.LOCAL and site and isinstance(site.node, ast.Assign | ast.AugAssign):
-                yield DecidingLine(site.position, site.text, None, self.readings(value.sources, at, site), step)
+                if (value, at) not in self._assigned:
+                    self._assigned[value, at] = self.readings(value.sources, at, site)
+                yield DecidingLine(site.position, site.text, None, self._assigned[value, at], step)
 
     def effect(self, effect: Effect, number: int) -> DecidingLine:
         """Describe a write, a send or a restart with the values that it is computed from."""
