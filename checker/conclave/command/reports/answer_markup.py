@@ -16,7 +16,6 @@ from conclave.base.errors import UsageError
 from conclave.base.work import RECORDED_STEP, spend
 from conclave.checking.shrinking.effort import Effort
 from conclave.command.reports.markup import Markup, compressed_markup, element, join
-from conclave.command.reports.page import paragraph
 from conclave.command.reports.state_table import StateTable
 from conclave.command.reports.why_markup import findings_markup
 from conclave.engines.counterexamples.questions.answering import WhyAnswerer
@@ -66,24 +65,20 @@ def _element(trace: Trace, name: str, element_id: str) -> Markup:
     questions = [_question(cell.path, trace) for row in table.rows if row.name in rows for cell in row.cells]
 
     asked = [question for question in questions if question is not None and not _is_abandoned(question)]
-    compute = partial(_answers_and_failures, trace, name, asked)
-    parts = evaluate_limited(compute).items if trace.choice.expressions else list(compute())
-    found = [part for part in parts if isinstance(part, Markup)]
+    compute = partial(_answers_in_budget, trace, name, asked)
+    found = evaluate_limited(compute).items if trace.choice.expressions else list(compute())
     topics = (element("span", "" if question is None else question.topic) for question in questions)
-    notes = (paragraph(part) for part in parts if not isinstance(part, Markup))
-    return element("div", *topics, *notes, compressed_markup(join(found)), id=element_id, hidden=True)
+    return element("div", *topics, compressed_markup(join(found)), id=element_id, hidden=True)
 
 
 def _is_abandoned(question: WhyQuestion) -> bool:
     return isinstance(question.subject, UserExpression) and question.subject.source in expression_limits().abandoned
 
 
-def _answers_and_failures(trace: Trace, name: str, questions: list[WhyQuestion]) -> Iterator[Markup | str]:
-    """Yield the markup of each answer, and then the plain text of each failure."""
+def _answers_in_budget(trace: Trace, name: str, questions: list[WhyQuestion]) -> Iterator[Markup]:
     effort = Effort(trace.model, name)
     with effort.on("the answers"), redirect_stdout(io.StringIO()):  # The author's code may print.
         yield from _answers(trace, questions, effort)
-    yield from effort.failures
 
 
 def _question(path: str, trace: Trace) -> WhyQuestion | None:
