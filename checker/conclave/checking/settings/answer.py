@@ -21,6 +21,7 @@ from conclave.base.deadline import (
     time_limit,
 )
 from conclave.base.exact import exact
+from conclave.base.extras import extra
 from conclave.base.form_text import number_text
 from conclave.base.numerals import plural
 from conclave.base.open_time import CannotOpen, value_at
@@ -326,8 +327,11 @@ class _Answer:
     def _untried(self, proved: Run) -> UntriedFaults | None:
         """The window of the start follows the user's own times, rather than those of a spot check."""
         untried = untried_in(proved)
-        own = untried_faults(self._question.request.model)
-        return replace(untried, start=own.start) if untried and untried.start and own and own.start else untried
+        with extra("the hint on a late start"):
+            own = untried_faults(self._question.request.model)
+            if untried and untried.start and own and own.start:
+                return replace(untried, start=own.start)
+        return untried
 
     def _add_failover(self, settings: Condition, checks: SpotChecks) -> None:
         result = self._result

@@ -11,6 +11,7 @@ from functools import cache, partial
 from conclave.base.deadline import ENDINGS, Cause, check_deadlines, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import exact
+from conclave.base.extras import extra
 from conclave.base.numerals import plural
 from conclave.base.text import Summarized, brief_of
 from conclave.checking.faults.untried import UntriedFaults, untried_faults
@@ -200,7 +201,9 @@ class Sampling:
     def _untried(self) -> UntriedFaults | None:
         """A fault that has a range counts as tried, even if the own setting lacks it."""
         widest = tuple(axis.own or axis.high for axis in self._axes)
-        return untried_faults(self._model_at(self._own if self._rejection_at(widest) else widest))
+        with extra("the hint on untried faults"):
+            return untried_faults(self._model_at(self._own if self._rejection_at(widest) else widest))
+        return None
 
     def _side(self, k: int, bisection: Bisection, samples: dict[Setting, SampledSetting]) -> Side:
         """Return what a bisection has found, and add its samples."""

@@ -18,6 +18,7 @@ from conclave.base.channel import Channel
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interruptible
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
+from conclave.base.extras import extra
 from conclave.base.scheduler import FIRST_TURN_SECONDS, Scheduler
 from conclave.base.worker import Worker, wait_for_message
 from conclave.checking.faults import faults
@@ -129,12 +130,13 @@ class FaultSchedule:
         except ConclaveError:  # the row says so
             return
         request = Request(model, question.name, question.checked, self._memory, deadline)
-        try:
-            figure = isolated_failover(request)
-        except KeyboardInterrupt as ending:
-            deadline.is_interrupted = deadline.is_ctrl_c(ending)
-            figure = isolated_failover(request)  # it says at once why it is not decided
-        trial.row = replace(trial.row, isolated_failover=figure, time_unit=time_unit_of(question.cls))
+        with extra("the time without a working leader"):
+            try:
+                figure = isolated_failover(request)
+            except KeyboardInterrupt as ending:
+                deadline.is_interrupted = deadline.is_ctrl_c(ending)
+                figure = isolated_failover(request)  # it says at once why it is not decided
+            trial.row = replace(trial.row, isolated_failover=figure, time_unit=time_unit_of(question.cls))
 
     def _give_turns(self, deadline: Deadline) -> None:
         # A pair says more if each of its faults alone is survived.
