@@ -144,7 +144,7 @@ def check(
         result = with_extra("the further counterexamples", further, request, result, is_timed=False)
     emit_warnings(result.warnings)
     result = replace(result, notes=(*result.notes, *_notes_on_where(bound)))
-    if not result.holds:
+    if not result.has_only_proofs:
         from conclave.checking.advice.advise import with_advice
 
         with supervisor.supervising():
@@ -368,8 +368,7 @@ def assert_holds(model: type[Model | Actor] | Model | str | PathLike[str], *prop
     """Raise ``AssertionError`` unless the named properties hold (by default, all).
 
     The message includes a sequence diagram of each counterexample. A named property that does not apply to these
-    parameters also fails, since the test would be vacuous, and so does the uniqueness of programs of which none ever
-    leads.
+    parameters also fails, since the test would be vacuous, and so does a vacuous uniqueness, as when no node leads.
 
     model: as for ``check``.
     properties: their names.
@@ -382,13 +381,12 @@ def assert_holds(model: type[Model | Actor] | Model | str | PathLike[str], *prop
     """
     __tracebackhide__ = True  # pytest shows the test that failed, not this function
     from conclave.command.reports.assertion import failure_text
-    from conclave.semantics.interpreter.subject import Traits
 
     requires_proof = "require_proof" in asked and _take_setting(_resolve_model(model)[1], asked, "require_proof", False)
     result = check(model, properties=properties, **asked)
     skipped = [f"{name} is not checked: {result.left_out[name]}" for name in result.unchecked]
-    if Traits.of(result.model).machine_version is not None:
-        skipped += [f"{v.property} holds, but vacuously: {v.vacuous}" for v in result.verdicts if v.is_leaderless]
+    if result.empty_uniqueness:
+        skipped.append(f"uniqueness holds, but vacuously: {result.empty_uniqueness}")
     if requires_proof:
         skipped += [f"{name} has no proof: it holds{v.limit_qualifier}" for name, v in result.bounded.items()]
     if skipped or not result.holds:

@@ -258,6 +258,12 @@ def _check_and_print(args: argparse.Namespace, limits: ExpressionLimits, on_resu
         supervisor = Supervisor(request)
         with supervisor.supervising():
             result = run_engine(request, args.engine or AUTO)
+        if request.properties and not args.property and result.has_only_proofs:
+            # The known mistake does not show, so this is a model like any other.
+            request = request.for_properties(())
+            supervisor = Supervisor(request)
+            with supervisor.supervising():
+                result = run_engine(request, args.engine or AUTO)
 
     with display.showing_marks(result):
         result = _with_extras(args, request, display, result)
@@ -484,7 +490,7 @@ def _print_with_advice(
         result = replace(result, interrupted=True)
 
     known_notes = len(result.notes)
-    if not result.holds:
+    if not result.has_only_proofs:
         from conclave.checking.advice.advise import with_advice
 
         result = with_extra("the advice", partial(with_advice, request), request, result)
@@ -531,5 +537,7 @@ def _print_result(args: argparse.Namespace, result: Run, printed: Collection[str
         title = typed_title(args.model, type(result.model), args.parameters, result.parameters)
         show_run(result, args.all, args.diagram, printed, args.property, args.verbose, title)
         shown = replace(result, verdicts=tuple(shown_verdicts(result, args.property, args.verbose or args.all)))
+        if result.empty_uniqueness:
+            print(labeled("failed", "nothing puts uniqueness to the test"))
         if shown.bounded and args.require_proof:
             print(labeled("failed", f"--require-proof: no proof without limits for {', '.join(shown.bounded)}"))

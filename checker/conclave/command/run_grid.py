@@ -19,7 +19,6 @@ from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
 from conclave.base.text import brief_of
 from conclave.checking.faults.untried import untried_in
-from conclave.checking.loading.find_model import violated_by_mistake
 from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.command.as_json import cutoffs_as_list, run_as_dict
 from conclave.command.common import EXIT_FAILED, EXIT_OK, options_to_repeat
@@ -77,7 +76,7 @@ def run_grid(args: argparse.Namespace, model: type[Model], grid: Grid, options: 
             print("\n".join([grid.title, "", *_table(grid), "", *map(wrap_text, _remarks(args, grid, args.verbose))]))
     announce_report(args)
     lacks_proof = args.require_proof and any(cell.bounded_by for cell in cells)
-    return EXIT_OK if all(cell.outcome is Outcome.HOLDS for cell in cells) and not lacks_proof else EXIT_FAILED
+    return EXIT_OK if all(cell.holds for cell in cells) and not lacks_proof else EXIT_FAILED
 
 
 def _check(args: argparse.Namespace, model: type[Model], grid: Grid, options: dict[str, Any]) -> None:
@@ -101,7 +100,7 @@ def _check(args: argparse.Namespace, model: type[Model], grid: Grid, options: di
     memory = 0 if cluster else default_memory()  # each machine of a cluster uses most of its own
     if args.memory:
         memory = parse_memory(args.memory)
-    properties = tuple(args.property) or violated_by_mistake(model)
+    properties = tuple(args.property)
     shared = SuiteOptions(memory, properties, cluster=cluster, is_like_run=args.engine in (None, AUTO))
 
     load_kernels(quiet=args.json)
@@ -130,7 +129,7 @@ def _padded(text: str, outcome: Outcome, width: int) -> str:
 def _remarks(args: argparse.Namespace, grid: Grid, verbose: bool) -> Iterator[str]:
     cells = list(grid.cells.values())
     holding = [cell for cell in cells if cell.outcome is Outcome.HOLDS]
-    yield f"{len(holding)} of {plural(len(cells), 'cell')} hold"
+    yield f"{sum(cell.holds for cell in cells)} of {plural(len(cells), 'cell')} hold"
     timed = [cell.run for cell in cells if cell.run is not None and cell.run.failover]
     if timed:
         unit = f" in {unit}" if (unit := time_unit_of(type(timed[0].model))) else ""

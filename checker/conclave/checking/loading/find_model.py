@@ -66,7 +66,7 @@ def shipped_mistakes() -> dict[str, type[Model]]:
 def violated_by_mistake(mistake: type[Model]) -> tuple[str, ...]:
     """Return the property that a mistake is known to violate (its ``shows``), or nothing for other models.
 
-    A correct subclass of a mistake sets ``shows = None``.
+    ``conclave run`` checks it first, and all properties if it holds.
     """
     shows = getattr(mistake, "shows", None)
     if shows is None:

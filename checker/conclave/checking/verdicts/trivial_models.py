@@ -1,4 +1,7 @@
-"""Warns of a model with one state, without any leader, or without equal terms. Its uniqueness may be vacuous."""
+"""Warns of a model with one state, without any leader, or without equal terms. Its uniqueness may be vacuous.
+
+The warnings only give the remedy: it is the vacuous uniqueness that fails the check (``Run.holds``).
+"""
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
@@ -43,6 +46,7 @@ def mark_if_trivial(exploration: Exploration, result: Run) -> Run:
             remedy = f"if all steps wait for a fault, allow one, such as crashes=1; otherwise {remedy}"
         remedy = Advisor.of(model).idle_remedy(remedy)
         problem = f"the model has only one state: {cause}"
+        # Harmless: the verdicts are true of that state, and a model may rightly rest until a fault happens.
         warn(model, ModelWarning(EMPTY_MODEL, problem, remedy, class_position(type(model))))
 
     return mark_empty_uniqueness(result, exploration.properties, partial(_holds_nowhere, exploration))
@@ -62,7 +66,7 @@ def mark_empty_uniqueness(
     if not reason and is_asked and has_terms and holds_nowhere(election.has_equal_terms):
         reason = _NO_EQUAL_TERMS
         remedy = "return a term that rivals share, or delete term_of to allow only one leader at a time"
-        if warns:
+        if warns:  # harmless beside the vacuous uniqueness below, which fails the check
             warn(model, ModelWarning(EMPTY_MODEL, reason, remedy, class_position(type(model))))
     verdicts = (
         replace(verdict, vacuous=reason, is_leaderless=reason != _NO_EQUAL_TERMS)
@@ -83,6 +87,7 @@ def _reason_for_no_leaders(result: Run, holds_nowhere: Callable[[_Condition], bo
     has_steps = result.figures is not None and (result.figures.states > 1 or result.figures.has_zones)
     from conclave.semantics.results.last_tick import ends_at_last_tick
 
+    # Harmless: a check of uniqueness fails for the reason that is returned, and one of termination is refuted.
     if warns and has_steps and any(map(ends_at_last_tick, result.verdicts)):
         remedy = f"if an election takes longer, give a larger last_tick; otherwise, {advice.remedy}"
         warn(model, ModelWarning(EMPTY_MODEL, "no node leads before the last tick", remedy, advice.position))

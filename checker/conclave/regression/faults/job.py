@@ -90,13 +90,6 @@ class FaultTableQuestion:
                 values[name] = off
         return values
 
-    @property
-    def checked(self) -> Sequence[str]:
-        """The properties that ``conclave run`` would check; empty for all, as in a suite."""
-        if self.records:
-            return self.properties
-        return self.properties or violated_by_mistake(self.cls)
-
     def as_text(self, values: Mapping[str, Any]) -> dict[str, str]:
         return {name: self.cls.declared_parameters[name].show(value) for name, value in values.items()}
 
@@ -197,7 +190,7 @@ class RowCheck:
         self._request = Request(
             instantiate(question.cls, {**question.values, **self._fault.values}),
             question.name,
-            question.checked,
+            question.properties,
             memory,
             Deadline(),
             threads,
@@ -307,7 +300,8 @@ class RowCheck:
         if self._engine == SIMULATE:  # with other properties, the runs would differ
             command = self._question.command(self._fault, *options, "--runs", str(self._runs))
         else:
-            command = self._question.command(self._fault, *options, only="" if is_first else verdict.property)
+            is_shown = is_first and not violated_by_mistake(self._question.cls)  # run starts with a mistake's property
+            command = self._question.command(self._fault, *options, only="" if is_shown else verdict.property)
 
         if verdict.trace is None:
             return Violation(verdict.property, verdict.outcome, None, "", verdict.reason, command)

@@ -48,7 +48,7 @@ class FaultPlan:
         self.question = question
         # This also fills the caches that all jobs inherit, such as that of a program's compiled modules.
         self.model = instantiate(question.cls, question.values)
-        select_properties(self.model, question.checked)
+        select_properties(self.model, question.properties)
         self._traits = Traits.of(self.model)
         self._advisor = Advisor.of(self.model)
         self.idle = self._advisor.idle_faults()
@@ -74,7 +74,7 @@ class FaultPlan:
     @property
     def has_outages(self) -> bool:
         """Whether rows may tell the longest time without a leader."""
-        selected = select_properties(self.model, self.question.checked).names
+        selected = select_properties(self.model, self.question.properties).names
         is_measured = timing_of(self.model).has_durations and not selected.isdisjoint(["recovery", TIME_LIMIT])
         return (self._traits.has_live_runs or is_measured) and self._advisor.leaderless_advice() is not None
 

@@ -24,7 +24,7 @@ from conclave.semantics.results.cutoffs import Cutoff
 from conclave.semantics.results.election_properties import election_property_names
 from conclave.semantics.results.limits import Limit
 from conclave.semantics.results.outage import Failover, IsolatedFailover, Outage
-from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, Verdict
+from conclave.semantics.results.verdict import BOUNDED_SIGN, UNIQUENESS, VACUOUS_SIGN, Outcome, Verdict
 
 _WORST_FIRST = (Outcome.MODEL_ERROR, Outcome.VIOLATED, Outcome.UNKNOWN, Outcome.HOLDS)
 _HEADLINES = ("uniqueness", "agreement", "termination", "recovery")
@@ -168,7 +168,14 @@ class FaultRow:
         return "" if self.outage is None else self.outage.text
 
     @property
+    def holds(self) -> bool:
+        """Whether every property holds, and uniqueness not only vacuously."""
+        return self.outcome is Outcome.HOLDS and UNIQUENESS not in self.vacuous
+
+    @property
     def sign(self) -> str:
+        if self.outcome is Outcome.HOLDS and not self.holds:
+            return VACUOUS_SIGN
         return BOUNDED_SIGN if self.bounded_by and self.outcome is Outcome.HOLDS else self.outcome.sign
 
     @property
@@ -247,12 +254,12 @@ class FaultTable:
     @property
     def holds(self) -> bool:
         """Whether every property holds in every row."""
-        return not self.interrupted and all(row.outcome is Outcome.HOLDS for row in self.rows)
+        return not self.interrupted and all(row.holds for row in self.rows)
 
     @property
     def survived(self) -> list[str]:
         """The names of the rows in which every property holds, unless the fault is never enabled."""
-        return [row.fault for row in self.rows if row.outcome is Outcome.HOLDS and not row.never_enabled]
+        return [row.fault for row in self.rows if row.holds and not row.never_enabled]
 
     @property
     def bounded(self) -> list[str]:
@@ -264,13 +271,15 @@ class FaultTable:
         """The number of rows with each outcome: "3 hold, 2 violated, 1 unknown"."""
         parts = []
         for outcome in Outcome:
-            count = sum(row.outcome is outcome for row in self.rows)
+            count = sum(row.outcome is outcome and row.sign != VACUOUS_SIGN for row in self.rows)
             if count > 1 and outcome is Outcome.HOLDS:
                 parts.append(f"{count} hold")
             elif count > 1 and outcome is Outcome.MODEL_ERROR:
                 parts.append(f"{count} model errors")
             elif count:
                 parts.append(f"{count} {outcome.value}")
+        if vacuous := sum(row.sign == VACUOUS_SIGN for row in self.rows):
+            parts.append(f"{vacuous} vacuous")
         return ", ".join(parts)
 
     @property

@@ -129,7 +129,7 @@ class FaultSchedule:
             model = instantiate(question.cls, {**question.values, **trial.fault.values})
         except ConclaveError:  # the row says so
             return
-        request = Request(model, question.name, question.checked, self._memory, deadline)
+        request = Request(model, question.name, question.properties, self._memory, deadline)
         with extra("the time without a working leader"):
             try:
                 figure = isolated_failover(request)

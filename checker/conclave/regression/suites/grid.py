@@ -20,7 +20,7 @@ from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.results.covering import shared_cutoffs
 from conclave.semantics.results.cutoffs import Cutoff
-from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, Run, Verdict
+from conclave.semantics.results.verdict import BOUNDED_SIGN, VACUOUS_SIGN, Outcome, Run, Verdict
 
 MAX_CELLS = 1000
 """Even the smallest checks take a few minutes for so many, and no screen shows more."""
@@ -112,7 +112,13 @@ class Cell:
         return shared_cutoffs(self.run.verdicts) if self.run is not None and self.outcome is Outcome.HOLDS else ()
 
     @property
+    def holds(self) -> bool:
+        return self.outcome is Outcome.HOLDS and not (self.run is not None and self.run.empty_uniqueness)
+
+    @property
     def sign(self) -> str:
+        if self.outcome is Outcome.HOLDS and not self.holds:
+            return VACUOUS_SIGN
         return BOUNDED_SIGN if self.bounded_by else self.outcome.sign
 
     @property

@@ -64,7 +64,7 @@ class UnboundedFirst:
 
     def _take_states(self, result: Run) -> None:
         """The search may have ended between two reports."""
-        if result.figures is not None and result.figures.states > _LARGE and result.holds:
+        if result.figures is not None and result.figures.states > _LARGE and result.has_only_proofs:
             self._has_all_states = True
             self._try_copy()
         if self._request.listener.on_partial_result is not None:
