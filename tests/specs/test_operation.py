@@ -7,10 +7,7 @@ import pytest
 from conclave import Coordination, Election, Map, Optional, Party, check, override, rule, timeout, when
 from tests.random_cases import cases
 
-pytestmark = [
-    pytest.mark.soundness,
-    pytest.mark.filterwarnings("ignore:Python draws the duration:conclave.errors.ConclaveWarning"),  # one for each seed
-]
+pytestmark = pytest.mark.soundness
 
 
 @pytest.mark.parametrize("seed", range(cases(32)))

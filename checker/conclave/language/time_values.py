@@ -185,6 +185,7 @@ def unit_warnings(cls: Any, values: Mapping[str, Any]) -> Iterator[ModelWarning]
             bare, as_meant, as_read = (",".join(number + end for number in numbers) for end in ("", meant, unit or ""))
             default = exact(cls.declared_parameters[name].default)
             problem = f"{name}={bare} means {bare} {unit}, and its default is {default} {unit}"
+            # Harmless: a bare number is in the model's unit, and the result prints the value that it is about.
             yield ModelWarning(UNIT_WARNING, problem, f"write {name}={as_meant}, or {name}={as_read} if that is meant")
 
 

@@ -113,7 +113,7 @@ SLIPS = [
     Slip(GRANT, 'Message("grant", message.term)', "without names | kind=..., term=...", model=TERMS),
     Slip('message.kind == "grant"', 'message == "grant"', "compared with | .kind", model=TERMS),
     Slip("message.kind", 'message["kind"]', "cannot be indexed |", "message.kind", model=TERMS),
-    # Python accepts these, and so they give a warning.
+    # Python accepts these, but each test is constant.
     Slip("len(self.votes[i])", "len(self.votes)", "the whole Map | write self.votes[i]"),
     Slip("self.leader[i] is None", "self.leader is None", "never None | write self.leader[i]", model=TERMS),
     Slip('message == "lead"', 'message == "lead" or "ask"', "always true |", "message in ('lead', 'ask')"),

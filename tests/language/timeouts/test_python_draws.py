@@ -1,4 +1,4 @@
-"""A duration that Python draws is refused or warned of, at the line that is marked "# here"."""
+"""A duration that Python draws is refused, at the line that is marked "# here"."""
 
 import pytest
 
@@ -87,14 +87,16 @@ def test_a_function_that_changes_without_a_draw_is_refused(tmp_path):
         ("lambda m, i: ALL[i]", "ALL = [1, 2, 3, 4]\nrandom.shuffle(ALL)  # here"),
         ("lambda m, i: random.Random(i).randint(150, 300)  # here",),
         ("Settings.delay", "class Settings:\n    delay = random.randint(1, 9)  # here"),
+        ("rng.randint(150, 300)  # here", "rng = random.Random(42)"),
         ("DELAY", "from drawn_settings import DELAY"),
         ("drawn_settings.pick()", "import drawn_settings"),
     ],
 )
-def test_a_single_draw_gets_a_warning(tmp_path, parts):
+def test_a_single_draw_is_refused(tmp_path, parts):
     (tmp_path / "drawn_settings.py").write_text(f"import random\n{HELPER}\nDELAY = pick()\n")
-    (warning,) = warnings_of(load(tmp_path, *parts)())
-    assert REMEDY in warning.remedy and is_marked(warning.position)
+    with pytest.raises(ModelMistake) as caught:
+        load(tmp_path, *parts)()
+    assert REMEDY in caught.value.remedy and is_marked(caught.value.position)
 
 
 @pytest.mark.parametrize(
@@ -105,7 +107,7 @@ def test_a_single_draw_gets_a_warning(tmp_path, parts):
         ("Settings.delay", "class Settings:\n    delay = 5\n    port = random.randint(1, 9)"),
     ],
 )
-def test_other_draws_get_no_warning(tmp_path, parts):
+def test_other_draws_are_accepted(tmp_path, parts):
     assert not warnings_of(load(tmp_path, *parts)())
 
 

@@ -6,6 +6,7 @@ import logging
 
 import pytest
 
+from conclave.base.errors import ModelMistake
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.semantics.frontend.beside_python import compare, load
@@ -399,16 +400,32 @@ STALE = [
     "def size(of):\n    self.log.clear()\n    return len(of)\nself.out = size(self.log)",
     "votes = self.s\nvotes |= {1}\nself.out = len(votes)",
     "for v in self.log:\n    self.log.remove(v)",
-    "self.s = self.t = set()\nself.s.add(1)",
-    "self.peer[0] = self.peer[1]\nself.peer[1].term = 0",
     "for j, v in self.a.items():\n    self.a[(j + 1) % 3] = v",
 ]
 
 
 @pytest.mark.quick
 @pytest.mark.parametrize("body", STALE)
-def test_a_copy_that_python_would_see_change_gives_a_warning(body: str) -> None:
+def test_a_copy_that_python_would_see_change_is_refused(body: str) -> None:
+    with pytest.raises(ModelMistake, match="Python would"):
+        compare(body, states=10)
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "self.s = self.t = set()\nself.s.add(1)",
+        "self.peer[0] = self.peer[1]\nself.peer[1].term = 0",
+        "for v in self.s:\n    self.s.discard(v)",
+    ],
+)
+def test_a_copy_that_must_be_meant_gives_a_warning(body: str) -> None:
     assert {one.kind for one in compare(body, states=10).warnings} == {"alias"}
+
+
+def test_a_loop_may_change_its_queue_as_it_ends() -> None:
+    body = "for v in self.log:\n    if v == self.x:\n        self.log.remove(v)\n        break"
+    assert not compare(body, states=25).warnings
 
 
 def test_a_test_that_takes_zero_for_none_gives_a_warning() -> None:

@@ -1,4 +1,4 @@
-"""Predicates of actors that cannot fail are refused, and code that nothing calls gets a warning."""
+"""Predicates of actors that cannot fail are refused, and so is code that is meant to run and does not."""
 
 import textwrap
 import warnings
@@ -123,9 +123,15 @@ def test_a_bound_that_excludes_the_start_is_named(tmp_path):
 )
 @pytest.mark.parametrize("call", ["self.win()", "self.sleep(1)", "later = self.win()", "return self.win()"])
 def test_a_coroutine_that_is_never_awaited(tmp_path, header, call):
-    run = checked(tmp_path, f"{VOTES}async def win(self):\n    self.leader = self.me\n{header}\n    {call}")
-    [warning] = [warning for warning in run.warnings if warning.kind == "never awaited"]
-    assert line_at(warning.position) == call
+    with pytest.raises(ModelMistake, match="never awaited") as caught:
+        checked(tmp_path, f"{VOTES}async def win(self):\n    self.leader = self.me\n{header}\n    {call}")
+    assert line_at(caught.value.position) == call
+
+
+def test_a_coroutine_may_be_awaited_in_a_later_step(tmp_path):
+    body = "def on_start(self): pass\nasync def win(self):\n    self.leader = self.me\n"
+    body += "async def run(self):\n    later = self.win()\n    await self.sleep(1)\n    await later"
+    assert checked(tmp_path, body).holds
 
 
 def test_an_awaited_coroutine_and_the_timers_of_run_cause_no_warning(tmp_path):
@@ -139,9 +145,24 @@ def test_an_awaited_coroutine_and_the_timers_of_run_cause_no_warning(tmp_path):
         ("", "write def on_timeout"),
         ("def on_timer(self, timer): pass", "write def on_timeout"),
         (f"{VOTES}def on_mesage(self, sender, message): pass", "on_message instead of on_mesage"),
+        ("def on_timout(self, timer): pass", "on_timeout instead of on_timout"),
+        (f"{VOTES}def onRestart(self): pass  # onRestart", "on_restart instead of onRestart"),
         (f"{VOTES}def is_withn(self): return True", "is_within instead of is_withn"),
     ],
 )
 def test_a_missing_handler(tmp_path, body, words):
-    [warning] = [warning for warning in checked(tmp_path, body).warnings if warning.kind == "missing handler"]
-    assert words in warning.remedy
+    with pytest.raises(ModelMistake) as caught:
+        checked(tmp_path, body)
+    assert words in caught.value.remedy
+
+
+@pytest.mark.parametrize(
+    "member",
+    [
+        "def describe(self): return self.votes",
+        "def on_restarted(self, peer): pass",
+        "def on_restarted(self): pass\ndef find(self, kind='restarted'): return getattr(self, f'on_{kind}')",
+    ],
+)
+def test_an_unused_method_that_is_no_hook_is_accepted(tmp_path, member):
+    assert checked(tmp_path, f"{VOTES}{member}").verdicts

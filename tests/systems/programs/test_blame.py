@@ -16,9 +16,9 @@ from conclave import check
 from conclave.base.errors import ModelMistake, Position
 from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
+from conclave.language.diagnostics.import_draws import is_stdlib
 from conclave.semantics.traces.timeline import TimelineEntry
 from conclave.systems.actors.growth import describe_growth
-from conclave.systems.actors.import_draws import is_stdlib
 from conclave.systems.actors.sandbox import StepAborted
 from conclave.systems.programs.formatting import format_bytes
 from conclave.systems.programs.loading import kernel, library, versions

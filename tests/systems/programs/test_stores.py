@@ -125,12 +125,13 @@ def test_a_mistake_is_named(name, words):
     ("port", "server"), [(2181, "ZooKeeper"), large(5432, "Postgres"), large(6379, "Redis"), large(8001, "Kubernetes")]
 )
 def test_a_port_without_a_listener_gets_the_line_of_its_party(port, server):
-    (warning,) = (one for one in search("Alone", port=port).warnings if one.kind == "missing server")
-    assert f'Party("{server.lower()}", actor={server}Server)' in warning.remedy
+    with pytest.raises(ModelMistake, match="nobody listens") as caught:
+        search("Alone", port=port)
+    assert f'Party("{server.lower()}", actor={server}Server)' in caught.value.remedy
 
 
 def test_a_node_may_listen_on_such_a_port():
-    assert "missing server" not in [one.kind for one in search("Alone", port=8001, wrong=True).warnings]
+    assert search("Alone", port=8001, wrong=True).verdicts
 
 
 def test_no_server_is_imported_before_it_is_asked_for():

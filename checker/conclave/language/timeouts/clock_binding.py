@@ -22,7 +22,6 @@ from conclave.language.data.sizes import INITIAL_SIZE
 from conclave.language.data.types import INSTANT, FifoType, IntType, MapType, Type
 from conclave.language.data.variant import Variant, copy_model, variant_of
 from conclave.language.diagnostics.source_positions import as_mistake
-from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.faults.party_crashes import crash_rules
 from conclave.language.network import FIFO, Network
 from conclave.language.steps import Argument
@@ -98,8 +97,7 @@ _MAX_DIVIDED_LATENCY = 20
 """The same if drift has added the ticks. Only zones can search such a model, and the numbers would slow the audit."""
 
 _REPEATS = 4
-_REPEATS_WITH_DRAW = 2000
-"""How often a function must return the same duration. One that seems to draw may do so with a small probability."""
+"""How often a function must return the same duration."""
 
 Durations = dict[tuple[Argument, ...], PossibleDurations]
 """For the keys of each timer of a rule."""
@@ -222,19 +220,12 @@ def _key_choices(rule: Rule) -> Iterator[tuple[Argument, ...]]:
 
 
 def _first_durations(model: Any, rule: Rule) -> Durations:
-    """Return the durations for small numbers, and warn if Python has drawn them."""
+    """Return the durations for small numbers. Raise ``ModelMistake`` if Python draws them."""
     draw = find_draw(model, mark_value(type(model), rule.name).after_position)
     if draw is not None:
-        problem = f"Python draws the duration of {rule.name} once, so the verdicts are about that one draw"
-        warn(model, ModelWarning("drawn duration", problem, RANGE_REMEDY, draw))
-    return durations_of(model, rule, _SAMPLED_NUMBERS, _REPEATS if draw is None else _REPEATS_WITH_DRAW)
-
-
-def _unsteady_duration(model: Any, rule: Rule) -> ModelMistake:
-    draw = find_draw(model, mark_value(type(model), rule.name).after_position)
-    cause = "changes from call to call" if draw is None else "is drawn by Python at each call"
-    problem = f"the duration of {rule.name} {cause}, but may depend only on the parameters and the state"
-    return ModelMistake(problem, RANGE_REMEDY, draw or rule.position)
+        problem = f"Python draws the duration of {rule.name}, so a check would cover only the value that it gets"
+        raise ModelMistake(problem, f"{RANGE_REMEDY}, or write a number", draw)
+    return durations_of(model, rule, _SAMPLED_NUMBERS, _REPEATS)
 
 
 def durations_of(
@@ -250,7 +241,9 @@ def durations_of(
             for keys in _key_choices(rule)
         }
     except UnsteadyDuration:
-        raise _unsteady_duration(model, rule) from None
+        problem = f"the duration of {rule.name} changes from call to call"
+        problem += ", but may depend only on the parameters and the state"
+        raise ModelMistake(problem, RANGE_REMEDY, rule.position) from None
     except Exception as error:
         raise as_mistake(error, f"the duration of {rule.name}", rule.position) from None
 

@@ -1,7 +1,7 @@
 """Finds the line at which Python draws a random number for ``after=``. A check would cover only that draw.
 
 This reads the text: from ``after=``, it follows each name to its definitions, also into the user's other modules.
-It serves only a warning and the position of an error. ``durations.py`` refuses a function by what it returns.
+Such a duration is refused. ``durations.py`` also refuses a function by what it returns.
 """
 
 import ast
@@ -163,11 +163,20 @@ class _Search:
                     yield from self._of_code(file, caller, call)
             case ast.ClassDef():  # only the members that are read count
                 return
+            case ast.Call(_, [_, *_]) if _callee(code) in _GENERATORS and self._builds_model(file, code):
+                return  # a seed selects one of a family of models, as in a test
             case _:
                 if isinstance(code, ast.Call) and _callee(code) not in _GENERATORS:
                     call = _position(file, code)
                 for child in ast.iter_child_nodes(code):
                     yield from self._of_code(file, child, call)
+
+    def _builds_model(self, file: _File, code: ast.AST) -> bool:
+        """Return whether code is in a function that defines the model's class, or in one that calls such a function."""
+        scope = file.scopes[code][0]
+        factories = {factory.name for factory in self._factories if isinstance(factory, ast.FunctionDef)}
+        calls = (call for call in file.calls if scope in file.scopes[call] and _callee(call) in factories)
+        return isinstance(scope, ast.FunctionDef) and (scope in self._factories or any(calls))
 
     def _of_name(self, file: _File, scope: ast.AST, name: str, call: Position, suffix: str) -> Iterator[Position]:
         starred = (f"{module}.{name}" for module in file.star_imports if name in dir(sys.modules.get(module)))

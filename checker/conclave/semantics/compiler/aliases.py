@@ -1,13 +1,14 @@
 """Alias tracking for local variables that refer to records, maps, sets and queues in the state.
 
 If a function mutates an object through a local variable, the variable refers to the state, as in Python: the alias is
-*live*. A variable that is only read holds a copy. The author is warned if Python would see a change that the copy
+*live*. A variable that is only read holds a copy. A step is refused if Python would see a change that the copy
 misses.
 """
 
 import re
 from collections.abc import Iterator
 
+from conclave.base.errors import ModelMistake
 from conclave.language.data import types
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.semantics.compiler.context import Change, Context
@@ -69,8 +70,8 @@ class Aliases:
         pairs = zip(current.leaves, alias.copy.leaves, strict=True)
         return Value(current.type, tuple(self.terms.ite(live, new, old) for new, old in pairs))
 
-    def read(self, alias: Alias, node: Node) -> tuple[Value, ModelWarning | None]:
-        """Return the current value, and a warning if Python may see a different one."""
+    def read(self, alias: Alias, node: Node) -> Value:
+        """Return the current value. Raise ``ModelMistake`` if Python may see a different one."""
         value = self.current_value(alias, node)
         context = self.context
         if context.recorder.footprints:
@@ -80,7 +81,7 @@ class Aliases:
         while first.parent is not None:
             first = first.parent
         if len(context.aliasing.history) == first.since or self.is_live(alias) is self.terms.true:
-            return value, None
+            return value
 
         # Once an assignment has replaced the object, Python's variable would not see later changes either.
         reached = context.path
@@ -88,10 +89,10 @@ class Aliases:
             if context.are_disjoint(reached, change.path):
                 continue
             if not replaces:
-                return value, _stale_warning(first, node)
+                raise _stale_copy(first, node)
             if isinstance(change.target, Place) and change.target.selector is alias.place.selector:
                 reached = self.terms.and_(reached, self.terms.not_(change.path))
-        return value, None
+        return value
 
     def place(self, alias: Alias, node: Node) -> Place:
         """Return the place that the alias refers to. Raise ``ModelMistake`` if it may have been reassigned."""
@@ -127,6 +128,7 @@ class Aliases:
             if is_same_object and any(earlier is change for earlier, _ in changes):
                 source, target = (_variable_name(side) for side in pair)
                 problem = f"{node.text} changes one of {source} and {target}; in Python they would be one object"
+                # Harmless: the manual says that variables hold values, so the assignment is the copy that was meant.
                 return ModelWarning("alias", problem, f"assign a .copy() to {target}", node.position)
         return None
 
@@ -150,14 +152,12 @@ def _variable_name(alias: Alias) -> str:
     return re.sub(r"^(self\.\w+).*", r"\1", alias.place.text)
 
 
-def _stale_warning(alias: Alias, node: Node) -> ModelWarning:
+def _stale_copy(alias: Alias, node: Node) -> ModelMistake:
     value_type = alias.type.element_type if isinstance(alias.type, types.OptionalType) else alias.type
     is_nested = isinstance(value_type, types.MapType) and not value_type.element_type.is_scalar
     copied = "copy.deepcopy(...)" if is_nested else ".copy()"
-    return ModelWarning(
-        "alias",
+    return node.refuse(
         f"{node.text} reads a copy of {_variable_name(alias)} from before it changed in place; "
         "Python would see the change",
         f"to keep the old value, take it with {copied}; to see the new value, read it through self",
-        node.position,
     )

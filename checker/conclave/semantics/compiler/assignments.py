@@ -239,9 +239,7 @@ def _update_in_place(evaluator: Evaluator, node: core.Update, old: Box | Alias, 
         variables = (local for scope in evaluator.call_stack for local in scope.names.values())
         if sum(old in evaluator.boxes_in(local) for local in variables) > 1:
             remedy = f"write {name}.{'extend' if is_list else 'update'}(...) and the like, which change it in place"
-            evaluator.warn(
-                "alias", f"{node.text} makes a new object, so other names for {name} miss the change", remedy, node
-            )
+            raise node.refuse(f"{node.text} makes a new object, so other names for {name} miss the change", remedy)
         return operators.binary(evaluator, symbol, old, value, node)
 
     if is_list and symbol == "+":
@@ -255,10 +253,7 @@ def _update_in_place(evaluator: Evaluator, node: core.Update, old: Box | Alias, 
         if evaluator.aliases.is_live(old) is not terms.false:
             raise node.refuse(f"{name} is a copy on some paths only", "use the methods of sets, such as update")
         remedy = f"to change the variable, write {name}.update(...) and the like; to keep it, take a .copy() first"
-        evaluator.warn(
-            "alias", f"{node.text} changes a copy; Python would change {old.place.text.partition('[')[0]}", remedy, node
-        )
-        return operators.binary(evaluator, symbol, old, value, node)
+        raise node.refuse(f"{node.text} changes a copy; Python would change {old.place.text.partition('[')[0]}", remedy)
     else:
         target = evaluator.lvalue(old, node)
         operand = evaluator.rvalue(value, node)

@@ -14,8 +14,9 @@ from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.faults.crashes import Crashes
 from conclave.language.model import Model, RuleAction
 from conclave.language.rules import when, within
-from conclave.semantics.frontend.class_body import defined_twice, misplaced_methods, misspelt_hooks, never_called
+from conclave.semantics.frontend.class_body import dead_methods, defined_twice, is_own_file, misspelt_methods
 from conclave.semantics.frontend.constant_tests import constant_tests
+from conclave.semantics.frontend.drawn_values import drawn_globals, drawn_members
 from conclave.semantics.frontend.lowering import lower
 from conclave.semantics.frontend.names import ForeignCall, functions_used, name_mistakes
 from conclave.semantics.frontend.source import expression_at, source_of
@@ -31,14 +32,11 @@ def mistakes_in_source(model: Model) -> list[ModelMistake]:
     names = (*model.invariant_names, *model.initial_names, "is_alive")
     functions += [getattr(type(model), name) for name in names if hasattr(type(model), name)]
 
-    for warning in (*misspelt_hooks(type(model)).values(), *misplaced_methods(type(model))):
-        warn(model, warning)
-
     duplicates: list[ModelMistake] = []
     for cls in type(model).__mro__:
         if not is_environment_class(cls):
             duplicates += defined_twice(cls)
-    return [*duplicates, *never_called(type(model)), *mistakes_in(model, functions)]
+    return [*duplicates, *dead_methods(type(model)), *drawn_members(model), *mistakes_in(model, functions)]
 
 
 def may_interpret_first(model: Model, predicates: Iterable[Callable[..., Any]] = ()) -> bool:
@@ -73,6 +71,7 @@ def demote_to_warnings(model: Model, mistakes: Sequence[ModelMistake]) -> bool:
         return False
     for mistake in mistakes:
         problem = f"{mistake.problem}, is refused with parameters that lead there"
+        # Harmless: the compiler refuses the call if any step or property can reach it.
         warn(model, ModelWarning("foreign call", problem, mistake.remedy, mistake.position))
     return True
 
@@ -88,12 +87,13 @@ def _check_function(
         return [mistake], []
 
     lowered = lower(function)
-    if lowered.refusals and (misspelt := misspelt_hooks(type(model)).get(lowered.name)):  # the model must define it
-        return [ModelMistake(misspelt.problem, misspelt.remedy, misspelt.position)], []
-    for warning in constant_tests(lowered, model) if is_method else ():
-        warn(model, warning)
+    if lowered.refusals and (misspelt := misspelt_methods(type(model)).get(lowered.name)):  # the model must define it
+        return [misspelt], []
 
     mistakes = [*lowered.refusals, *name_mistakes(lowered, model, is_method)]
+    if is_own_file(lowered.source.file):
+        mistakes += drawn_globals(lowered.source)
+        mistakes += constant_tests(lowered, model) if is_method else ()
     mistakes.sort(key=lambda mistake: (mistake.position.line, mistake.position.column) if mistake.position else (0, 0))
     return mistakes, list(functions_used(lowered, model, is_method))
 

@@ -35,7 +35,7 @@ from conclave.semantics.compiler.symbolic_values import (
     Stream,
     Value,
 )
-from conclave.semantics.compiler.truth_tests import check_condition
+from conclave.semantics.compiler.truth_tests import check_condition, check_test_of_zero
 from conclave.semantics.compiler.typed_values import from_plain, truth, unwrap
 from conclave.semantics.frontend import core
 from conclave.semantics.transitions.expr import Expr
@@ -123,11 +123,7 @@ def _compare(evaluator: Evaluator, node: core.Compare, frame: Frame) -> Value:
 
 def _truth(evaluator: Evaluator, node: core.Truth, frame: Frame) -> Value:
     obj = evaluator.evaluate(node.value, frame)
-    inner = obj.type.element_type if has_type(obj, types.OptionalType) else None
-    if isinstance(inner, types.IntType) and inner.contains(0) and not isinstance(node.value, core.Local):
-        remedy = f"write {node.text} is not None; if 0 is to count as false, write {node.text} not in (None, 0)"
-        evaluator.warn("truth", f"{node.text} is false for 0 as well as for None", remedy, node)
-
+    check_test_of_zero(evaluator, obj, node)
     check_condition(evaluator, obj, node.value)
     return truth(_truth_value(evaluator, obj, node))
 

@@ -17,7 +17,7 @@ from conclave.base.exact import OpenNumber
 from conclave.language.data import types
 from conclave.language.data.data_types import ClassType, LiteralType, UnionType, WideSetType
 from conclave.language.data.domains import Domain
-from conclave.language.diagnostics.warnings import ModelWarning, warn
+from conclave.language.diagnostics.warnings import warn
 from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.language.timers import START, START_OF_RUN, SinceStart
@@ -111,10 +111,7 @@ class Evaluator(ABC):
     def custom_truth(self, obj: Any, node: Node) -> Any:
         """Return the truth value of an object whose class defines one, else None."""
 
-    # Warnings and checks.
-
-    def warn(self, kind: str, problem: str, remedy: str, node: Node) -> None:
-        warn(self.model, ModelWarning(kind, problem, remedy, node.position))
+    # Checks.
 
     def check(self, holds: Expr, problem: str, node: Node) -> None:
         """Add a model error for the states in which ``holds`` is false."""
@@ -149,10 +146,7 @@ class Evaluator(ABC):
             return self.rvalue(self.context.load_box(obj), node)
 
         if kind is Alias:
-            value, warning = self.aliases.read(obj, node)
-            if warning is not None:
-                warn(self.model, warning)
-            return as_rule_value(self.terms, value)
+            return as_rule_value(self.terms, self.aliases.read(obj, node))
 
         if kind is Cases and any(isinstance(case, (Box, Alias, Value)) for case, _ in obj.cases):
             cases = [(self._rvalue_under(case, guard, node), guard) for case, guard in obj.cases]

@@ -20,6 +20,7 @@ from typing import Any, NamedTuple
 from conclave.base.deadline import check_deadlines
 from conclave.language.data import types
 from conclave.language.data.counters import counters_in
+from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.semantics.compiler.comparison import Entries, entries_of, equals_any
 from conclave.semantics.compiler.conversion import SORT_REMEDY, ConversionError, as_set, count_present, singleton
 from conclave.semantics.compiler.evaluator import Evaluator
@@ -130,7 +131,9 @@ def _visit_elements(evaluator: Evaluator, collection: Any, node: Node, on_item: 
             is_over = wants_more is not None and wants_more() is terms.false
             if is_over and not (k and _may_have_come_first(evaluator, collection, node)):
                 return elements.is_ordered
-            if len(context.aliasing.history) > since and has_item_writes(evaluator, collection, since, node):
+            if len(context.aliasing.history) > since and has_item_writes(
+                evaluator, collection, since, node, wants_more
+            ):
                 current = to_list(evaluator, collection, node)
                 if len(current.items) != len(entries) and not is_dict(evaluator.peek(collection)):
                     raise node.refuse(f"{node.text} changes while a loop goes through it", f"write list({node.text})")
@@ -140,7 +143,11 @@ def _visit_elements(evaluator: Evaluator, collection: Any, node: Node, on_item: 
     finally:
         evaluator.loop_limits.leave()
 
-    if entries and has_item_writes(evaluator, collection, since, node) and is_dict(evaluator.peek(collection)):
+    if (
+        entries
+        and has_item_writes(evaluator, collection, since, node, wants_more)
+        and is_dict(evaluator.peek(collection))
+    ):
         grown = terms.lt(count_present(terms, entries), evaluator.peek(collection).length(terms))
         evaluator.check(terms.not_(grown), "a dict gets a new key while a loop goes through it", node)
     return elements.is_ordered
@@ -189,8 +196,10 @@ def size_check(evaluator: Evaluator, collection: Any, node: Node) -> Callable[[]
     return check
 
 
-def has_item_writes(evaluator: Evaluator, collection: Any, since: int, node: Node) -> bool:
-    """Return whether list items were assigned since history index ``since``. Reject or warn of other changes."""
+def has_item_writes(
+    evaluator: Evaluator, collection: Any, since: int, node: Node, wants_more: WantsMore = None
+) -> bool:
+    """Return whether list items were assigned since history index ``since``. Reject other changes that a loop sees."""
     if isinstance(collection, (Static, Value, Aggregate)):
         return False
     context = evaluator.context
@@ -208,9 +217,19 @@ def has_item_writes(evaluator: Evaluator, collection: Any, since: int, node: Nod
                 problem = f"{node.text} grows or shrinks while a loop goes through it"
                 raise node.refuse(problem, f"loop over a copy: list({node.text})")
             elif isinstance(place, Place) and isinstance(change.target, Place) and place.rows == change.target.rows:
-                problem = f"{node.text} changes while a loop goes through a copy of it; Python would see the change"
-                evaluator.warn("alias", problem, f"to loop over the old value, write {node.text}.copy()", node)
+                going_on = context.path if wants_more is None else evaluator.terms.and_(context.path, wants_more())
+                if not context.are_disjoint(going_on, change.path):
+                    _report_changed_variable(evaluator, place, node)
     return has_writes
+
+
+def _report_changed_variable(evaluator: Evaluator, place: Place, node: Node) -> None:
+    problem = f"{node.text} changes while a loop goes through a copy of it; Python would see the change"
+    remedy = f"to loop over the old value, write {node.text}.copy()"
+    if not isinstance(place.type, types.SetType):
+        raise node.refuse(problem, remedy)
+    # Harmless: Python cannot loop over a set that changes, so only the old value can be meant.
+    warn(evaluator.model, ModelWarning("alias", problem, remedy, node.position))
 
 
 def is_ordered(evaluator: Evaluator, collection: Any, node: Node) -> bool:

@@ -5,13 +5,16 @@ Such a test is true whenever the list is not empty, and an invariant that is wri
 method that is not called and a missing ``return``. A collection that may really be tested for emptiness passes.
 """
 
+from collections.abc import Mapping
 from types import FunctionType
 from typing import Any
 
 from conclave.base.errors import ModelMistake
 from conclave.language.classes.marks import END_LEMMA, INITIAL, INVARIANT, LEMMA, REACHABLE, STEP_PROPERTY
 from conclave.language.data import types
+from conclave.language.data.domains import OptionalOf, Variable
 from conclave.language.data.ever_sent import SentSetType
+from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.semantics.compiler.comparison import contains
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.kinds import describe, has_type, is_none
@@ -91,6 +94,34 @@ def check_condition(evaluator: Evaluator, value: Any, node: core.Node) -> None:
     if diagnosis := _diagnose(evaluator, value, node):
         description, remedy = diagnosis
         raise NoTruthValue(f"{description} used as a truth value", remedy, node.position)
+
+
+def check_test_of_zero(evaluator: Evaluator, value: Any, node: core.Truth) -> None:
+    """Reject a test that takes node 0 for no node, and warn of any other that takes 0 for None."""
+    inner = value.type.element_type if has_type(value, types.OptionalType) else None
+    if not isinstance(inner, types.IntType) or not inner.contains(0) or isinstance(node.value, core.Local):
+        return
+    problem = f"{node.text} is false for 0 as well as for None"
+    remedy = f"write {node.text} is not None; if 0 is to count as false, write {node.text} not in (None, 0)"
+    model = type(evaluator.model)
+    declared = _declaration_of(node.value, model.declared_variables)
+    if isinstance(declared, OptionalOf) and declared.of is getattr(model, "Node", None):
+        raise node.refuse(problem, remedy)
+    # Harmless: the test is checked as Python runs it, and for a count or a term, 0 often does mean "none yet".
+    warn(evaluator.model, ModelWarning("truth", problem, remedy, node.position))
+
+
+def _declaration_of(expression: core.Node, variables: Mapping[str, Any]) -> Any:
+    """Return the declared type of a part of the state, such as ``self.peer[i].leader``; otherwise None."""
+    match expression:
+        case core.Attribute(base=core.Local(name="self"), name=name):
+            declared = variables.get(name)
+            return declared.of if isinstance(declared, Variable) else declared
+        case core.Attribute(base=owner, name=name):
+            return getattr(_declaration_of(owner, variables), "fields", {}).get(name)
+        case core.Index(base=whole):
+            return getattr(_declaration_of(whole, variables), "of", None)
+    return None
 
 
 def _diagnose(evaluator: Evaluator, obj: Any, node: core.Node) -> tuple[str, str] | None:

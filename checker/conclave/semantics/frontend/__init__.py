@@ -3,7 +3,7 @@
 The core language makes truth tests and evaluation order explicit, so the meaning of Python's syntax is decided once,
 here. Start with ``core.py`` (the nodes), then ``lowering.py`` (syntax) and ``library.py`` (built-in functions).
 ``source.py`` finds the syntax tree of a function, and ``binding.py`` matches arguments to parameters. ``names.py``,
-``class_body.py`` and ``constant_tests.py`` find mistakes without executing anything.
+``class_body.py``, ``constant_tests.py`` and ``drawn_values.py`` find mistakes without executing anything.
 
 To add a construct of Python:
 

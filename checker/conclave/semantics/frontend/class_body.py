@@ -1,17 +1,17 @@
 """Lints the body of a model class for names defined twice, and for methods that are misspelt or never called."""
 
 import ast
-import difflib
+import inspect
 import linecache
-import re
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from functools import reduce
 
 from conclave.base.errors import ModelMistake
-from conclave.base.syntax import statements_in
+from conclave.base.syntax import first_line, statements_in
 from conclave.language.classes.bytecode import is_environment_class
+from conclave.language.diagnostics.misspellings import differs_in_style, intended_method, names_in
 from conclave.language.diagnostics.source_positions import SHIPPED_DIRS, is_conclave_file
-from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
 from conclave.semantics.frontend.source import body_of, node_position
 
@@ -42,46 +42,111 @@ def defined_twice(cls: type) -> Iterator[ModelMistake]:
             seen[name] = node.lineno
 
 
-def never_called(model: type[Model]) -> Iterator[ModelMistake]:
+def dead_methods(model: type[Model]) -> list[ModelMistake]:
+    """Return a mistake for each method that is meant to take part in the check, and does not."""
+    misspelt = [*misspelt_methods(model).values()]
+    places = {mistake.position for mistake in misspelt}
+    others = [*_never_called(model), *(mistake for cls in own_classes(model) for mistake in _misplaced(cls, model))]
+    return [*misspelt, *(mistake for mistake in others if mistake.position not in places)]
+
+
+def _never_called(model: type[Model]) -> Iterator[ModelMistake]:
     """Yield a mistake for each unused method that returns nothing, and so probably lacks a rule decorator."""
     for node, file in _unused_methods(model):
-        if not any(isinstance(inner, ast.Return) and inner.value for inner in ast.walk(node)):
+        if not _returns_value(node):
             remedy = "write @rule(...), @receive(...) or @timeout(...) above it, or remove it"
             remedy += "; initial values belong in the declarations, as initial=..."
             yield ModelMistake(f"{node.name} is no rule, and nothing calls it", remedy, node_position(node, file))
 
 
-def misspelt_hooks(model: type[Model]) -> dict[str, ModelWarning]:
-    """Return a warning for each hook of the environment that the model leaves out, but nearly names in a method."""
+def misspelt_methods(model: type[Model]) -> dict[str, ModelMistake]:
+    """Return a mistake for each hook or inherited method that a method nearly names, by the name that is meant."""
     defined = {name for cls in model.__mro__ if not is_environment_class(cls) for name in vars(cls)}
-    hooks = [name for name in _HOOKS if hasattr(model, name) and name not in defined]
-    warnings = {}
-    for node, file in _unused_methods(model):
-        for hook in difflib.get_close_matches(node.name.lower(), hooks, n=1, cutoff=0.8):
-            problem = f"nothing calls {node.name}, and the model has no {hook}"
-            warnings[hook] = ModelWarning("unused method", problem, f"rename it to {hook}", node_position(node, file))
-    return warnings
+    hooks = {name: getattr(model, name) for name in _HOOKS if hasattr(model, name) and name not in defined}
+    mistakes = {}
+    for cls in own_classes(model):
+        body, file = body_of(cls)
+        inherited = {name: member for base in cls.__mro__[:0:-1] for name, member in vars(base).items()}
+        replaceable = {name: member for name, member in inherited.items() if name not in vars(cls)}
+        for node in body:
+            if not isinstance(node, ast.FunctionDef) or node.decorator_list or node.name in inherited:
+                continue
+            # A hook in another style is meant as the hook, even if the model also calls it.
+            meant = next((hook for hook in hooks if differs_in_style(node.name, hook)), None)
+            if meant is None and not _is_mentioned(node.name, model):
+                meant = intended_method(node.name, vars(cls).get(node.name), hooks, replaceable)
+            if meant is not None:
+                problem = f"{node.name} does not replace the inherited {meant}, and nothing calls it"
+                if meant in hooks:
+                    problem = f"no property calls {node.name}, and the model has no {meant}"
+                remedy = f"rename it to {meant}; if it is something else, give it a less similar name"
+                mistakes[meant] = ModelMistake(problem, remedy, node_position(node, file))
+    return mistakes
 
 
-def misplaced_methods(model: type[Model]) -> Iterator[ModelWarning]:
-    """Warn about each unused function that takes ``self``, but is not indented as a method of its class."""
-    body, file = body_of(model)
-    if not body or is_conclave_file(file) or file.startswith(SHIPPED_DIRS):
+def _misplaced(cls: type, model: type[Model]) -> Iterator[ModelMistake]:
+    """Yield a mistake for each rule, property or hook that is not indented as a method of the class above it."""
+    body, file = body_of(cls)
+    if not body:
         return
 
-    text = "".join(linecache.getlines(file))
     statements = statements_in(file)
-    methods = {member for node in statements if isinstance(node, ast.ClassDef) for member in node.body}
     following = [node for node in statements if isinstance(node, ast.ClassDef) and node.lineno > body[-1].lineno]
     end = min((node.lineno for node in following), default=sys.maxsize)
+    members = (inspect.unwrap(member) for base in model.__mro__ for member in vars(base).values() if callable(member))
+    lines = {member.__code__.co_firstlineno for member in members if _is_function_in(member, file)}
     for node in statements:
-        if not isinstance(node, ast.FunctionDef) or node in methods or not body[0].lineno < node.lineno < end:
+        if not isinstance(node, ast.FunctionDef) or node in body or not body[0].lineno < node.lineno < end:
             continue
         takes_self = [argument.arg for argument in node.args.args[:1]] == ["self"]
-        if takes_self and len(re.findall(rf"(?<!self\.)\b{node.name}\b", text)) == 1:
-            problem = f"{node.name} is not indented as a method of {model.__name__}, so the model does not have it"
+        is_meant = _is_marked(node, cls) or (takes_self and (hasattr(model, node.name) or not _returns_value(node)))
+        if is_meant and first_line(node) not in lines and not _is_used_elsewhere(node, statements):
+            problem = f"{node.name} is not indented as a method of {cls.__name__}, so the model does not have it"
             remedy = f"indent its def by {body[0].col_offset} spaces, and its body to match"
-            yield ModelWarning("unused method", problem, remedy, node_position(node, file))
+            yield ModelMistake(problem, remedy, node_position(node, file))
+
+
+def own_classes(model: type[Model]) -> list[type]:
+    """Return the classes of a model that the user has written."""
+    files = {cls: getattr(sys.modules.get(cls.__module__), "__file__", None) or "" for cls in model.__mro__[:-1]}
+    return [cls for cls, file in files.items() if is_own_file(file)]
+
+
+def is_own_file(file: str) -> bool:
+    return not is_conclave_file(file) and not file.startswith(SHIPPED_DIRS)
+
+
+def _is_mentioned(name: str, model: type[Model]) -> bool:
+    """Return whether any file of the model's classes reads an attribute or a name, or has it as a string."""
+    files = {body_of(cls)[1] for cls in own_classes(model)}
+    return any(name in names_in(file) for file in files)
+
+
+def _is_function_in(member: object, file: str) -> bool:
+    return inspect.isfunction(member) and member.__code__.co_filename == file
+
+
+def _is_marked(node: ast.FunctionDef, cls: type) -> bool:
+    """Return whether a function has a decorator of the language, such as ``@invariant``."""
+    namespace = getattr(sys.modules.get(cls.__module__), "__dict__", {})
+    paths = (ast.unparse(getattr(decorator, "func", decorator)).split(".") for decorator in node.decorator_list)
+    found = (
+        reduce(lambda owner, name: getattr(owner, name, None), rest, namespace.get(first)) for first, *rest in paths
+    )
+    return any(str(getattr(decorator, "__module__", "")).startswith("conclave.language.") for decorator in found)
+
+
+def _is_used_elsewhere(function: ast.FunctionDef, statements: Sequence[ast.AST]) -> bool:
+    """Return whether code refers to a function by its bare name, or a class has it directly or under a condition."""
+    members = [member for node in statements if isinstance(node, ast.ClassDef) for member in node.body]
+    blocks = (member for member in members if not isinstance(member, ast.FunctionDef))
+    if function in members or any(function in ast.walk(block) for block in blocks):
+        return True
+    return any(isinstance(node, ast.Name) and node.id == function.name for node in ast.walk(statements[0]))
+
+
+def _returns_value(node: ast.FunctionDef) -> bool:
+    return any(isinstance(inner, ast.Return) and inner.value for inner in ast.walk(node))
 
 
 def unchecked_predicates(model: type[Model]) -> dict[str, str]:

@@ -9,8 +9,9 @@ actor does next, so much of the package tests that. Start with ``actor.py``, the
   clocks, randomness and I/O. ``snapshot.py`` and ``frames.py`` identify the state after it.
 * The tables: ``local.py`` keeps the steps, ``numbering.py`` numbers them, and ``tables.py`` answers the search.
 * A check: ``subject.py`` is what the core calls, and ``checking.py`` runs the search. ``replay.py`` confirms each
-  counterexample. Before "holds", ``audit.py`` tests for hidden state, ``timelock.py`` that time can pass, and
-  ``horizon.py`` that the last tick lies beyond the ``durations.py``. ``cutoffs.py`` names the limits of a ◐.
+  counterexample. Before "holds", ``audit.py`` tests for hidden state, ``hashing.py`` for the hashes of strings,
+  ``timelock.py`` that time can pass, and ``horizon.py`` that the last tick lies beyond the ``durations.py``.
+  ``cutoffs.py`` names the limits of a ◐.
 * Diagnostics: ``shared_data.py``, ``growth.py``, ``unreached.py`` and ``dead_handlers.py``.
 * ``conclave serve``: ``host.py`` runs an actor on a real network, and ``wire.py`` encodes its messages and its disk.
 """

@@ -16,6 +16,7 @@ from conclave.language.diagnostics.source_positions import class_position, posit
 from conclave.language.tables import ROW_LOCK
 from conclave.systems.actors.actor import overrides
 from conclave.systems.actors.formatting import format_all_attributes, format_message, format_state
+from conclave.systems.actors.hashing import check_hashing
 from conclave.systems.actors.local import Behavior, HiddenState, LocalState, MoveOutcome
 from conclave.systems.actors.process import ActorMove, CheckedProcess, EventKind, InternedMessage
 from conclave.systems.actors.sandbox import capture_output
@@ -55,6 +56,7 @@ class HiddenStateAudit:
             self._joint_runs()
             self._long_runs()
             self._behavior.check_unchanged()
+            check_hashing(self._behavior, self._allowance)
 
     def follow(self, moves: Sequence[tuple[LocalState, MoveOutcome]]) -> None:
         """Replay a run with one fresh live actor for each node and party."""

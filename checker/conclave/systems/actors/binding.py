@@ -19,6 +19,7 @@ from conclave.language.params import UNLIMITED
 from conclave.systems.actors.actor import Actor
 from conclave.systems.actors.binder import Binder
 from conclave.systems.actors.config import ActorConfig, config_of
+from conclave.systems.actors.dead_handlers import dead_methods
 from conclave.systems.actors.local import Behavior
 from conclave.systems.actors.model import ActorSystem
 from conclave.systems.actors.numbering import Numbering
@@ -68,7 +69,9 @@ class _ActorModelMeta(type):
             binder = getattr(cls, _BINDER)
             numbering = cls._tables.numbering
         else:
-            config = replace(config_of(origin.actor_class, values, predicate_mistakes), is_widened=is_widened)
+            config = replace(
+                config_of(origin.actor_class, values, predicate_mistakes, dead_methods), is_widened=is_widened
+            )
             binder = origin.binder_for(config)
             numbering = _numbering_of(binder, binder.new_behavior(config, _may_crash(config)))
         return _bind(origin, binder, numbering, values, given=parameters, sizes=sizes, variant=variant)

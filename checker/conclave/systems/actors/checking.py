@@ -31,7 +31,7 @@ from conclave.base.numerals import format_count
 from conclave.base.text import Summarized, Text
 from conclave.base.work import is_metered
 from conclave.checking.timing.common_start import assumed_start
-from conclave.language.diagnostics.warnings import warn
+from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.native.tables import HashedColumn
@@ -47,7 +47,7 @@ from conclave.semantics.traces.trace import Trace
 from conclave.systems.actors.actor import overrides
 from conclave.systems.actors.audit import audit_of
 from conclave.systems.actors.binding import rebind
-from conclave.systems.actors.dead_handlers import handler_warnings
+from conclave.systems.actors.dead_handlers import dead_code_in_steps
 from conclave.systems.actors.endless import search_or_simulate
 from conclave.systems.actors.growth import growth_in, probe_growth, probe_rare_growth
 from conclave.systems.actors.model import ActorSystem
@@ -209,8 +209,7 @@ def _with_findings(model: ActorSystem, result: Run, engine: str) -> Run:
     for kind, has_answered in behavior.bound_has_result.items():
         if not has_answered:
             raise always_none_error(kind.is_within)
-    for warning in handler_warnings(behavior):
-        warn(model, warning)
+    raise_all(dead_code_in_steps(behavior))
 
     if engine == EXPLORER and result.is_complete:
         has_faults = describe_faults(model) != NO_FAULTS or model.delays != 0

@@ -22,8 +22,8 @@ from types import CodeType, FrameType, FunctionType
 from typing import Any
 
 from conclave.base.errors import Position
+from conclave.language.diagnostics.import_draws import is_stdlib
 from conclave.language.diagnostics.source_positions import is_checker_file
-from conclave.systems.actors.import_draws import is_stdlib
 
 _ENDS = ("RETURN_VALUE", "RETURN_CONST", "RAISE_VARARGS", "RERAISE")
 _JUMPS = ("JUMP_FORWARD", "JUMP_BACKWARD", "JUMP_BACKWARD_NO_INTERRUPT")
@@ -74,12 +74,12 @@ def _versions(file: str, source: str) -> list[dict[tuple[str, int], list[CodeTyp
     from conclave.systems.actors.rewriting import rewrite
 
     trees = ast.parse(source), rewrite(ast.parse(source), is_library=False)
-    old, new = (_codes_in(compile(tree, file, "exec", dont_inherit=True)) for tree in trees)
+    old, new = (codes_in(compile(tree, file, "exec", dont_inherit=True)) for tree in trees)
     _rewritten.update({id(code): code for codes in new.values() for code in codes})
     return [old, new]
 
 
-def _codes_in(module: CodeType) -> dict[tuple[str, int], list[CodeType]]:
+def codes_in(module: CodeType) -> dict[tuple[str, int], list[CodeType]]:
     codes = [module]
     by_place = dict[tuple[str, int], list[CodeType]]()
     for code in codes:  # the list grows during the loop

@@ -156,7 +156,7 @@ class Behavior:
         self.last_tick = config.values["last_tick"]
         self.no_message = InternedMessage(None)
 
-        sandboxed = [cls for cls in dict.fromkeys(config.classes) if self._is_sandboxed(cls)]
+        sandboxed = [cls for cls in dict.fromkeys(config.classes) if self.is_sandboxed(cls)]
         expose_pending_values(base for cls in sandboxed for base in cls.__mro__)
         self.shared = SharedData(set(sandboxed))
         self.monitor = CallMonitor(self.shared)
@@ -258,7 +258,7 @@ class Behavior:
         """Return what would keep ``conclave serve`` from sending or storing the values of these actors."""
         return [*self.portability.notes()]
 
-    def _is_sandboxed(self, cls: type[Actor]) -> bool:
+    def is_sandboxed(self, cls: type[Actor]) -> bool:
         """Return whether the code of a class runs in the checker's own modules, and has to be watched."""
         return True
 

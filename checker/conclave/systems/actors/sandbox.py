@@ -24,9 +24,9 @@ from typing import Any
 from conclave.base.errors import ModelMistake, Position
 from conclave.base.locks import FORK_LOCK
 from conclave.base.waiting import PERIODIC_THREADS
+from conclave.language.diagnostics.import_draws import is_stdlib
 from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import is_checker_file
-from conclave.systems.actors.import_draws import is_stdlib
 from conclave.systems.actors.shared_data import SharedData
 from conclave.systems.actors.snapshot import LOCK, Snapshot
 

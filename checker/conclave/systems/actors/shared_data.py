@@ -18,10 +18,10 @@ from typing import Any
 from conclave.base.annotations import own_members
 from conclave.base.errors import ModelMistake, Position
 from conclave.base.lazy_imports import global_value
+from conclave.language.diagnostics.import_draws import find_draw, is_stdlib
 from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.systems.actors.actor import Actor, DeclaredAttribute
-from conclave.systems.actors.import_draws import find_draw, is_stdlib
 from conclave.systems.actors.snapshot import CACHE, Snapshot
 
 _MISSING = object()
@@ -85,7 +85,8 @@ class SharedData:
         self._modules: dict[ModuleType, set[str]] = {}
         """The modules that actors can reach, each with the names that it had then."""
         self._names: set[str] = set()
-        self._codes: list[CodeType] = []
+        self.codes: list[CodeType] = []
+        """The user's code that steps have run."""
         self._drawn: list[ModelMistake] = []
 
         self.caches: dict[int, _Root] = {}
@@ -97,7 +98,7 @@ class SharedData:
     def add_function(self, frame: FrameType) -> None:
         """Snapshot everything that a function names, before its first execution."""
         code = frame.f_code
-        self._codes.append(code)
+        self.codes.append(code)
         names = {*code.co_names, *(c for c in code.co_consts if isinstance(c, str) and c.isidentifier())}
         loaded = {op.argval for op in dis.get_instructions(code) if op.opname.endswith(("_GLOBAL", "_NAME"))}
         self._names |= names
@@ -140,7 +141,7 @@ class SharedData:
         """Return an executed line that mentions ``name``, preferably one that modifies it."""
         lines = [
             (Position(code.co_filename, line, len(text) - len(text.lstrip()) + 1), text)
-            for code in self._codes
+            for code in self.codes
             for line in sorted({line for _, _, line in code.co_lines() if line})
             if re.search(rf"\b{re.escape(name)}\b", text := linecache.getline(code.co_filename, line))
         ]

@@ -169,11 +169,11 @@ class ProgramBehavior(Behavior):
     def portability_notes(self) -> Sequence[str]:
         return ()
 
-    def _is_sandboxed(self, cls: type[Actor]) -> bool:
+    def is_sandboxed(self, cls: type[Actor]) -> bool:
         return not issubclass(cls, Program)
 
     def _is_watched(self, me: int) -> bool:
-        return self._is_sandboxed(self.config.classes[me])
+        return self.is_sandboxed(self.config.classes[me])
 
     def _format_state(self, process: CheckedProcess) -> dict[str, str]:
         # The private attributes of a server serve its protocol.

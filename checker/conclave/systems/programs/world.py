@@ -241,7 +241,11 @@ class World:
 
     def is_unanswered(self, protocol: str, port: int) -> bool:
         """Return whether a program has looked for a port that no process ever binds."""
-        return (protocol, port) in self._looked_up and not self._binders[protocol, port]
+        return (protocol, port) in self._looked_up and not self.is_bound(protocol, port)
+
+    def is_bound(self, protocol: str, port: int) -> bool:
+        """Return whether some process has bound a port in some run."""
+        return bool(self._binders[protocol, port])
 
     def tuning(self) -> dict[str, Any]:
         """Return, for JSON, what gives the steps of a run their meaning. Other runs may have shown it."""

@@ -179,7 +179,7 @@ class SearchBehavior(Behavior):
     def has_handlers(self, cls: type[Actor]) -> bool:
         return cls is not self.config.classes[0]
 
-    def _is_sandboxed(self, cls: type[Actor]) -> bool:
+    def is_sandboxed(self, cls: type[Actor]) -> bool:
         return self.has_handlers(cls)
 
     def _to_model_error(self, error: BaseException, me: int) -> tuple[ModelFault, list[str]]:

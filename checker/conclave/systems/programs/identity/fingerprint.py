@@ -27,6 +27,7 @@ from conclave.systems.actors import rewriting
 from conclave.systems.actors.formatting import has_type
 from conclave.systems.actors.frames import UnreadableState, place_of, variables_of
 from conclave.systems.actors.rewriting import HIDDEN
+from conclave.systems.actors.set_reads import is_numeric
 from conclave.systems.actors.snapshot import (
     CONTENTS,
     DESCRIPTORS,
@@ -389,7 +390,7 @@ class Fingerprint:
         return "entries", items
 
     def _set(self, value: set[Any]) -> Parts:
-        if all(map(set_order.is_numeric, value)):  # the order of others is a choice
+        if all(map(is_numeric, value)):  # the order of others is a choice
             return "set", [*value]
         if PLAIN.issuperset(map(type, value)):
             return "set", sorted(value, key=repr)

@@ -102,7 +102,7 @@ class LiveBehavior(ProgramBehavior, RunBehavior):
         self.max_moves = math.inf
         self.writers = set()
         self._is_users_server = [
-            self._is_sandboxed(cls) and not cls.__module__.startswith("conclave.") for cls in config.classes
+            self.is_sandboxed(cls) and not cls.__module__.startswith("conclave.") for cls in config.classes
         ]
         self._output: StringIO | None = None
         super().__init__(config, may_crash, modules[0])

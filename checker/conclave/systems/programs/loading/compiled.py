@@ -23,8 +23,8 @@ from typing import Any, NoReturn
 
 import conclave
 from conclave.base.errors import ModelMistake
+from conclave.language.diagnostics.import_draws import is_stdlib
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file
-from conclave.systems.actors.import_draws import is_stdlib
 from conclave.systems.actors.rewriting import HIDDEN
 from conclave.systems.actors.sandbox import StepAborted, restart_watchdog
 from conclave.systems.programs import departures

@@ -16,7 +16,7 @@ from pathlib import Path
 from types import CodeType, ModuleType, SimpleNamespace
 from typing import Any, Protocol
 
-from conclave.systems.actors.import_draws import is_stdlib
+from conclave.language.diagnostics.import_draws import is_stdlib
 from conclave.systems.programs.identity.journal import Journal
 from conclave.systems.programs.loading import kernel
 from conclave.systems.programs.loading.compiled import CompiledPackages

@@ -17,7 +17,7 @@ from types import SimpleNamespace
 from typing import Any
 
 from conclave.base.annotations import ANNOTATION_READERS
-from conclave.systems.actors.import_draws import is_stdlib
+from conclave.language.diagnostics.import_draws import is_stdlib
 from conclave.systems.actors.rewriting import HIDDEN
 from conclave.systems.programs import departures
 from conclave.systems.programs.drivers import hooks as drivers

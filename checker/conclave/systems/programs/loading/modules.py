@@ -15,8 +15,8 @@ from functools import partial
 from types import CodeType, ModuleType
 from typing import Any
 
+from conclave.language.diagnostics.import_draws import is_stdlib
 from conclave.systems.actors import rewriting
-from conclave.systems.actors.import_draws import is_stdlib
 from conclave.systems.actors.rewriting import HIDDEN
 from conclave.systems.actors.sandbox import Retuned, restart_watchdog, without_collector
 from conclave.systems.programs.drivers import hooks as drivers

@@ -8,8 +8,8 @@ import hashlib
 import sys
 from typing import Any
 
+from conclave.language.diagnostics.import_draws import is_stdlib
 from conclave.language.diagnostics.source_positions import is_checker_file
-from conclave.systems.actors.import_draws import is_stdlib
 from conclave.systems.programs import departures
 from conclave.systems.programs.machine.descriptors import integer
 from conclave.systems.programs.machine.scheduler import Draw, RandomNumber, frames_of, of_process, refuse

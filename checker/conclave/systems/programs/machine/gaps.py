@@ -17,7 +17,7 @@ from types import FunctionType, ModuleType, TracebackType
 from typing import Any
 
 from conclave.base.errors import ModelMistake
-from conclave.systems.actors.import_draws import is_stdlib
+from conclave.language.diagnostics.import_draws import is_stdlib
 from conclave.systems.actors.rewriting import HIDDEN
 from conclave.systems.programs.machine.scheduler import (
     Machine,

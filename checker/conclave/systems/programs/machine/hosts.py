@@ -13,7 +13,7 @@ from itertools import count
 from typing import Any
 from zlib import crc32
 
-from conclave.systems.actors.import_draws import is_stdlib
+from conclave.language.diagnostics.import_draws import is_stdlib
 from conclave.systems.programs.machine.endpoints import is_numeric
 from conclave.systems.programs.machine.scheduler import Machine, frames_of, of_process
 from conclave.systems.programs.world import NEIGHBORS, Machines

@@ -8,15 +8,15 @@ Annotations stay as they are, since libraries read their text.
 from __future__ import annotations
 
 import ast
-from copy import deepcopy
 from typing import Any
 
 from conclave.base.syntax import walk_code
 from conclave.systems.actors.rewriting import HIDDEN
+from conclave.systems.actors.set_reads import hidden_call, observe_sets
 from conclave.systems.programs.machine.arithmetic import observe_operator, operand
 from conclave.systems.programs.machine.clock import as_number
 from conclave.systems.programs.machine.scheduler import notice_exception
-from conclave.systems.programs.machine.set_order import READER_NAMES, ordered, ordered_for, popping
+from conclave.systems.programs.machine.set_order import ordered, ordered_for, popping
 from conclave.systems.programs.machine.spinning import next_round
 
 OBSERVERS: dict[str, Any] = {
@@ -24,8 +24,6 @@ OBSERVERS: dict[str, Any] = {
     for helper in (as_number, next_round, notice_exception, operand, ordered, ordered_for, popping)
 }
 """Built-in names of the observed code."""
-_SELECTORS = ("max", "min", "sorted")
-"""The order matters to them only among members with the same ``key``."""
 
 
 def observe(tree: ast.Module, is_own: bool) -> ast.Module:
@@ -33,10 +31,10 @@ def observe(tree: ast.Module, is_own: bool) -> ast.Module:
     for node in walk_code([tree]):
         _observe_times(node)
         if is_own:
-            _observe_sets(node)
+            observe_sets(node)
         if is_own and isinstance(node, ast.While):
             # At the head of the body, the call is reached by ``continue``, too.
-            node.body.insert(0, ast.copy_location(ast.Expr(_call("next_round", node)), node))
+            node.body.insert(0, ast.copy_location(ast.Expr(hidden_call("next_round", node)), node))
     return tree
 
 
@@ -51,53 +49,11 @@ def observe_arithmetic(tree: ast.Module, file: str, is_own: bool) -> None:
                 observe_operator(node, file, number, is_own)
 
 
-def _call(helper: str, place: ast.AST, *arguments: ast.expr) -> ast.Call:
-    return ast.copy_location(ast.Call(ast.Name(HIDDEN + helper, ast.Load()), list(arguments), []), place)
-
-
 def _observe_times(node: ast.AST) -> None:
     match node:
         case ast.Call(ast.Name("type"), [value], []) if not isinstance(value, ast.Starred):
             if getattr(value, "id", "") != "self":
-                node.args[0] = _call("as_number", value, value)
+                node.args[0] = hidden_call("as_number", value, value)
         case ast.FunctionDef("__exit__") | ast.AsyncFunctionDef("__aexit__"):
             start = int(ast.get_docstring(node) is not None)
-            node.body.insert(start, ast.copy_location(ast.Expr(_call("notice_exception", node)), node))
-
-
-def _observe_sets(node: ast.AST) -> None:
-    match node:
-        case ast.For():
-            node.iter = _ordered(node.iter)
-        case ast.ListComp() | ast.DictComp() | ast.GeneratorExp():
-            for clause in node.generators:
-                if not clause.is_async:
-                    clause.iter = _ordered(clause.iter)
-        case ast.Starred(_, ast.Load()) | ast.YieldFrom() | ast.Assign([ast.Tuple() | ast.List()]):
-            node.value = _ordered(node.value)
-        case ast.Call(ast.Attribute(owner, "pop") as method, [], []):
-            method.value = _call("popping", owner, owner)
-        case ast.Call(ast.Name(name) | ast.Attribute(_, name)) if name in READER_NAMES:
-            has_key = any(keyword.arg == "key" for keyword in node.keywords)
-            is_order_free = name in _SELECTORS and not (has_key and len(node.args) == 1)
-            if _is_dotted(node.func) and not is_order_free:
-                node.args = [_ordered_for(node.func, argument) for argument in node.args]
-
-
-def _is_dotted(node: ast.expr) -> bool:
-    """Return whether an expression may be evaluated twice."""
-    if isinstance(node, ast.Attribute):
-        return _is_dotted(node.value)
-    return isinstance(node, ast.Name | ast.Constant)
-
-
-def _is_no_set(value: ast.expr) -> bool:
-    return isinstance(value, ast.Tuple | ast.List | ast.Constant | ast.GeneratorExp | ast.ListComp | ast.Starred)
-
-
-def _ordered(value: ast.expr) -> ast.expr:
-    return value if _is_no_set(value) else _call("ordered", value, value)
-
-
-def _ordered_for(function: ast.expr, value: ast.expr) -> ast.expr:
-    return value if _is_no_set(value) else _call("ordered_for", value, deepcopy(function), value)
+            node.body.insert(start, ast.copy_location(ast.Expr(hidden_call("notice_exception", node)), node))

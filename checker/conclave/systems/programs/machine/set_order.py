@@ -9,25 +9,12 @@ from __future__ import annotations
 from itertools import combinations
 from typing import Any
 
+from conclave.systems.actors.set_reads import is_numeric, is_plain_set, is_reader
 from conclave.systems.programs import departures
 from conclave.systems.programs.machine.scheduler import Draw, Machine
 
 _ALL_ORDERS = 4
 """Up to this many members, each order is tried."""
-_READERS = {
-    *("chain", "cycle", "deque", "dict", "dict.fromkeys", "deque.extend", "enumerate", "filter", "islice", "iter"),
-    *("list", "list.extend", "map", "max", "min", "sorted", "str.join", "bytes.join", "tuple", "zip", "zip_longest"),
-}
-"""The functions in C that read their argument in its order. ``cycle`` is replaced by ``_Cycle``."""
-_READER_MODULES = (None, "builtins", "collections", "itertools")
-READER_NAMES = frozenset(name.rpartition(".")[2] for name in _READERS)
-
-
-def is_numeric(value: Any) -> bool:
-    """Return whether the hash of a value is the same in all processes."""
-    if issubclass(type(value), tuple | frozenset):
-        return all(map(is_numeric, value))
-    return issubclass(type(value), int | float)
 
 
 def _name(value: Any) -> str | None:
@@ -58,11 +45,9 @@ def _name(value: Any) -> str | None:
 def _in_order(members: Any) -> list[Any] | None:
     """Return the members of a set in the order of this process; None if that is the order that Python has."""
     machine = Machine.current
-    cls = type(members)
-    is_set = issubclass(cls, set | frozenset) and cls.__iter__ in (set.__iter__, frozenset.__iter__)
-    if not is_set or len(members) < 2 or machine is None or machine.process is None or machine.is_shut_down:
+    if not is_plain_set(members) or machine is None or machine.process is None or machine.is_shut_down:
         return None
-    if machine.is_quiet or all(map(is_numeric, members)):
+    if len(members) < 2 or machine.is_quiet or all(map(is_numeric, members)):
         return None
 
     by_name: dict[Any, Any] = {_name(member): member for member in members}
@@ -136,13 +121,7 @@ def ordered(value: Any) -> Any:
 
 def ordered_for(function: Any, value: Any) -> Any:
     """Stands around an argument of a function that has the name of a reader."""
-    if not issubclass(type(value), set | frozenset):
-        return value
-
-    name = getattr(function, "__qualname__", "")
-    if name == "_Cycle" or (name in _READERS and getattr(function, "__module__", None) in _READER_MODULES):
-        return ordered(value)
-    return value
+    return ordered(value) if issubclass(type(value), set | frozenset) and is_reader(function) else value
 
 
 def popping(value: Any) -> Any:

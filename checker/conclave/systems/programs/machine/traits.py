@@ -9,7 +9,7 @@ import hashlib
 import sys
 from typing import Any
 
-from conclave.systems.actors.import_draws import is_stdlib
+from conclave.language.diagnostics.import_draws import is_stdlib
 from conclave.systems.programs import departures
 from conclave.systems.programs.machine.scheduler import Machine, Phrase, Unlisted, is_own_code, of_process
 

@@ -9,7 +9,6 @@ from collections.abc import Iterator, Sequence
 
 from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.source_positions import class_position
-from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.systems.actors.config import ActorConfig
 from conclave.systems.programs.servers.server import Server
 from conclave.systems.programs.world import World
@@ -67,10 +66,16 @@ def files_of(config: ActorConfig) -> dict[str, bytes]:
     return {path: content for cls in servers_of(config) for path, content in cls.client_files.items()}
 
 
-def missing_servers(config: ActorConfig, worlds: Sequence[World]) -> Iterator[ModelWarning]:
-    """Yield a warning for each well-known port to which a program has connected, and that no process ever binds."""
+def missing_servers(config: ActorConfig, worlds: Sequence[World]) -> Iterator[ModelMistake]:
+    """Yield an error for each well-known port to which a program has connected, and that no process ever binds."""
     for port, (title, name) in _WELL_KNOWN.items():
-        if any(world.is_unanswered("tcp", port) for world in worlds):
+        if any(world.is_unanswered("tcp", port) and not _is_among_peers(port, world) for world in worlds):
             problem = f"the program connects to port {port}, on which nobody listens"
             remedy = f'import {name} from conclave, and add to the class: store = Party("{title}", actor={name})'
-            yield ModelWarning("missing server", problem, remedy, class_position(config.classes[0]))
+            remedy += "; if that server is meant to be absent, give the program another port"
+            yield ModelMistake(problem, remedy, class_position(config.classes[0]))
+
+
+def _is_among_peers(port: int, world: World) -> bool:
+    """Nodes often listen on 8000, 8001 and so on, and a small cluster lacks some of them."""
+    return world.is_bound("tcp", port - 1) or world.is_bound("tcp", port + 1)

@@ -1,6 +1,6 @@
 """Finds globals whose value is drawn at import, such as ``MY_ID = uuid.uuid4()``.
 
-Each real process would draw its own value, but the checker imports a module once for all actors. The import is over
+Each real process would draw its own value, but a check would cover one value, for all nodes. The import is over
 when a check begins, so this module follows the data flow in the source, across helper functions and modules.
 """
 
@@ -113,8 +113,14 @@ def _is_draw(function: Any, call: ast.Call, module: Namespace) -> bool:
         # After ``random.seed(...)``, all processes draw the same.
         calls = (node for node in ast.walk(_syntax_tree(module)) if isinstance(node, ast.Call) and node.args)
         return not any(_resolve(node.func, module) is random.seed for node in calls)
+    if function is hash:
+        return any(_is_text(node, module) for node in ast.walk(call))
     name = f"{getattr(function, '__module__', '')}.{getattr(function, '__qualname__', '')}"
     return bool(_DRAWS.fullmatch(name)) or (function is random.Random and not call.args)
+
+
+def _is_text(node: ast.AST, module: Namespace) -> bool:
+    return isinstance(node.value if isinstance(node, ast.Constant) else _resolve(node, module), str | bytes)
 
 
 def _callees(call: ast.Call, module: Namespace) -> list[Any]:

@@ -1,0 +1,82 @@
+"""Real processes hash strings differently, so an actor that depends on a hash or on the order of a set is refused."""
+
+import linecache
+import textwrap
+
+import pytest
+
+from conclave import check
+from conclave.errors import ModelMistake
+
+ACTOR = """\
+import zlib
+from dataclasses import dataclass
+from enum import Enum
+from conclave import Actor
+
+NAMES = {{"a", "b"}}
+Color = Enum("Color", "RED GREEN")
+{module}
+
+@dataclass(frozen=True)
+class Key:
+    part: object
+
+def first(members):
+    return list(members)[0]  # there
+
+class Node(Actor):
+    claims = ("uniqueness",)
+
+    def on_start(self):
+        self.set_timer("elect", 1)
+
+    def on_timeout(self, timer):
+{body}
+"""
+
+
+def checked(folder, body, module=""):
+    file = folder / "node.py"
+    file.write_text(ACTOR.format(body=textwrap.indent(body, " " * 8), module=module))
+    return check(file, n=2)
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize(
+    ("body", "module"),
+    [
+        ("self.leader = hash('scheduler') % self.n  # there", ""),
+        ("self.leader = min(range(self.n), key=lambda i: hash(('job', i)))  # there", ""),
+        ("self.leader = hash(Key(timer)) % self.n  # there", ""),
+        ("self.leader = hash(Color.RED) % self.n  # there", ""),
+        ("self.leader = SLOT % self.n", "SLOT = hash('scheduler')  # there"),
+        ("self.leader = int(next(iter(NAMES)) == 'a')  # there", ""),
+        ("for name in {f'node{i}' for i in range(self.n)}:  # there\n    self.leader = int(name[-1])", ""),
+        ("self.leader = int(set(NAMES).pop() == 'a')  # there", ""),
+        ("self.leader = int(max(NAMES, key=len) == 'a')  # there", ""),
+        ("self.leader = int(first(set('abcdefg')) == 'd')", ""),
+        ("self.leader = next(iter({name: k for name in NAMES for k in [name == 'a']}.values())) + 0  # there", ""),
+        ("self.leader = first(set(Color)).value - 1", ""),
+    ],
+)
+def test_a_step_that_depends_on_the_hash_seed_is_refused(tmp_path, body, module):
+    with pytest.raises(ModelMistake, match=r"hash\(|order of a set") as caught:
+        checked(tmp_path, body, module)
+    position = caught.value.position
+    assert linecache.getline(position.file, position.line).endswith("# there\n")
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "self.leader = zlib.crc32(timer.encode()) % self.n",
+        "self.leader = hash((1, 2)) % self.n + hash(Key(3)) * 0",
+        "self.leader = int(sorted(NAMES)[0] == 'a')",
+        "self.leader = sum(len(name) for name in NAMES) % self.n",
+        "self.seen = set()\nfor name in NAMES:\n    self.seen.add(Key(name))\nself.leader = first({0, 1})",
+        "self.counts = {name: 0 for name in NAMES}\nself.leader = 0",
+    ],
+)
+def test_a_step_that_does_not_is_accepted(tmp_path, body):
+    assert checked(tmp_path, body).holds
