@@ -1,8 +1,8 @@
-"""A number without a range keeps its exact value if a run can count it back, or compute with it."""
+"""A number without a range is saturated only as far as no run can tell."""
 
 import pytest
 
-from conclave import Model, Param, Range, Var, invariant, rule, when
+from conclave import Model, Network, Param, Range, Var, eventually, invariant, receive, rule, temporal, when
 from tests.witnesses.marks import marks
 
 pytestmark = pytest.mark.soundness
@@ -40,3 +40,34 @@ class Stock(Model):
 @pytest.mark.parametrize("way", range(3), ids=["decrement", "difference", "another number catches up"])
 def test_a_number_that_is_counted_back_is_not_saturated_too_early(way):
     assert marks(Stock, "sells less", way=way) == "✗"
+
+
+class Polling(Model):
+    """Each request replaces the last. No request is sent twice, so even strong fairness delivers none."""
+
+    serial = Var(int)
+    first = Var(int)
+    is_answered = Var(bool)
+    net = Network(Range(2), carries=int, capacity=1)
+
+    @rule
+    def ask(self):
+        when(not self.is_answered)
+        self.serial += 1
+        self.net.drop(0, 1)
+        self.net.send(0, 1, self.serial)
+
+    @receive(net, fair="strong")
+    def answer(self, i, sender, serial):
+        self.is_answered = serial > self.first
+
+    def has_answer(self):
+        return self.is_answered
+
+    @temporal
+    def gets_an_answer(self):
+        return eventually(self.has_answer)
+
+
+def test_saturated_messages_do_not_count_as_one_for_strong_fairness():
+    assert marks(Polling, "gets an answer") != "✓"

@@ -171,6 +171,7 @@ def test_a_wider_spread_that_cuts_off_nothing_is_a_proof():
     assert check(load_class(GAPS), bounded=True, wider=4).verdict("no model error").sign == "✓"
 
 
+@pytest.mark.soundness
 def test_a_demanded_scope_covers_as_many_early_timeouts():
     def limits(**asked):
         result = check("ring-tolerant", n=2, properties="termination", bounded=True, **asked)

@@ -68,6 +68,9 @@ def model_of(source, folder):
         ("self.flag = a in (3, 7)", 7, 1),
         ("self.flag = 2 * min(a, 5) == 4", 5, 1),
         ("self.flag = min(b - a, 0) < -25", -1, 25),
+        ("self.flag = a == 9 or b == 4", 9, 1),
+        ("self.flag = a == 4 or b == 9", 9, 1),
+        ("self.flag = a + 6 == b", -1, 6),
     ],
 )
 def test_comparisons_copies_and_resets_are_recognized(use, anchor, reach, tmp_path):
@@ -76,7 +79,7 @@ def test_comparisons_copies_and_resets_are_recognized(use, anchor, reach, tmp_pa
 
 
 FOLDED = ["a > 1023", "a == 1024", "a > 4095", "a < 10**9", "a % 5000 == 0", "b - a < -5000", "a in (1, 70000)"]
-COMPUTED = ["a % 2 == 0", "2 * a > b", "a // 9 == 1", "a & 8 != 0", "a + b == 9"]
+COMPUTED = ["a % 2 == 0", "2 * a > b", "a // 9 == 1", "a & 8 != 0", "a + b == 9", "b % 2 == 0"]
 
 
 @pytest.mark.parametrize(

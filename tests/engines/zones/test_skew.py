@@ -101,11 +101,13 @@ def test_the_margin_must_cover_the_skew(cls) -> None:
     assert signs(cls(skew=501), "uniqueness") == "✗"
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(("skew", "steps", "expected"), [(500, 0, "◐◐"), (500, 1, "✗✗"), (499, UNLIMITED, "◐◐")])
 def test_a_clock_jumps_both_ways_within_the_skew(skew, steps, expected) -> None:
     assert signs(Stopwatch(skew=skew, clock_steps=steps), "never short", "never long") == expected
 
 
+@pytest.mark.soundness
 def test_only_a_result_that_depends_on_the_offsets_has_their_limit() -> None:
     names = ("uniqueness", "never halfway", "halfway")
     assert signs(Stopwatch(skew=500, clock_steps=1), *names) == "✓◐?"
