@@ -112,8 +112,9 @@ def calls_base(function: object, name: str) -> bool:
 
 
 def returns_nothing(function: FunctionType) -> bool:
+    # In ``return x if c else None``, a jump to the return skips the constant before it.
     returned = [
-        op if op.opname == "RETURN_CONST" else previous
+        op if op.opname == "RETURN_CONST" or op.is_jump_target else previous
         for previous, op in pairwise(instructions_of(function.__code__))
         if op.opname in ("RETURN_CONST", "RETURN_VALUE")
     ]
