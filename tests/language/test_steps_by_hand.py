@@ -2,7 +2,7 @@
 
 import pytest
 
-from conclave import Fifo, Model, Network, Range, Var, check, invariant, receive, rule, when
+from conclave import Fifo, Model, Network, Range, Var, check, invariant, receive, restart_timer, rule, timeout, when
 from conclave.checking.run_engine import run_engine
 from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.errors import Disabled, ModelFault
@@ -98,3 +98,30 @@ def test_an_engine_can_take_such_an_instance():
     expected = check(Twice).verdict("is small")
     assert [step.rule.name for step in found.trace] == ["add_twice"]
     assert found.deciding_lines == expected.deciding_lines
+
+
+class Watchdog(Model):
+    is_fed = Var(bool)
+    has_barked = Var(bool)
+
+    @timeout(after=1)
+    def feed(self):
+        when(not self.is_fed)
+        self.is_fed = True
+        restart_timer(self.bark)
+
+    @timeout(after=2)
+    def bark(self):
+        self.has_barked = True
+
+    @invariant
+    def is_quiet(self):
+        return not self.has_barked
+
+
+def test_a_rule_of_such_an_instance_still_names_its_timer():
+    model = Watchdog()
+    found = check(model).verdict("is quiet")
+    expected = check(Watchdog).verdict("is quiet")
+    assert found.trace.model is model
+    assert (found.trace.names, found.why) == (expected.trace.names, expected.why)

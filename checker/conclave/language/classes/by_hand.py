@@ -6,9 +6,8 @@ So no open size overflows, and a step that is disabled or fails changes nothing.
 
 import sys
 from collections.abc import Callable
-from functools import wraps
 from traceback import walk_stack
-from types import FrameType, MethodType
+from types import FrameType
 from typing import Any
 
 from conclave.language.classes.model_state import ModelState, sent_messages
@@ -22,21 +21,36 @@ def allow_steps_by_hand(model: ModelState, creator: FrameType | None) -> None:
     """Wrap the rules of a model that the user's own code has created."""
     if not _is_within_conclave(creator):
         for name in type(model).rule_names:
-            vars(model)[name] = MethodType(_as_step(getattr(type(model), name)), model)
+            vars(model)[name] = _Step(getattr(model, name))
 
 
 def _is_within_conclave(frame: FrameType | None) -> bool:
     return frame is not None and any(is_checker_file(caller.f_code.co_filename) for caller, _ in walk_stack(frame))
 
 
-def _as_step(rule: Callable[..., Any]) -> Callable[..., Any]:
-    @wraps(rule)
-    def step(model: ModelState, /, *arguments: Any, **keywords: Any) -> Any:
-        if _is_within_conclave(sys._getframe(1)):  # an engine has got the model, and one rule calls another
-            return rule(model, *arguments, **keywords)
-        return _take(model, lambda copy: rule(copy, *arguments, **keywords))
+class _Step:
+    """A proxy of a rule's bound method. An engine that gets the model finds the author's function behind it."""
 
-    return step
+    def __init__(self, method: Any) -> None:
+        self._method = method
+
+    def __call__(self, /, *arguments: Any, **keywords: Any) -> Any:
+        method = self._method
+        if _is_within_conclave(sys._getframe(1)):  # one rule calls another
+            return method(*arguments, **keywords)
+        return _take(method.__self__, lambda copy: method.__func__(copy, *arguments, **keywords))
+
+    def __getattribute__(self, name: str) -> Any:
+        """Forward all other attributes, also ``__class__``, which ``isinstance`` reads."""
+        if name in ("_method", "__reduce_ex__"):
+            return super().__getattribute__(name)
+        return getattr(self._method, name)
+
+    def __reduce_ex__(self, protocol: object) -> tuple[Any, ...]:
+        return _Step, (self._method,)
+
+    def __repr__(self) -> str:
+        return repr(self._method)
 
 
 def _take(model: ModelState, call: Callable[[ModelState], Any]) -> Any:
