@@ -1,6 +1,7 @@
 """Laws of verdicts: each test rewrites a model or a question, and says how the two answers must relate.
 
 * ``test_spelling.py``: how a model is written changes nothing.
+* ``test_as_written.py``: idle code, names and the spelling of a default change nothing, and more faults hide nothing.
 * ``test_behavior.py``: what does not help an algorithm does not help its verdicts.
 * ``test_limits.py``: no wider limit refutes a ✓, and nothing within its printed scope refutes a ◐.
 * ``test_finer_ticks.py``: a finer tick, or giving the limit that a ◐ names, changes no verdict and no list of runs.
@@ -21,6 +22,7 @@ Laws alone would allow two wrong answers, so the other files know the right ones
 * ``test_far_bugs.py``: a bug beyond all widening gets no ✓.
 
 ``families.py`` generates elections, and ``subjects.py`` names them, the shipped ones, and those in ``cases/``.
+``assembled.py`` generates elections with several networks, inheritance, defaults and faults of their own.
 ``spelling.py``, ``timing.py`` and ``widening.py`` rewrite any of them. ``relations.py`` compares the answers, which
 ``question.py`` gets. A check has either no time to widen its limits unasked, or enough for every stage.
 

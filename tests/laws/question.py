@@ -25,6 +25,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import WIDENING_SECONDS
 from conclave.semantics.results.assumptions import ON_TIME
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
+from conclave.semantics.results.scope_text import describe_faults
 
 HOLDS = "holds"
 VIOLATED = "violated"
@@ -129,6 +130,7 @@ class Answer:
     assumptions: tuple[str, ...]
     warnings: tuple[str, ...]
     tick: int | None = None
+    faults: str
 
     @property
     def marks(self) -> dict[str, str]:
@@ -155,6 +157,7 @@ class Answer:
     def __str__(self) -> str:
         lines = [f"  {name}: {verdict}" for name, verdict in self.verdicts.items()]
         lines += [f"  {name} holds only {one.text}" for name, cutoffs in self.cutoffs.items() for one in cutoffs]
+        lines.append(f"  with {self.faults}")
         lines.append(f"  without a leader: {self.figure}")
         lines += [f"  assumed: {text}" for text in self.assumptions]
         return "\n".join(lines)
@@ -183,6 +186,7 @@ def answer(question: Question) -> Answer:
         assumptions=run.assumptions,
         warnings=tuple(warning.problem for warning in run.warnings),
         tick=timing_of(run.model).resolution if ON_TIME in run.assumptions else None,
+        faults=describe_faults(run.model),
     )
 
 
