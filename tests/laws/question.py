@@ -130,7 +130,7 @@ class Answer:
     assumptions: tuple[str, ...]
     warnings: tuple[str, ...]
     tick: int | None = None
-    faults: str
+    faults: str = ""
 
     @property
     def marks(self) -> dict[str, str]:

@@ -16,7 +16,7 @@ pytestmark = pytest.mark.soundness
 
 IDLE_PARTS = (
     "spare = Network(Election.Node, carries=None, losses=Election.losses)",
-    "spare = Network(Election.Node, carries=None, order=FIFO, capacity=lambda m: 1 + m.duplicates)",
+    "spare = Network(Election.Node, carries=None, duplicates=0, capacity=lambda m: 1 + m.losses)",
     "spare = Var(Range(lambda m: 2 + m.losses), initial=lambda m: int(m.order is ANY))",
     "spare = Map(Election.Node, bool, initial=lambda m: [m.alive[i] for i in m.Node])",
     "def spare(self): return self.losses, self.pauses, self.break_link(0, 1)",

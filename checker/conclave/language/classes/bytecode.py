@@ -56,7 +56,7 @@ class AttributeUse:
     """Whether the receiver is ``super()`` or a class."""
     is_assigned: bool
     is_switch: bool
-    """Whether the value is only compared with a constant or tested for truth."""
+    """Whether the value is only compared with a constant, tested for truth, or discarded."""
 
 
 def uses_in(function: FunctionType) -> tuple[AttributeUse, ...]:
@@ -68,6 +68,7 @@ def uses_in(function: FunctionType) -> tuple[AttributeUse, ...]:
 @lru_cache(maxsize=1024)
 def _uses(code: CodeType, self_name: str | None) -> tuple[AttributeUse, ...]:
     ops = [op for op in instructions_of(code) if op.opname not in _IGNORED_OPS]
+    discarded = _discarded_values(code)
     uses = []
     for k, op in enumerate(ops):
         if op.opname not in _ATTRIBUTE_OPS:
@@ -81,6 +82,7 @@ def _uses(code: CodeType, self_name: str | None) -> tuple[AttributeUse, ...]:
         following = [*ops[k + 1 : k + 3], op, op]
         is_switch = (
             following[0].opname.startswith(_TRUTH_TESTS)
+            or op.offset in discarded
             or (_is_constant(following[0]) and following[1].opname == "COMPARE_OP")
             or (following[0].opname == "COMPARE_OP" and k >= 2 and _is_constant(ops[k - 2]))
         )
@@ -92,6 +94,21 @@ def _uses(code: CodeType, self_name: str | None) -> tuple[AttributeUse, ...]:
 
     nested = [use for const in code.co_consts if isinstance(const, CodeType) for use in _uses(const, self_name)]
     return (*uses, *nested)
+
+
+def _discarded_values(code: CodeType) -> set[int]:
+    """Return the offsets of the instructions whose result is dropped, or stored in a local that nothing reads."""
+    ops = list(dis.get_instructions(code))
+    # One instruction may store a name, and load or store another.
+    names = {op.offset: op.argval if isinstance(op.argval, tuple) else (op.argval,) for op in ops}
+    read = {
+        name for op in ops if "LOAD_FAST" in op.opname for name in names[op.offset][op.opname.startswith("STORE") :]
+    }
+    return {
+        op.offset
+        for op, user in pairwise(ops)
+        if user.opname == "POP_TOP" or (user.opname.startswith("STORE_FAST") and names[user.offset][0] not in read)
+    }
 
 
 def _is_constant(op: dis.Instruction) -> bool:
