@@ -7,9 +7,23 @@ from typing import Any
 
 import pytest
 
-from conclave import Bool, Election, Map, Network, check, receive, rule, when
-from conclave.base.errors import UsageError
+from conclave import (
+    Bool,
+    Election,
+    Map,
+    Network,
+    Var,
+    check,
+    fault,
+    invariant,
+    override,
+    receive,
+    rule,
+    when,
+)
+from conclave.base.errors import ModelMistake, UsageError
 from conclave.language.partitions import Topology
+from conclave.language.properties import when_quiescent
 from conclave.models.bully import Bully
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.request import Request
@@ -148,3 +162,55 @@ def test_disabled_partitions_cost_large_rings_nothing() -> None:
     """A split is one of 2 ** (n - 1), each of which would be compiled."""
     (partition,) = (rule for rule in Greeting(n=14).rules if rule.name == "partition")
     assert partition.parameters[0].type.size == 1
+
+
+class Dug(Election):
+    """A fault of its own breaks one link for good, perhaps while a partition has broken it, too."""
+
+    is_dug = Var(bool)
+
+    @fault
+    def dig(self) -> None:
+        when(not self.is_dug)
+        self.is_dug = True
+        self.break_link(0, 1)
+
+    @invariant
+    def stays_broken(self) -> bool:
+        return not (self.is_dug and self.reaches(0, 1))
+
+    @when_quiescent
+    def others_heal(self) -> bool:
+        return self.reaches(1, 0) and (self.is_dug or self.reaches(0, 1))
+
+
+@pytest.mark.parametrize("faults", [{"partitions": 2}, {"broken_links": 2}])
+def test_only_the_links_that_a_built_in_fault_has_broken_heal(faults: dict[str, int]) -> None:
+    assert check(Dug, n=2, properties=("stays_broken", "others_heal"), **faults).holds
+
+
+def test_a_partition_may_follow_a_permanent_break() -> None:
+    model = Dug(n=2, partitions=1)
+    model.dig()
+    model.partition(1)
+    assert not model.reaches(1, 0)
+
+
+def test_a_partition_of_the_model_and_a_permanent_break_are_refused_together() -> None:
+    class Both(Dug):
+        @override
+        @fault()
+        def partition(self) -> None:
+            self.break_link(1, 0)
+
+    Both(n=2)
+    with pytest.raises(ModelMistake, match="dig breaks links permanently"):
+        Both(n=2, partitions=1)
+
+
+def test_a_budget_of_cuts_does_not_change_what_a_majority_is() -> None:
+    class Apart(Election):
+        def has_link(self, i: int, j: int) -> bool:
+            return i == j
+
+    assert [Apart(cut_links=cuts).majority_is_up() for cuts in (0, 1)] == [False, False]

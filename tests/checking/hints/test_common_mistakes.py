@@ -22,7 +22,7 @@ from conclave import (
     within,
 )
 from conclave.command.show_verdicts import verdicts_text
-from conclave.errors import ConclaveWarning, UsageError
+from conclave.errors import ConclaveWarning
 
 Node = Election.Node
 
@@ -68,7 +68,7 @@ def test_a_network_that_names_no_faults_has_those_of_the_election(faults):
     assert Tell(n=2, **faults).networks != Tell(n=2).networks
 
 
-def test_a_parameter_that_has_another_meaning_keeps_it():
+def test_no_other_use_of_a_parameter_keeps_it_from_a_network():
     class Reliable(Tell):
         net = Network(Node, carries=Bool, order=FIFO)
 
@@ -83,9 +83,7 @@ def test_a_parameter_that_has_another_meaning_keeps_it():
     class Read(Tell):
         x = Var(Range(Election.losses + 1))
 
-    with pytest.raises(UsageError, match="has no effect"):
-        Reliable(losses=1)
-    assert [one(losses=1).networks["net"].losses for one in (Second, OwnFault, Read)] == [0, 0, 0]
+    assert [one(losses=1).networks["net"].losses for one in (Reliable, Second, OwnFault, Read)] == [1, 1, 1, 1]
 
 
 class Terms(Election):
