@@ -13,17 +13,19 @@ from conclave import (
     Map,
     Network,
     Var,
+    always,
     check,
+    eventually,
     fault,
     invariant,
     override,
     receive,
     rule,
+    temporal,
     when,
 )
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.language.partitions import Topology
-from conclave.language.properties import when_quiescent
 from conclave.models.bully import Bully
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.request import Request
@@ -179,9 +181,12 @@ class Dug(Election):
     def stays_broken(self) -> bool:
         return not (self.is_dug and self.reaches(0, 1))
 
-    @when_quiescent
-    def others_heal(self) -> bool:
+    def is_healed(self) -> bool:
         return self.reaches(1, 0) and (self.is_dug or self.reaches(0, 1))
+
+    @temporal
+    def others_heal(self) -> Any:
+        return always(eventually(self.is_healed))
 
 
 @pytest.mark.parametrize("faults", [{"partitions": 2}, {"broken_links": 2}])
@@ -210,6 +215,7 @@ def test_a_partition_of_the_model_and_a_permanent_break_are_refused_together() -
 
 def test_a_budget_of_cuts_does_not_change_what_a_majority_is() -> None:
     class Apart(Election):
+        @override
         def has_link(self, i: int, j: int) -> bool:
             return i == j
 

@@ -121,7 +121,8 @@ def _renamed(model: Assembly, random: Random) -> Assembly:
     """Give all members meaningless names, but one a name that Conclave has for a fault which is on."""
     names = {name: f"x{k}" for k, name in enumerate(model.own_names)}
     fault = random.choice(sorted(model.values or model.faults))
-    return replace(model, names=names | {random.choice(model.own_names): random.choice(TAKEN_NAMES[fault])})
+    free = [name for name in TAKEN_NAMES[fault] if f"{name} = Param" not in model.question.source] or ["tick"]
+    return replace(model, names=names | {random.choice(model.own_names): random.choice(free)})
 
 
 @batches(3, middle=15, full=600)
