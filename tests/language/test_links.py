@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from conclave import ANY, FIFO, Election, Network, Param, Range, UnreliableLinks, Var, fault, override, when
-from conclave.base.errors import UsageError
+from conclave import ANY, FIFO, Election, Network, Param, Range, Timer, UnreliableLinks, Var, fault, override, when
+from conclave.base.errors import ModelMistake, UsageError
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.kubernetes import Kubernetes
 from conclave.semantics.results.scope_text import describe_faults
@@ -90,6 +90,13 @@ class Sending(Mixed):
     partial_sends = Param(True)
 
 
+class Computed(Election):
+    crashes = Election.n - 1
+    restarts = Election.n
+    losses = Election.n // 2
+    net = Network(Election.Node, carries=None)
+
+
 class Unrelated(UnreliableLinks):
     partitions = Param(2)
 
@@ -102,6 +109,7 @@ class Unrelated(UnreliableLinks):
         (Mixed, {"order": ANY}, "reordering links on votes"),
         (Fixed, {}, "at most 2 lost messages, reordering links"),
         (Sending, {}, "at most 1 crash, partial sends"),
+        (Computed, {"n": 2}, "at most 1 crash, at most 2 restarts, at most 1 lost message"),
         (Unrelated, {}, "no faults"),
     ],
 )
@@ -127,3 +135,13 @@ def test_a_fault_whose_step_is_removed_is_refused() -> None:
     with pytest.raises(UsageError, match="crashes=1 has no effect on Immortal: Immortal has removed the fault crash"):
         Immortal(crashes=1)
     assert describe_faults(Fragile(crashes=1)) == "the fault fail"
+
+
+def test_a_computed_default_that_would_leave_its_fault_off_is_refused() -> None:
+    with pytest.raises(ModelMistake, match="suspends is a built-in parameter, and its default cannot depend"):
+
+        class Sleepy(Election):
+            suspends = Election.n - 1
+            left = Timer(Election.Node, most=2)
+
+        Sleepy()

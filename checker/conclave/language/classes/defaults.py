@@ -12,6 +12,7 @@ from typing import Any
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.classes.overriding import member_position
+from conclave.language.data.expressions import Expression
 from conclave.language.params import Parameter, PerNodeParameter
 
 
@@ -56,11 +57,21 @@ def declare_parameter(cls: Any, name: str, parameter: Parameter) -> bool:
     parameter.is_built_in = True
     if hasattr(cls, name):
         if not is_setting(getattr(cls, name), parameter):
+            _reject_computed(cls, name)
             return False
         parameter = _with_default(cls, parameter)
         setattr(cls, name, parameter)
     cls.declared_parameters[name] = parameter
     return True
+
+
+def _reject_computed(cls: type, name: str) -> None:
+    """An expression such as ``suspends = n - 1`` would hide the parameter, and so leave it off."""
+    owner = next(base for base in cls.__mro__ if name in vars(base))
+    member = vars(owner)[name]
+    if is_user_class(owner) and isinstance(member, Expression) and not isinstance(member, Parameter):
+        problem = f"{name} is a built-in parameter, and its default cannot depend on other parameters"
+        raise ModelMistake(problem, "give it a number, or choose another name", member_position(owner, name))
 
 
 def _with_default(cls: type, built_in: Parameter) -> Parameter:
