@@ -167,6 +167,8 @@ class Namespace(ModelState):
         def __getattr__(self, name):
             if name in self.__dict__.get("variables", {}):
                 return self._read_variable(name)
+            if name in self.declared_parameters:  # a built-in one, such as drift_rate, is no member of the class
+                return self.parameters[name]
             candidates = [*self.declared_variables, *dir(type(self))]
             raise AttributeError(f"{type(self).__name__} has no {name}{did_you_mean(name, candidates)}")
 

@@ -86,7 +86,7 @@ def _attribute_mistakes(
     if isinstance(node.base, Local) and node.base.name == self_name:
         # The environment reads its hidden variables only in the configurations that have them.
         is_hidden = name.startswith("_") and is_environment_file(node.position.file)
-        if not hasattr(type(model), name) and name not in model.variables and not is_hidden:
+        if not hasattr(type(model), name) and name not in (*model.variables, *model.parameters) and not is_hidden:
             yield missing_member(model, name, node)
         elif mistake := trailing_comma(inspect.getattr_static(type(model), name, None)):
             yield mistake
