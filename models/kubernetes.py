@@ -53,8 +53,10 @@ class Kubernetes(Election, survives="crashes=1 party_cuts=1"):
     lease_duration = Param(4, "ticks without a renewal after which another node takes over", least=1)
     renew_deadline = Param(2, "ticks that a leader tries to renew before it gives up", least=1)
     retry_period = Param(1, "ticks between two renewals", least=1)
-    outages = Param(0, "times in a run that the API server does not answer a node for a while", least=0, unlimited=True)
-    __party_cuts__ = "outages"  # commands and suites call it party_cuts
+    party_cuts = Param(
+        0, "times in a run that the API server does not answer a node for a while", least=0, unlimited=True
+    )
+    __store_fault__ = "outage"  # party_cuts limits this fault
 
     holder = Var(Optional(Election.Node))  # as the record says
     has_seen = Map(Election.Node, Bool)  # the record is unchanged since the node last read it
@@ -115,8 +117,8 @@ class Kubernetes(Election, survives="crashes=1 party_cuts=1"):
     @fault(i=Election.Node)
     def outage(self, i: int) -> None:
         """The API server does not answer a node any more."""
-        when(self.outages != 0 and not self.cut_off[i])
-        if self.outages != UNLIMITED:  # here, so that it counts if another rule calls this one
+        when(self.__store_cuts__() != 0 and not self.cut_off[i])
+        if self.__store_cuts__() != UNLIMITED:  # here, so that it counts if another rule calls this one
             when(self.outages_left > 0)
             self.outages_left -= 1
         self.cut_off[i] = True

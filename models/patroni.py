@@ -47,8 +47,8 @@ class Patroni(Election, survives="crashes=1 restarts=1 party_cuts=1"):
     }
 
     hangs = Param(0, "times in a run that an agent hangs while its database goes on", least=0, unlimited=True)
-    outages = Param(0, "times in a run that a member does not reach etcd for a while", least=0, unlimited=True)
-    __party_cuts__ = "outages"  # commands and suites call it party_cuts
+    party_cuts = Param(0, "times in a run that a member does not reach etcd for a while", least=0, unlimited=True)
+    __store_fault__ = "outage"  # party_cuts limits this fault
     hand_overs = Param(0, "times in a run that an operator asks the primary to hand over", least=0, unlimited=True)
 
     lock = Var(Optional(Election.Node))

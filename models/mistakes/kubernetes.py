@@ -13,7 +13,7 @@ class LongDeadline(Kubernetes):
     """
 
     shows = "uniqueness"
-    where = {"n": 2, "outages": 1}
+    where = {"n": 2, "party_cuts": 1}
 
     def tries_for(self) -> int:
         return self.lease_duration

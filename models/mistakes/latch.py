@@ -14,7 +14,7 @@ class WatchedTooLate(Latch):
     """
 
     shows = "termination"
-    where = {"n": 2, "cuts": 1}
+    where = {"n": 2, "party_cuts": 1}
 
     def missed(self, i: int) -> Phase:
         return Phase.WAIT
@@ -28,7 +28,7 @@ class LeadsUntilTold(Latch):
     """
 
     shows = "uniqueness"
-    where = {"n": 2, "cuts": 1}
+    where = {"n": 2, "party_cuts": 1}
 
     give_up = override(None)  # type: ignore[assignment]
 
@@ -44,7 +44,7 @@ class Herd(Latch):
     """
 
     shows = "one wakes up"
-    where = {"n": 3, "cuts": 1}
+    where = {"n": 3, "party_cuts": 1}
 
     def watched(self, place: int) -> int:
         return 0
@@ -58,7 +58,7 @@ class FileReplaced(Latch):
     """
 
     shows = "termination"
-    where = {"n": 2, "cuts": 1}
+    where = {"n": 2, "party_cuts": 1}
 
     def missed(self, i: int) -> Phase:
         self.delete(i)
@@ -73,7 +73,7 @@ class OldFileCounts(Latch):
     """
 
     shows = "uniqueness"
-    where = {"n": 2, "cuts": 1}
+    where = {"n": 2, "party_cuts": 1}
 
     resets = Map(Election.Node, Bool)
 

@@ -13,7 +13,7 @@ class DeletesTheLockOfOthers(Lock):
     """
 
     shows = "uniqueness"
-    where = {"n": 2, "cuts": 1}
+    where = {"n": 2, "party_cuts": 1}
 
     def is_own(self, i: int) -> bool:
         return True

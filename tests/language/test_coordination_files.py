@@ -44,4 +44,4 @@ BODY = """
 
 @pytest.mark.parametrize("most", [2, pytest.param(5, marks=pytest.mark.full)])
 def test_a_client_has_several_files(most):
-    assert check(derive(Coordination, BODY), n=2, cuts=1, most=most, engine="explorer").holds
+    assert check(derive(Coordination, BODY), n=2, party_cuts=1, most=most, engine="explorer").holds

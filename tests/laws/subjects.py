@@ -46,7 +46,7 @@ UNTIMED = [
     "invitation,n=2",
     "itai_rodeh,n=2",
     "kubernetes,n=2,pauses=1",
-    "latch,n=2,cuts=1",
+    "latch,n=2,party_cuts=1",
     "lease,n=2,drift=1",
     "lock,n=2,crashes=1",
     "patroni,n=2,crashes=1",

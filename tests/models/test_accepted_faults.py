@@ -19,7 +19,7 @@ ONCE = [
     "drift",
     "losses",
     "duplicates",
-    "cuts",
+    "party_cuts",
 ]
 FAULTS = [*({name: 1} for name in ONCE), {"crashes": 1, "restarts": 1}, {"order": "any"}, {"links": "any"}]
 

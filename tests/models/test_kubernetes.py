@@ -15,7 +15,9 @@ from tests.random_cases import large
 def test_a_lease_has_to_outlast_retry_period_and_renew_deadline(renew: int, retry: int, drift: int) -> None:
     """By more than clocks drift apart."""
     for lease in range(renew + 1, renew + retry + 4):
-        model = Kubernetes(n=2, lease_duration=lease, renew_deadline=renew, retry_period=retry, outages=1, drift=drift)
+        model = Kubernetes(
+            n=2, lease_duration=lease, renew_deadline=renew, retry_period=retry, party_cuts=1, drift=drift
+        )
         assert bool(refuted(model, "uniqueness")) == (lease <= renew + retry + drift)
 
 

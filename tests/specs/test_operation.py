@@ -82,16 +82,16 @@ def test_the_time_does_not_count_while_a_connection_is_lost(seed: int) -> None:
     period = random.randint(2, 4)
     session = random.randint(1, 3)
     model, longest, parameters = [
-        (client(period), period, {"n": 1, "cuts": 1}),
+        (client(period), period, {"n": 1, "party_cuts": 1}),
         (client(period), period, {"n": 1, "crashes": 1, "restarts": 1}),
-        (client(period), session + period, {"n": 2, "cuts": 1, "crashes": 1, "session_timeout": session}),
+        (client(period), session + period, {"n": 2, "party_cuts": 1, "crashes": 1, "session_timeout": session}),
         (poller(period), period, {"n": 1, "party_cuts": 1}),
     ][seed % 4]
     assert is_in_time(model, longest, **parameters)
     assert not is_in_time(model, longest - 1, **parameters)
 
 
-@pytest.mark.parametrize(("repair", "fault"), [("reconnect", "cuts"), ("resume", "pauses")])
+@pytest.mark.parametrize(("repair", "fault"), [("reconnect", "party_cuts"), ("resume", "pauses")])
 def test_a_fault_that_never_ends_is_no_excuse(repair: str, fault: str) -> None:
     model = type("Lasting", (client(2),), {repair: override(None)})
     assert not is_in_time(model, 9, n=1, **{fault: 1})

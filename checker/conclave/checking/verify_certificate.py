@@ -52,6 +52,7 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parse_parameters
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
+from conclave.language.stored_parameters import stored_assignments
 from conclave.language.timeouts.budget import budget_of
 from conclave.language.timeouts.rates import drift_rate_of
 from conclave.language.timeouts.timing import timing_of
@@ -221,7 +222,7 @@ def _locate_model(name: str, certificate: Path) -> str:
 def _rebuild_model(origin: CertificateSubject) -> Model:
     cls = find_model(origin.model)
     parameters = [arg for arg in origin.parameters if not arg.startswith(SIZE_PREFIX)]
-    model = instantiate(cls, parse_parameters(cls, parameters))
+    model = instantiate(cls, parse_parameters(cls, stored_assignments(cls, parameters)))
 
     # The proof is about the sizes that the check had found, so the model gets the same.
     settings = dict(arg.partition("=")[::2] for arg in origin.parameters)

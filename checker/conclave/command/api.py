@@ -99,7 +99,6 @@ def check(
     from conclave.checking.sizes.sizing import suggest_sizes
     from conclave.command.plain_results import with_plain_strings
     from conclave.command.reports import notebook  # noqa: F401  # registers the notebook display
-    from conclave.language.compatibility.former_names import as_given
     from conclave.language.diagnostics.warnings import emit_warnings
     from conclave.semantics.native.kernels.load_kernels import load_kernels
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
@@ -149,7 +148,7 @@ def check(
 
         with supervisor.supervising():
             result = with_extra("the advice", partial(with_advice, request), request, result)
-    result = replace(result, parameters=as_given(result.parameters))
+    result = replace(result)
     return with_plain_strings(result, Run, Verdict, Counterexamples, Counterexample)
 
 

@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.errors import Position
 from conclave.base.version import VERSION
 from conclave.checking.faults.untried import untried_in
-from conclave.language.compatibility.former_names import as_given
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.timers import has_instants
 from conclave.language.units import time_unit_of
@@ -37,7 +36,7 @@ def run_as_dict(result: Run) -> dict[str, Any]:
     """Convert a result: statistics of the search and of each rule, and a verdict for each property."""
     data: dict[str, Any] = {
         "model": result.name,
-        "parameters": as_given(result.parameters),
+        "parameters": result.parameters,
         "properties": {verdict.property: verdict_as_dict(verdict) for verdict in result.verdicts},
     }
 

@@ -89,7 +89,7 @@ def run(args: argparse.Namespace) -> int:
             cls,
             args.model,
             parse_parameters(cls, args.parameters),
-            given=frozenset(map(cls.declared_parameters.present_name, written)),
+            given=frozenset(written),
             properties=tuple(args.property),
             renderers=_renderers(args),
             records=args.suite is not None,

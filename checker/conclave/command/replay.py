@@ -75,7 +75,6 @@ def _replay(args: argparse.Namespace) -> int:
     from conclave.checking.shrinking.simplification import simplify_traces, sliced
     from conclave.command.as_json import verdict_as_dict
     from conclave.command.terminal import wrap_text
-    from conclave.language.compatibility.former_names import as_given
     from conclave.language.parameter_text import (
         format_title,
         instantiate,
@@ -91,9 +90,8 @@ def _replay(args: argparse.Namespace) -> int:
     name = changes.pop(0) if changes and "=" not in changes[0] else saved.model
     cls = _model_class(name, is_of_last_run=file is None and name == saved.model)
     parse_parameters(cls, changes)  # raises if one is invalid
-    renamed = cls.declared_parameters.renamed
-    typed = renamed(dict(change.split("=", 1) for change in changes))
-    texts = renamed(saved.parameters_for(cls)) | typed
+    typed = dict(change.split("=", 1) for change in changes)
+    texts = saved.parameters_for(cls) | typed
     model = instantiate(cls, parameters_from_table(cls, texts))
     questions = parse_questions(args.why, model)
     choice = parse_choice(args, model)
@@ -118,7 +116,7 @@ def _replay(args: argparse.Namespace) -> int:
 
     title = format_title(name, {**result.parameters, **typed})
     if args.json:
-        data = {"model": name, "parameters": as_given(result.parameters), "property": saved.property, "result": answer}
+        data = {"model": name, "parameters": result.parameters, "property": saved.property, "result": answer}
         details = {"reason": reason, "verdict": None if verdict is None else verdict_as_dict(verdict)}
         print(json.dumps(data | details | replies_as_dict(replies), indent=2))
     elif verdict is not None:

@@ -14,7 +14,6 @@ from typing import Any
 from conclave.base.numerals import plural
 from conclave.command.show_verdicts import mark
 from conclave.command.terminal import terminal_width, wrap_text
-from conclave.language.compatibility.former_names import as_given
 from conclave.language.parameter_text import shown_parameters
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.trace_text import join_with_and, node_name, printable
@@ -284,7 +283,7 @@ def _lines_as_dicts(lines: Sequence[Line]) -> list[dict[str, Any]]:
 def explanation_as_dict(report: Explanation, result: Run) -> dict[str, Any]:
     return {
         "model": result.name,
-        "parameters": as_given(result.parameters),
+        "parameters": result.parameters,
         "explained": report.is_explained and not report.doubts,
         "complete": report.is_complete,
         "doubts": list(report.doubts),

@@ -10,7 +10,6 @@ from conclave.command.as_json import cutoffs_as_list
 from conclave.command.show_scope import assumed_block, join_lines, run_together
 from conclave.command.show_verdicts import warning_text
 from conclave.command.terminal import colorize, labeled, wrap_text
-from conclave.language.compatibility.former_names import as_given
 
 _COMMAND_INDENT = " " * 11
 
@@ -48,7 +47,7 @@ def settings_as_dict(result: SafeSettings) -> dict[str, Any]:
     clauses = [{"text": one.text, "any_of": _inequalities(result, one.faces)} for one in result.clauses or ()]
     return {
         "model": result.model,
-        "parameters": as_given(result.parameters),
+        "parameters": result.parameters,
         "properties": result.properties,
         "box": result.box,
         "time_unit": result.time_unit,

@@ -199,7 +199,7 @@ class OwnLatch(Latch):
 
 
 @pytest.mark.middle
-@pytest.mark.parametrize("model", [JoinsOnce(), pytest.param(OwnLatch(cuts=1), marks=pytest.mark.full)])
+@pytest.mark.parametrize("model", [JoinsOnce(), pytest.param(OwnLatch(party_cuts=1), marks=pytest.mark.full)])
 def test_clients_with_one_file_are_proved_for_every_n(model: Model) -> None:
     assert decide(model, "uniqueness", "every-n").outcome is Outcome.HOLDS
 

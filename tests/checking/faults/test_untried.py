@@ -197,7 +197,7 @@ def test_the_json_and_the_page_of_a_run_say_it(conclave):
 
 def test_a_parameter_is_not_given_under_both_of_its_names():
     kubernetes = find_model("kubernetes")
-    assert "outages=0" not in untried_faults(kubernetes(outages=0)).added_to(["outages=0"])
+    assert "party_cuts=0" not in untried_faults(kubernetes(party_cuts=0)).added_to(["party_cuts=0"])
 
 
 def test_an_actor_declares_its_faults_in_the_same_way():

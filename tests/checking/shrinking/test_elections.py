@@ -185,7 +185,7 @@ def test_a_mistake_needs_each_fault_that_is_shown(name: str) -> None:
     assert shown.why
 
     budgets = (BUDGETS.get(rule, f"{rule}s") for rule in faults_of(shown) if rule != "restart_store")
-    used = Counter(map(mistake.declared_parameters.present_name, budgets))
+    used = Counter(budgets)
     outcomes = []
     for budget, number in used.items():
         fewer = mistake(**{**parameters, **used, budget: number - 1})

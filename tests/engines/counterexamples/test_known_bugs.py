@@ -12,9 +12,14 @@ RESTART = {"n": 3, "crashes": 1, "restarts": 1}
 OPENED = ["level becomes 0 in step 2, through drain", "is_open = True since step 1 (open"]
 CASES = [
     ("bully", "uniqueness", RESTART, ["COORDINATOR from node 2 to node 1 is still in transit", "plain/bully.py:"]),
-    ("latch-herd", "one wakes up", {"n": 3, "cuts": 1}, ["return 0"]),
+    ("latch-herd", "one wakes up", {"n": 3, "party_cuts": 1}, ["return 0"]),
     ("raft-log-log-read-too-early", "leader completeness", {"n": 3}, ["return self.length_read[j] == 0"]),
-    ("lock-deletes-the-lock-of-others", "uniqueness", {"n": 2, "cuts": 1}, ["holder = none since step 11 (release"]),
+    (
+        "lock-deletes-the-lock-of-others",
+        "uniqueness",
+        {"n": 2, "party_cuts": 1},
+        ["holder = none since step 11 (release"],
+    ),
     (bugs.CheckThenAct, "uniqueness", TWO, ["when(self.holder is None)  → true   holder = none from the start"]),
     (bugs.Handover, "uniqueness", TWO, ["if not self.busy  → false   busy = True from the start"]),
     (bugs.AlwaysGrants, "uniqueness", TWO, ['if message == "ask"']),

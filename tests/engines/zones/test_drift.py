@@ -237,9 +237,15 @@ def test_the_border_of_a_budget(cls) -> None:
 @pytest.mark.parametrize(
     ("model", "parameters", "name", "safe", "unsafe"),
     [
-        ("kubernetes", {"outages": 1, "renew_deadline": 10000, "retry_period": 2000}, "lease_duration", 12247, 12240),
+        (
+            "kubernetes",
+            {"party_cuts": 1, "renew_deadline": 10000, "retry_period": 2000},
+            "lease_duration",
+            12247,
+            12240,
+        ),
         ("lease", {"duration": 15000}, "margin", 302, 295),  # 297.03
-        ("lock", {"cuts": 1, "session_timeout": 10000}, "margin", 201, 196),  # 198.02
+        ("lock", {"party_cuts": 1, "session_timeout": 10000}, "margin", 201, 196),  # 198.02
         ("redlock", {"duration": 10000}, "margin", 201, 196),
         (TimerHandover, {"latency": 50}, "hold", 9750, 9755),  # 9752.5
     ],
@@ -253,7 +259,7 @@ def test_the_border_with_timers(model, parameters, name, safe, unsafe) -> None:
 
 def test_a_leader_with_a_drifting_timer_renews_forever() -> None:
     times = {"lease_duration": 15000, "renew_deadline": 10000, "retry_period": 2000}
-    assert verdict_on("recovery", find_model("kubernetes")(n=2, outages=1, drift_rate="1%", **times)).sign == "✓"
+    assert verdict_on("recovery", find_model("kubernetes")(n=2, party_cuts=1, drift_rate="1%", **times)).sign == "✓"
 
 
 def test_nothing_ignores_the_rate_of_a_timer() -> None:

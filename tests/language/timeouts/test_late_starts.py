@@ -190,7 +190,7 @@ class Clients(Coordination):
     def is_untouched(self):
         return all(self.is_alive(i) or self.is_connected[i] for i in self.Node)
 """
-    result = check(load_class(source), n=2, cuts=1, start_within=2, properties="is_untouched", engine="explorer")
+    result = check(load_class(source), n=2, party_cuts=1, start_within=2, properties="is_untouched", engine="explorer")
     assert all(verdict.is_proof for verdict in result.verdicts)
 
 

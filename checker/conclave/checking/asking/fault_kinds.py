@@ -12,8 +12,7 @@ def kind_of(model: Model, rule: Rule) -> str:
     if rule.name.startswith("crash_in_") and belongs_to_environment(rule):  # an actor crashes within a step
         return "crashes"
     if rule.network is None:
-        declared = model.declared_parameters
-        return declared.present_name(rule.bound or budget_parameter(rule.name, declared) or rule.name)
+        return rule.bound or budget_parameter(rule.name, model.declared_parameters) or rule.name
     name = "losses" if rule.action is RuleAction.LOSE else "duplicates"
     budget = getattr(model.declared_variables.get(rule.network), name, None)
     if isinstance(budget, Parameter):

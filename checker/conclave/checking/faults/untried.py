@@ -6,8 +6,8 @@ if several come together, so a model with clocks hears of each that is missing. 
 """
 
 import shlex
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from functools import cached_property
 
 from conclave.base.errors import ModelMistake, UsageError
@@ -69,7 +69,6 @@ class UntriedFaults:
     start: Mapping[str, str]
     is_faultless: bool
     """Whether the check has no fault that can happen, apart from the default ones of timing."""
-    present_name: Callable[[str], str] = field(compare=False)
 
     @property
     def parameters(self) -> dict[str, str]:
@@ -96,7 +95,7 @@ class UntriedFaults:
 
     def added_to(self, assignments: Sequence[str]) -> list[str]:
         """Return the assignments of a command line with these parameters. A range stays, and a value gives way."""
-        given = {self.present_name(name): value for name, _, value in (one.partition("=") for one in assignments)}
+        given = {name: value for name, _, value in (one.partition("=") for one in assignments)}
         added = {name: value for name, value in self.parameters.items() if ".." not in given.get(name, "")}
         return _assignments(given | added)
 
@@ -129,8 +128,7 @@ def untried_faults(model: Model, idle: Collection[str] = (), is_for_every_n: boo
     finding = configuration.finding(is_faultless) or (_PARTLY_TRIED if faults else "")
     if not finding and not start:
         return None
-    present_name = model.declared_parameters.present_name
-    return UntriedFaults(finding, faults, configuration.declared, start, is_faultless, present_name)
+    return UntriedFaults(finding, faults, configuration.declared, start, is_faultless)
 
 
 def untried_in(result: Run) -> UntriedFaults | None:

@@ -24,6 +24,7 @@ from conclave.language.faults.partial_sends import (
     last_sent_variables,
 )
 from conclave.language.faults.party_cuts import PARTY_CUTS, can_lose_store, has_party_cuts
+from conclave.language.faults.store_faults import store_budget
 from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.language.partitions import Partitions
@@ -131,7 +132,7 @@ def _stops_a_node(node: ast.AST) -> bool:
 
 def _reasons(model: Model, name: str, source: _Source) -> Iterator[str]:
     parameter = model.declared_parameters[name]
-    if name == PARTY_CUTS and model.__has_own_cuts__:
+    if name == store_budget(type(model)):
         return
     owners = [base for base in type(model).__mro__ if name in vars(base)]
     if isinstance(parameter, TimeParameter):

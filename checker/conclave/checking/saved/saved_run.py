@@ -15,6 +15,7 @@ from conclave.language.model import Model, Rule
 from conclave.language.parameter_text import parse_parameters, shown_parameters
 from conclave.language.rules import Pace
 from conclave.language.steps import Step
+from conclave.language.stored_parameters import stored_parameters
 from conclave.language.tables import NumberedType
 from conclave.language.timeouts.stretching import fixed_rates
 from conclave.language.timeouts.timing import timing_of
@@ -63,7 +64,8 @@ class SavedRun:
 
     def parameters_for(self, cls: type[Model]) -> dict[str, str]:
         """Leave out those that the model has lost since the run was saved."""
-        return {name: text for name, text in self.parameters.items() if name in cls.declared_parameters}
+        parameters = stored_parameters(cls, self.parameters)
+        return {name: text for name, text in parameters.items() if name in cls.declared_parameters}
 
     def text(self, folder: Path | None = None) -> str:
         """Return the content of a file, with a line for each step. The model's path becomes relative to ``folder``."""

@@ -18,6 +18,7 @@ from conclave.base.text import Text
 from conclave.checking.asking.unknown import NO_STALLS, SMALLER
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.lifted_bounds import chosen_bounds
+from conclave.language.faults.fault_bounds import budget_counter
 from conclave.language.model import Model, RuleAction, State
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.budget import AnyTiming, budget_of
@@ -171,7 +172,7 @@ def describe_largest(model: Model, states: Sequence[State]) -> str:
 
 def _variables_of_author(model: Model) -> Iterator[ShownVariable]:
     """Yield the variables and timers of the algorithm, without those in which Conclave keeps track of faults."""
-    budgets = {f"{name}_left" for name in model.parameters}
+    budgets = {budget_counter(name, model.declared_parameters) for name in model.parameters}
     for variable in shown_variables(model):
         declaration = model.declared_variables.get(variable.name)
         position = None if declaration is None else declaration.position

@@ -7,6 +7,7 @@ from typing import Any
 from conclave.base.errors import Position
 from conclave.language.classes.time_inference import is_time_parameter
 from conclave.language.election import Election
+from conclave.language.faults.store_faults import store_budget
 from conclave.language.faults.survived import survived_faults
 from conclave.language.parameter_text import parse_parameters
 from conclave.language.timeouts.parameters import has_durations
@@ -35,7 +36,6 @@ def describe(name: str, model: type[Any]) -> dict[str, Any]:
         "parameters": [
             {"name": p.name, "default": p.show(p.default), "takes": p.describe_values(), "doc": p.doc}
             | ({"unit": unit} if unit and is_time_parameter(model, p.name) else {})
-            | ({"alias": declared.former} if declared.present_name(declared.former) == p.name else {})
             for p in declared.values()
         ],
         "survives": survived_faults(model),
@@ -81,7 +81,7 @@ def inherited_parameters(model: type[Any]) -> set[str]:
     """Return the parameters that the base classes of the language declare, such as ``n`` and the faults."""
     declared = model.declared_parameters
     names = {name for base in model.__mro__ if base.__module__.startswith(_ENVIRONMENT) for name in vars(base)}
-    return names.intersection(declared) - {declared.present_name(declared.former)}
+    return names.intersection(declared) - {store_budget(model)}
 
 
 def _is_written_in(model: type[Any], position: Position | None) -> bool:

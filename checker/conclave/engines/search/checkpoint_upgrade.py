@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Sequence
+from functools import partial
 from itertools import pairwise
 from pathlib import Path
 from typing import Any
@@ -25,6 +26,7 @@ from conclave.engines.search.memory.sleep_sets import LabelKinds
 from conclave.engines.search.source_info import SourceInfo
 from conclave.language.data.stored_sizes import stored_sizes
 from conclave.language.properties import Property
+from conclave.language.stored_parameters import stored_assignments
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.native.compiled import NativeSystem
 from conclave.semantics.native.successors import successors
@@ -57,7 +59,7 @@ def open_checkpoint(
         "conclave": version_digest(),
     }
 
-    checkpoint = Checkpoint(directory, identity)
+    checkpoint = Checkpoint(directory, identity, partial(stored_assignments, type(native.system.model)))
     try:
         if checkpoint.content is not None:
             _upgrade(checkpoint, checkpoint.content, identity, problem, source)

@@ -177,7 +177,7 @@ def copy_model(
     original: Any = model
     given = original.declared_parameters if fixes_parameters else original.__given__
     arguments = {name: original.parameters[name] for name in given}
-    arguments.update(original.declared_parameters.renamed(parameters or {}))
+    arguments.update(parameters or {})
     kept_sizes = original.parameters.get(SIZES, {}) if keeps_sizes else {}
     arguments[SIZES] = {**kept_sizes, **(sizes or {})}
     arguments[VARIANT] = variant or variant_of(model)

@@ -6,7 +6,7 @@ from conclave.base.errors import NoEffect
 from conclave.language.classes.bytecode import declaration_dependencies, is_user_class, reachable_functions, uses_in
 from conclave.language.classes.marks import mark_value
 from conclave.language.classes.overriding import suppressed_steps
-from conclave.language.faults.fault_bounds import budget_parameter
+from conclave.language.faults.fault_bounds import budget_counter, budget_parameter
 from conclave.language.rules import RuleKind
 
 
@@ -26,7 +26,7 @@ def is_spent_by_own_step(model: Any, budget: str) -> bool:
         if rule.name not in cls.rule_names or rule.function.__module__.startswith("conclave.language."):
             continue
         uses = [use for function in reachable_functions(cls, rule.function) for use in uses_in(function)]
-        if any(use.name == f"{budget}_left" and use.is_assigned for use in uses):
+        if any(use.name == budget_counter(budget, cls.declared_parameters) and use.is_assigned for use in uses):
             return True
         read = {use.name for use in uses if use.on_self}
         read |= declaration_dependencies([cls.declared_variables.get(name) for name in read])

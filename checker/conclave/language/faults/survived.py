@@ -7,6 +7,7 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake, Position, UsageError
 from conclave.language.diagnostics.mistakes import did_you_mean
+from conclave.language.faults.store_faults import budget_hint
 from conclave.language.time_values import without_units
 
 SURVIVES = "survives"
@@ -26,7 +27,7 @@ def declare_survived_faults(cls: Any, text: object, position: Position | None) -
         if not equals or not name:
             raise ModelMistake(f"{subject}: {assignment} is not of the form name=value", _REMEDY, position)
         if name not in cls.declared_parameters:
-            hint = did_you_mean(name, cls.declared_parameters)
+            hint = budget_hint(cls, name) or did_you_mean(name, cls.declared_parameters)
             raise ModelMistake(f"{subject}: the model has no parameter {name}{hint}", _REMEDY, position)
         try:
             if isinstance(plain := without_units(cls, name, value), str):
@@ -43,4 +44,4 @@ def survived_faults(cls: Any) -> dict[str, str] | None:
         return None
     assignments = (assignment.partition("=") for assignment in text.split())
     declared = cls.declared_parameters
-    return {declared.present_name(name): value for name, _, value in assignments if name in declared}
+    return {name: value for name, _, value in assignments if name in declared}

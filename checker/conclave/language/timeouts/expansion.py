@@ -14,6 +14,7 @@ from conclave.language.data.domains import Domain, Map, as_domain
 from conclave.language.data.types import BoolType, MapType, Type
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.faults.party_cuts import has_party_cuts
+from conclave.language.faults.store_faults import SERVICE_CUTS, store_budget
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import Fairness, FairnessGroup, Pace, RuleKind
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, EARLY_TIMEOUTS_LEFT
@@ -29,7 +30,7 @@ REPAIRS = {
     "resume": ("pauses",),
     "stop_hanging": ("hangs",),
     "trust_again": ("wrong_suspicions",),
-    "reconnect": ("cuts",),
+    "reconnect": (SERVICE_CUTS,),
     "reconnect_party": ("party_cuts",),
 }
 """The steps of the environment that end a fault, with its parameters. A fault may last longer than any timeout."""
@@ -68,7 +69,8 @@ def fairness_for_starvation(model: Any) -> dict[str, Fairness]:
 
 def active_repairs(model: Any) -> set[str]:
     """Return the steps of the environment that end a fault which is turned on."""
-    return {name for name in _repairs_of(model) if any(map(model.parameters.get, REPAIRS[name]))}
+    budgets = {**model.parameters, SERVICE_CUTS: model.parameters.get(store_budget(type(model)))}
+    return {name for name in _repairs_of(model) if any(map(budgets.get, REPAIRS[name]))}
 
 
 def _repairs_of(model: Any) -> set[str]:

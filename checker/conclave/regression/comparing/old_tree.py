@@ -231,8 +231,7 @@ class ModelVersion:
                     values = parse_parameters(self.model, parameters)
                 parsed = parse_parameters(self.model, settings)  # it includes the model's own ``where``
                 written = (setting.partition("=")[0].strip() for setting in settings)
-                names = map(self.model.declared_parameters.present_name, written)
-                return instantiate(self.model, values | {name: parsed[name] for name in names})
+                return instantiate(self.model, values | {name: parsed[name] for name in written})
         except UsageError as mistake:
             raise UsageError(f"{self.name}: {mistake}") from None
 

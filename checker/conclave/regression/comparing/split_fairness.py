@@ -13,7 +13,8 @@ The argument also holds for conditions that are weaker than the guards.
 from collections.abc import Callable, Iterator, Sequence
 from itertools import combinations
 
-from conclave.language.model import Rule, RuleAction
+from conclave.language.faults.fault_bounds import budget_counter
+from conclave.language.model import Model, Rule, RuleAction
 from conclave.language.rules import Fairness
 from conclave.semantics.transitions.expr import Expr, Op, cells_in
 from conclave.semantics.transitions.substitution import substitute
@@ -32,7 +33,7 @@ def without_counters(system: TransitionSystem, guards: Sequence[Expr]) -> Expr:
 def endless_faults(system: TransitionSystem, read: Callable[[int], Expr]) -> Iterator[Expr]:
     """Yield the conditions under which a step raises a budget, or a fault that has one lowers none."""
     terms = system.terms
-    names = {name for rule in system.rules if rule.is_bounded for name in _budgets(rule)}
+    names = {name for rule in system.rules if rule.is_bounded for name in _budgets(rule, system.model)}
     budgets = [cell.number for cell in system.cells if cell.variable in names]
     for step in system.instances:
         changes = [(terms.number(read(k)), terms.number(step.updates[k])) for k in budgets if k in step.updates]
@@ -43,13 +44,15 @@ def endless_faults(system: TransitionSystem, read: Callable[[int], Expr]) -> Ite
             yield terms.and_(without_counters(system, [step.guard]), is_endless)
 
 
-def _budgets(fault: Rule) -> list[str]:
+def _budgets(fault: Rule, model: Model) -> list[str]:
     """Return the variables that may count a bounded fault."""
     if fault.action is RuleAction.LOSE:
         return [f"{fault.network}_losses_left"]
     if fault.action is RuleAction.DUPLICATE:
         return [f"{fault.network}_duplicates_left"]
-    return [f"{fault.bound}_left"] if fault.bound else ["party_crashes_left", "party_restarts_left"]
+    if fault.bound:
+        return [budget_counter(fault.bound, model.declared_parameters)]
+    return ["party_crashes_left", "party_restarts_left"]
 
 
 def turn_taking(

@@ -130,7 +130,7 @@ def _of_outages(model: Any, entry: LedgerEntry) -> Iterator[str]:
         return
     if timing.random_timeouts(model.rules):
         yield "a tie restarted the time without a leader"
-    if isinstance(model, Coordination) and (model.cuts or model.restarts):
+    if isinstance(model, Coordination) and (model.__store_cuts__() or model.restarts):
         yield "the time without a leader counted during a lost connection"
     if {*model.__unsure_repairs__} - {"heal", "reconnect"}:
         yield "the time without a leader did not count during a fault that never ends"

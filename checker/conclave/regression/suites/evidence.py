@@ -9,6 +9,7 @@ from conclave.language.data.sizes import INT_SIZE, Size, open_sizes
 from conclave.language.model import Model
 from conclave.language.party import party_argument
 from conclave.language.rules import RuleKind
+from conclave.language.stored_parameters import stored_parameters
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
@@ -41,7 +42,7 @@ def defaults_of(configuration: Configuration, model: Model, has_sizes: bool) -> 
     classes = [*dict.fromkeys([*type(model).__mro__, *AuthorCode.of(model).source_classes()])]
     own = {name for cls in classes if is_user_class(cls) for name in vars(cls)}
     declared = model.declared_parameters
-    names = {*map(declared.present_name, own), "n"} - {*map(declared.present_name, configuration.parameters)}
+    names = {*own, "n"} - stored_parameters(type(model), configuration.parameters).keys()
     if has_sizes or configuration.engine == EVERY_N:
         names.discard("n")
     faults = {name: count for name, count in declared_faults(model).items() if count != "0" and not has_sizes}

@@ -157,7 +157,7 @@ def parameters_for(model: type[Model], logs: Logs, chosen: Mapping[str, Any]) ->
             model(**nodes, losses=UNLIMITED)
         except NoEffect:
             del faults["losses"]
-    return faults | nodes | model.declared_parameters.renamed(logs.parameters) | dict(chosen)
+    return faults | nodes | dict(logs.parameters) | dict(chosen)
 
 
 def explain(model: Model, logs: Logs, missing: int = 0) -> Explanation:

@@ -20,7 +20,7 @@ from conclave.engines.every_n.translation.translator import RuleTranslator
 from conclave.engines.every_n.translation.vocabulary import StateVariable
 from conclave.language.classes.marks import MEASURE, mark_of, marked_names
 from conclave.language.diagnostics.source_positions import position_of
-from conclave.language.faults.fault_bounds import budget_parameter
+from conclave.language.faults.fault_bounds import budget_counter, budget_parameter
 from conclave.language.lemmas import MeasureOptions
 from conclave.language.model import Model
 from conclave.language.rules import RuleKind
@@ -99,7 +99,8 @@ def _fault_measures(model: Model, rules: TranslatedRules) -> Iterator[Measure]:
     """Yield the budgets of bounded faults, then the flags of transient faults."""
     possible = {step.name for step in rules.steps}
     faults = [rule.name for rule in model.rules if rule.is_bounded and rule.function and rule.name in possible]
-    budgets = dict.fromkeys(f"{budget_parameter(name, model.declared_parameters)}_left" for name in faults)
+    declared = model.declared_parameters
+    budgets = dict.fromkeys(budget_counter(budget_parameter(name, declared), declared) for name in faults)
 
     for name in (*budgets, *TRANSIENT_FAULT_FLAGS):
         variable = rules.vocabulary.variables.get(name)

@@ -67,7 +67,7 @@ from conclave.language.classes.marks import mark_of
 from conclave.language.data.domains import Permutations, Uniform
 from conclave.language.data.variant import copy_model
 from conclave.language.data.weighted import Weighted
-from conclave.language.faults.fault_bounds import budget_parameter
+from conclave.language.faults.fault_bounds import budget_counter, budget_parameter
 from conclave.language.faults.party_cuts import cut_from_party, reconnect_party
 from conclave.language.model import Model, Rule, RuleAction
 from conclave.language.network import Order
@@ -275,7 +275,8 @@ def translate_rules(model: Model, counts_messages: bool = False, detail: Detail 
 def _check_fault_budgets(vocabulary: Vocabulary, model: Model) -> None:
     """A variable counts a fault if it starts at the fault's bound. Check that this does not depend on n."""
     for rule in (rule for rule in model.rules if rule.kind is RuleKind.FAULT):
-        variable = vocabulary.variables.get(f"{budget_parameter(rule.name, model.declared_parameters)}_left")
+        bound = budget_parameter(rule.name, model.declared_parameters)
+        variable = vocabulary.variables.get(budget_counter(bound, model.declared_parameters))
         if isinstance(variable, StateVariable) and not is_built_in(variable.declared.position):
             start = initial_value_of(vocabulary, variable.leaves[0])
             if (start is UNKNOWN_START and rule.counter is not None) or (is_term(start) and mentions(start, N)):

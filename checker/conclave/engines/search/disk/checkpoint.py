@@ -9,7 +9,7 @@ import fcntl
 import hashlib
 import json
 import os
-from collections.abc import Container, Sequence
+from collections.abc import Callable, Container, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -52,8 +52,10 @@ class Checkpoint:
     checkpoint of another search.
     """
 
-    def __init__(self, directory: Path, identity: Identity) -> None:
+    def __init__(self, directory: Path, identity: Identity, translate: Callable[[list[str]], list[str]] = list) -> None:
+        """``translate`` gives the words of a stored title their present form."""
         self.directory = directory
+        self._translate = translate
         self._identity = {"format": FORMAT, **identity}
         try:
             is_new = not directory.exists()
@@ -206,6 +208,7 @@ class Checkpoint:
             raise self._mismatch_error("of another version of Conclave")
         if HAS_ZONES in stored and HAS_ZONES not in current:
             raise self._mismatch_error(f"of a search of zones in {stored.get('title')}, not of single states")
+        stored = {**stored, "title": " ".join(self._translate(stored.get("title", "").split(" ")))}
         for key, prefix, separator in (("title", "of", " "), ("properties", "for the properties", ", ")):
             if sorted(stored.get(key, "").split(separator)) != sorted(current.get(key, "").split(separator)):
                 raise self._mismatch_error(f"{prefix} {stored.get(key)}, not {current.get(key)}")

@@ -1,0 +1,149 @@
+from __future__ import annotations
+
+from conclave import UNLIMITED, Bool, Election, Map, Optional, Param, Timer, Var, fault, lemma, rule, when
+from conclave.errors import UsageError
+
+
+class Kubernetes(Election, survives="crashes=1 party_cuts=1"):
+    """The node that renews a record in time leads; a node that sees no renewal for long takes it over.
+
+    Leaves out: slow responses (client-go counts from the response, so they extend its deadline), leaders that release
+    the lease on exit, and the rounding of the lease and the timestamps to whole seconds, which ``client-go`` has. The
+    library's ``Run`` returns when the leader steps down; here it becomes a candidate again at once.
+    """
+
+    __assumes__ = {
+        (
+            "a write is one step",
+            "a write to the API server is one step, and outdates what all nodes have seen",
+        ): "update",
+        (
+            "no response is slow; work stops at the deadline",
+            "no response is slow, and a leader's work stops at its deadline; client-go bounds neither, and the model "
+            "client-go has both delays",
+        ): "",
+        (
+            "times are whole seconds",
+            "the lease is whole seconds, and renewals are a second or more apart; for other times, run client-go",
+        ): "",
+    }
+
+    lease_duration = Param(4, "ticks without a renewal after which another node takes over", least=1)
+    renew_deadline = Param(2, "ticks that a leader tries to renew before it gives up", least=1)
+    retry_period = Param(1, "ticks between two renewals", least=1)
+    outages = Param(0, "times in a run that the API server does not answer a node for a while", least=0, unlimited=True)
+    __party_cuts__ = "outages"  # commands and suites call it party_cuts
+
+    holder = Var(Optional(Election.Node))  # as the record says
+    has_seen = Map(Election.Node, Bool)  # the record is unchanged since the node last read it
+    patience = Timer(Election.Node, most=lease_duration)  # 0: the node may take over if the record is unchanged
+    leads = Map(Election.Node, Bool)
+    deadline = Timer(Election.Node, most=lambda m: m.retry_period + m.lease_duration)  # 0: the leader gives up
+    cut_off = Map(Election.Node, Bool)  # from the API server
+    outages_left: int
+
+    def check_parameters(self) -> None:
+        """Apply the checks of client-go."""
+        if self.lease_duration <= self.renew_deadline:
+            raise UsageError(
+                "a leader has to give up before others take over: make lease_duration greater than renew_deadline"
+            )
+        if 5 * self.renew_deadline <= 6 * self.retry_period:
+            raise UsageError("a leader needs time to renew: make renew_deadline greater than 1.2 times retry_period")
+
+    @rule(i=Election.Node)
+    def see_record(self, i: int) -> None:
+        """A node sees that the record has changed, and waits for as long as a lease lasts."""
+        when(not self.cut_off[i] and not self.leads[i] and not self.has_seen[i] and self.holder is not None)
+        self.has_seen[i] = True
+        self.patience[i] = self.lease_duration
+
+    @rule(i=Election.Node)
+    def take(self, i: int) -> None:
+        """A node takes a lease that nobody has, that has its own name, or that has not been renewed for long."""
+        when(not self.cut_off[i] and not self.leads[i])
+        when(self.holder is None or self.holder == i or (self.has_seen[i] and self.patience[i] == 0))
+        self.leads[i] = True
+        self.update(i)
+        self.deadline[i] = min(self.deadline[i], self.tries_for())  # the first renewal is due at once
+
+    @rule(i=Election.Node, prompt=True)
+    def renew(self, i: int) -> None:
+        """A leader renews its lease."""
+        when(not self.cut_off[i] and self.leads[i] and self.holder == i and self.deadline[i] <= self.tries_for())
+        self.update(i)
+
+    @rule(i=Election.Node, prompt=True)
+    def give_up(self, i: int) -> None:
+        """A leader has tried to renew for long enough."""
+        when(self.leads[i] and self.deadline[i] == 0)
+        self.leads[i] = False
+
+    def update(self, i: int) -> None:
+        """Write the record. No other node has seen the new version yet."""
+        self.holder = i
+        for j in self.Node:
+            self.has_seen[j] = False
+        self.deadline[i] = self.retry_period + self.tries_for()
+
+    def tries_for(self) -> int:
+        """Return how many ticks a leader keeps trying to renew after the retry period."""
+        return self.renew_deadline
+
+    @fault(i=Election.Node)
+    def outage(self, i: int) -> None:
+        """The API server does not answer a node any more."""
+        when(self.outages != 0 and not self.cut_off[i])
+        if self.outages != UNLIMITED:  # here, so that it counts if another rule calls this one
+            when(self.outages_left > 0)
+            self.outages_left -= 1
+        self.cut_off[i] = True
+
+    @rule(i=Election.Node, by=None)
+    def outage_ends(self, i: int) -> None:
+        """The API server answers the node again."""
+        when(self.cut_off[i])
+        self.cut_off[i] = False
+
+    def forget(self, i: int) -> None:
+        """Reset the node: all of its state is volatile."""
+        self.leads[i] = False
+        self.has_seen[i] = False
+
+    def is_leader(self, i: int) -> bool:
+        return self.leads[i]
+
+    def leader_of(self, i: int) -> int | None:
+        """Return ``i`` or None: the name that followers see in the record has no effect."""
+        return i if self.leads[i] else None
+
+    def announces(self) -> bool:
+        return False
+
+    # Uniqueness for every n: conclave run kubernetes --engine every-n --property uniqueness
+
+    @lemma
+    def the_record_names_the_leader(self) -> bool:
+        """If a node leads, the record names it."""
+        return all(self.holder == i for i in self.Node if self.leads[i])
+
+    @lemma
+    def a_leader_stops_before_others_take_over(self) -> bool:
+        """A leader gives up before any node that has seen its record may take the lease."""
+        return all(
+            self.deadline[i] < self.patience[j]
+            for i in self.Node
+            if self.leads[i]
+            for j in self.Node
+            if self.has_seen[j]
+        )
+
+    @lemma
+    def a_leader_stops_in_time(self) -> bool:
+        """A leader tries to renew its lease no longer than it may."""
+        return all(self.deadline[i] <= self.retry_period + self.tries_for() for i in self.Node if self.leads[i])
+
+    @lemma
+    def leaders_are_up(self) -> bool:
+        """A leader is live."""
+        return all(self.alive[i] for i in self.Node if self.leads[i])
