@@ -43,6 +43,7 @@ GROWING = [
 CLAIMS = ["{size} < {limit}", "{size} / {limit} < 1", "{size} % {limit} == {size}"]
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("engine", ["explorer", "bmc", "induction", "pdr", "bdd"])
 def test_a_search_with_too_small_sizes_proves_nothing(engine):
     rng = Random(engine)

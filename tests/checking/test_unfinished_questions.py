@@ -16,6 +16,7 @@ from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 pytestmark = pytest.mark.soundness
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("problem", [OutOfTime, Interrupted, MemoryError])
 def test_no_question_may_be_left_out(problem):
     request = Request(Raft(n=2, quorum=1), properties=["uniqueness"], threads=1)

@@ -91,6 +91,7 @@ def test_a_link_fails_in_one_direction() -> None:
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(
     "faults",
     [

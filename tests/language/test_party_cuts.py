@@ -108,6 +108,7 @@ def reachable(model: Any, **parameters: Any) -> list[str]:
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("seed", range(cases(12)))
 def test_a_primary_has_to_stop_before_it_is_replaced(seed: int) -> None:
     random = Random(seed)

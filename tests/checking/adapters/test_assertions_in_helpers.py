@@ -30,6 +30,7 @@ class M(Election):
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(
     "assertion", ["def inner(): assert i == 0\n        inner()", "require_first(i)", "Checks.first(i)"]
 )

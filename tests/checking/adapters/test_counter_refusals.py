@@ -89,6 +89,7 @@ def walk(**parts: str) -> Model:
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(("place", "code"), HIDDEN)
 def test_the_interpreter_hides_no_use_of_a_counter(place: str, code: str) -> None:
     random = Random(code)

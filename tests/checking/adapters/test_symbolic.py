@@ -129,6 +129,7 @@ def compare(name: str, rng: Random) -> list[Outcome]:
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("name", some([*MODELS], 4))
 def test_lassos_are_found_exactly_where_the_explorer_finds_some(name: str) -> None:
     outcomes = map_examples(partial(compare, name), randoms(), seeds=range(1, 1 + cases(3)))

@@ -141,6 +141,7 @@ GROWING = """
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(
     ("declaration", "statement"),
     [

@@ -103,6 +103,7 @@ def test_a_range_that_ends_with_the_bound_refutes_nothing(case, number, bound):
     assert outcome(draft(number, bound, **blanks), name) is Outcome.HOLDS
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(("case", "number", "bound"), some([*product(REAL, [LITERAL, *NAMES], BOUNDS)], 6))
 def test_a_real_violation_is_found(case, number, bound):
     name, blanks = case

@@ -83,6 +83,7 @@ def clock_verdict(shape, is_fine, stride=1, bound="self.now < self.end"):
     return check(model, properties=["claim"], engine="explorer").verdict("claim")
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("stride", [10, pytest.param(50, marks=pytest.mark.middle)])
 @pytest.mark.parametrize("shape", CLAIMS)
 def test_a_number_that_grows_fast_does_not_outrun_the_wider_bound(shape, stride):
@@ -138,6 +139,7 @@ class Ballots(Election):
 """
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("broken_way", [0, 3, -1])
 @pytest.mark.parametrize("name", ["termination", "no stuck state"])
 def test_a_run_that_lacks_ballots_neither_refutes_nor_proves(name, broken_way):

@@ -82,6 +82,7 @@ def test_a_proof_for_one_file_of_each_client_is_withdrawn(tmp_path: Path) -> Non
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("path", STORED, ids=lambda path: path.stem)
 def test_a_stored_certificate_of_a_false_claim_is_refused(path: Path) -> None:
     _, check = check_certificate(path, f"{models.__file__}:{path.stem.partition('-')[0]}")

@@ -45,6 +45,7 @@ def rules_of(verdict):
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(
     "fault", [{"slow_links": 1}, {"pauses": 1}, {"partitions": 1}, {"slow_links": 2}, {"crashes": 1}]
 )

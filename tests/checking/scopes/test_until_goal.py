@@ -67,6 +67,7 @@ def test_a_proof_covers_drifting_clocks() -> None:
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("ending", [KeyboardInterrupt, MemoryError])
 def test_an_ending_keeps_the_proof_and_no_other(ending) -> None:
     def end(request, engine):

@@ -97,6 +97,7 @@ def all_states(model):
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("seed", range(4))
 def test_found_sizes_change_no_verdict_and_no_count(seed):
     chance = random.Random(seed)
@@ -330,7 +331,6 @@ class Hops(Model):
             self.net.send(i, sender, Ping(message.hops + 1, (*message.trail, True) if self.most > 0 else ()))
 
 
-@pytest.mark.soundness
 def test_sizes_inside_of_messages():
     run = check(Hops)
     assert run.holds and run.figures.states == 9

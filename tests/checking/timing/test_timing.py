@@ -69,6 +69,7 @@ class Impatient(Election):
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(("patience", "floods"), [(3, False), (3, True), (9, False)])
 def test_a_bug_that_needs_several_early_timeouts_is_found_by_default(patience, floods):
     verdict = check(Impatient, patience=patience, floods=floods).violated["uniqueness"]

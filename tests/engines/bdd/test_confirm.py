@@ -100,6 +100,7 @@ def test_a_wrong_abstraction_is_found_by_the_solver(where, name, wrong, monkeypa
     assert refuted().startswith("the encoding has")
 
 
+@pytest.mark.middle
 def test_a_certificate_is_accepted_as_it_was_written_alone(tmp_path) -> None:
     file = tmp_path / "proof.smt2"
     run = run_engine(Request(Bully(n=2, crashes=1), "bully", ["recovery"], options={"certificate": file}), "bdd")

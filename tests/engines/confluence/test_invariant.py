@@ -55,6 +55,7 @@ def assert_invariant_holds(model) -> None:
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("faults", FAULTS, ids=lambda faults: ", ".join(faults))
 def test_reachable_states_satisfy_it(faults: dict[str, int]) -> None:
     @seeded(cases(12))

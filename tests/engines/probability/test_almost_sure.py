@@ -203,6 +203,7 @@ def test_a_run_that_ends_refutes_the_claim_although_ties_come_first() -> None:
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(
     ("model", "may_veto", "sign"),
     [(BoundedCoins, False, "✓"), (BoundedCoins, True, "✗"), (WornCoins, False, "◐")],

@@ -95,6 +95,7 @@ TAMPERED = {
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("how", TAMPERED)
 def test_tampered(text: str, how: str) -> None:
     changed = TAMPERED[how](text)

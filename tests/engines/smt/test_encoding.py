@@ -41,6 +41,7 @@ def outcomes_by_interpreter(system: TransitionSystem, cells: CellState) -> dict[
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("name", some([*SAMPLES], 4))
 @given(data=st.data())
 @RELAXED

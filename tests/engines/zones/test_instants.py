@@ -166,7 +166,6 @@ class Senior(Election):
         return self.born[i] is not None and self.born[i] == min(t for t in self.born.values() if t is not None)
 
 
-@pytest.mark.soundness
 def test_old_instants_keep_their_order():
     assert verdict(Senior(n=3)).outcome is Outcome.HOLDS
 
@@ -216,7 +215,6 @@ class Renewal(Election):
         return self.monotonic(0) - self.last[0] < 3000
 
 
-@pytest.mark.soundness
 @pytest.mark.parametrize(("period", "outcome"), [(2999, Outcome.HOLDS), (3000, Outcome.VIOLATED)])
 def test_a_renewal_races_its_own_lease(period, outcome):
     assert verdict(Renewal(n=1, period=period), "is_fresh").outcome is outcome
@@ -248,7 +246,6 @@ class Polling(Election):
         return self.polled != self.rung + 3
 
 
-@pytest.mark.soundness
 def test_a_strict_comparison_takes_one_more_unit():
     assert verdict(Polling(n=1), "keeps_pace").outcome is Outcome.HOLDS
     assert duration(verdict(Polling(n=1, is_strict=True), "keeps_pace").trace) == 303

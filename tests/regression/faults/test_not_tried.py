@@ -189,6 +189,7 @@ def test_reordering_has_a_row_beside_an_own_fault_that_is_off(name: str) -> None
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("seed", [0, 1, *map(middle, range(2, cases(24)))])
 def test_random_models_that_notice_a_fault_in_a_helper(load: Loader, seed: int) -> None:
     fault, sign = list(SIGNS.items())[seed % len(SIGNS)]

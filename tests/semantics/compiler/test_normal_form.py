@@ -119,6 +119,7 @@ ENVIRONMENTS: list[dict[str, Any]] = [
 ]
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("environment", ENVIRONMENTS, ids=str)
 def test_compiled_as_interpreted(environment: dict[str, Any]) -> None:
     model = Everywhere(n=2, **environment)

@@ -109,6 +109,7 @@ def set_and_element(random: Random) -> tuple[list[int], str, int]:
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("use", USES)
 def test_a_use_is_refused_or_agrees_with_python(use: str) -> None:
     first = 48 * USES.index(use)

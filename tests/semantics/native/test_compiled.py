@@ -61,6 +61,7 @@ def some_states(system: TransitionSystem, most: int) -> list[CellState]:
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(("of", "bindings"), CASES)
 def test_skipped_successors_are_omitted(of: type[Model], bindings: dict[str, Any]) -> None:
     system = compile_model(of(**bindings))
@@ -111,6 +112,7 @@ def test_steps_and_checks_are_those_of_slow_evaluation(of: type[Model], bindings
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(("of", "bindings"), some(CASES, 4))
 def test_steps_are_those_of_the_interpreter(of: type[Model], bindings: dict[str, Any]) -> None:
     model = of(**bindings)

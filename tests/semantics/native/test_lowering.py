@@ -60,6 +60,7 @@ class TwoKinds(Model):
         self.term[1 - i] = max(self.term[1 - i], term)
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(("name", "parameters"), some(MODELS, 2))
 def test_on_random_runs(name, parameters, monkeypatch):
     monkeypatch.setattr(step, "MAX_EAGER_DISJUNCTION", 0)  # and every disjunction is evaluated lazily

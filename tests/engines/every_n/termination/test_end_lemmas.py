@@ -97,6 +97,7 @@ def test_one_of_finitely_many_nodes_is_the_highest(of: type[Election], tmp_path:
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.usefixtures("_soon")
 @pytest.mark.parametrize("at_end", [False, True])
 @pytest.mark.parametrize("few", [0, 1, 5])

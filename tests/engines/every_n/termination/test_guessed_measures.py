@@ -180,6 +180,7 @@ def holds_with_few_nodes(cls: type[Model]) -> bool:
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("kind", KINDS)
 @pytest.mark.parametrize("seed", [0, *map(large, range(1, 6))])
 @pytest.mark.filterwarnings("ignore:the model has only one state")

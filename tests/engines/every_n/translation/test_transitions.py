@@ -55,6 +55,7 @@ def walked(model: Model, most: int, seed: int = 0) -> list[State]:
     return random.sample(list(found), min(most, len(found)))
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(
     ("of", "n", "parameters"),
     some(
