@@ -52,7 +52,7 @@ def has_violation(model: Assembly) -> bool:
     return not is_refused(model.question) and bool(answer(model.question).having(VIOLATED))
 
 
-@batches(3, middle=15, full=600)
+@batches(4, middle=16, full=600, first=13)
 def test_what_changes_no_step_changes_no_verdict(seeds: range) -> None:
     models = [assembly(seed) for seed in seeds]
     for seed, model in zip(seeds, models, strict=True):
@@ -77,7 +77,7 @@ def _with_more_faults(model: Assembly, random: Random) -> Assembly:
     return model.with_values(**more)
 
 
-@batches(3, middle=15, full=600)
+@batches(4, middle=16, full=600, first=13)
 def test_more_faults_hide_no_violation(seeds: range) -> None:
     compared = 0
     for seed in seeds:
@@ -104,7 +104,7 @@ def _respelled(model: Assembly, random: Random) -> Assembly:
     return replace(model, parts=tuple(parts), inherited=inherited, spellings=spellings(random, model.values, SPELLINGS))
 
 
-@batches(3, middle=15, full=600)
+@batches(4, middle=16, full=600, first=13)
 def test_another_spelling_of_a_default_changes_no_verdict_and_no_scope(seeds: range) -> None:
     compared = 0
     for seed in seeds:
@@ -125,7 +125,7 @@ def _renamed(model: Assembly, random: Random) -> Assembly:
     return replace(model, names=names | {random.choice(model.own_names): random.choice(free)})
 
 
-@batches(3, middle=15, full=600)
+@batches(4, middle=16, full=600, first=13)
 def test_a_renaming_changes_no_verdict_or_is_refused(seeds: range) -> None:
     models = [assembly(seed) for seed in seeds]
     for seed, model in zip(seeds, models, strict=True):
