@@ -71,25 +71,41 @@ class Slots(Model):
 
 class Standby(Election):
     n = Param(2)
+    latency = Param(5)
     slow_links = Param(0)
+
     leads = Map(Election.Node, bool, initial=[True, False])
+    is_stale = Var(bool)
     net = Network(Election.Node, carries=None)
 
-    @timeout(i=Election.Node, after=2)
+    @timeout(i=Election.Node, after=2000)
     def ping(self, i):
         when(i == 0 and self.leads[0])
         self.net.send(0, 1, None)
 
     @receive(net)
-    def hear(self, i, sender, message):
-        restart_timer(self.give_up, i)
-        if i == 1 and not self.leads[1]:
+    def on_message(self, i, sender, message):
+        if i == 0:
+            restart_timer(self.fence, 0)
+        elif not self.leads[1]:
+            self.is_stale = False
+            restart_timer(self.grow_stale, 1)
             self.net.send(1, 0, None)
 
-    @timeout(i=Election.Node, after=5)
-    def give_up(self, i):
-        when(self.leads[i] == (i == 0))
-        self.leads[i] = i == 1
+    @timeout(i=Election.Node, after=5500)
+    def fence(self, i):
+        when(i == 0 and self.leads[0])
+        self.leads[0] = False
+
+    @timeout(i=Election.Node, after=5000)
+    def grow_stale(self, i):
+        when(i == 1 and not self.is_stale)
+        self.is_stale = True
+
+    @timeout(i=Election.Node, after=2000)
+    def monitor(self, i):
+        when(i == 1 and not self.leads[1])
+        self.leads[1] = self.is_stale
 
     def is_leader(self, i):
         return self.leads[i]
@@ -219,6 +235,6 @@ def test_the_rows_of_a_long_loop_fit_into_their_budget_and_end_with_it(monkeypat
 
 
 def test_advice_skips_the_timer_of_a_late_start(caplog):
-    result = check(Standby, partitions=1, start_within=2, properties="uniqueness")
+    result = check(Standby, partitions=1, start_within=2000, properties="uniqueness")
     assert "uniqueness" in result.violated
     assert not caplog.messages

@@ -307,12 +307,14 @@ def _methods_in_formulas(model: Model) -> Iterator[None]:
     """Within the block, make the model's methods formula operands, so that ``and`` cannot treat one as true."""
     names = [name for name in dir(type(model)) if not hasattr(Model, name)]
     functions = {name: function for name in names if inspect.isfunction(function := getattr(type(model), name))}
+    hidden = {name: vars(model)[name] for name in functions if name in vars(model)}
     model.__dict__.update({name: MethodAtom(model, function) for name, function in functions.items()})
     try:
         yield
     finally:
         for name in functions:
             del model.__dict__[name]
+        model.__dict__.update(hidden)
 
 
 def invariants_of(model: Model) -> list[Property]:
