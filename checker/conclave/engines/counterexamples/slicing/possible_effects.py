@@ -248,7 +248,7 @@ class _Walk:
         if isinstance(owner, _Variable):
             return owner.part(name)
         if isinstance(owner, super):
-            is_method = isinstance(inspect.getattr_static(model, name, None), FunctionType)
+            is_method = isinstance(inspect.getattr_static(type(model), name, None), FunctionType)
             return getattr(owner, name, UNKNOWN) if is_method else UNKNOWN
         if owner is not model:
             return getattr(owner, name, UNKNOWN) if isinstance(owner, type | ModuleType) else UNKNOWN
@@ -256,7 +256,7 @@ class _Walk:
             return _Variable(name)
         if name in model.parameters:
             return model.parameters[name]
-        member = inspect.getattr_static(model, name, UNKNOWN)
+        member = inspect.getattr_static(type(model), name, vars(model).get(name, UNKNOWN))
         if isinstance(member, FunctionType | staticmethod | classmethod):
             return getattr(model, name)
         return member if isinstance(member, int | str | Enum | type | Record) else UNKNOWN
