@@ -101,6 +101,7 @@ def compare_model(
     return verdicts
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("name", some([*MODELS], 4))
 @pytest.mark.soundness
 def test_models_with_random_fairness(name: str) -> None:

@@ -173,6 +173,7 @@ class Climbs(Model):
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("stride", [1, 3])
 @pytest.mark.parametrize(("first", "bound"), [(0, "{} < 4"), (-1, "{} < 4"), (2, "2 <= {} < 6")])
 def test_the_unbounded_copy_has_the_longest_run_of_the_bounded_model(first, bound, stride, monkeypatch):

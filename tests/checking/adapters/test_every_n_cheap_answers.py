@@ -36,6 +36,7 @@ def starting_with(leads: str) -> str:
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(
     "leads", ["i == 0", "i == 0 and m.n < 6", "i == 1", middle("i == m.n - 1"), middle("i == 5 or m.n < 5")]
 )

@@ -375,6 +375,7 @@ TABLE = "table = Map(Range(20), bool, initial=[k in (15, 16) for k in range(20)]
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(
     ("declaration", "wins"),
     [

@@ -39,6 +39,7 @@ def decide(model: Model, name: str, engine: str, certificate: Path | None = None
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("far", DISTANCES)
 @pytest.mark.parametrize("family", [*DEAD, *OTHERS])
 def test_lemmas_prove_nothing_by_a_limit(family: type[Model], far: int, tmp_path: Path) -> None:

@@ -27,6 +27,7 @@ def run(model, *properties, **parameters):
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("seed", [0, 1, *(pytest.param(seed, marks=pytest.mark.middle) for seed in range(2, 8))])
 def test_the_next_node_waits_from_the_last_heartbeat(seed):
     random = Random(seed)

@@ -57,6 +57,7 @@ TRIGGERS = [
 ]
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(("trigger", "bound"), first_by_default(product(TRIGGERS, (3, 6))))
 def test_flapping_after_a_fault_does_not_hold_for_a_bound(trigger: Any, bound: int, tmp_path: Path) -> None:
     def outcome(relation: str, engine: str) -> Outcome:
@@ -91,6 +92,7 @@ COINS = """
 TRIES = [("Counter(spread=3)", "pass"), ("int", "within(self.tries[i] < 3)"), ("Range(6)", "within(self.tries[i] < 5)")]
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(("tries", "name"), first_by_default(product(TRIES, ("termination", "recovery"))))
 def test_a_horizon_does_not_break_a_trap(tries: tuple[str, str], name: str, tmp_path: Path) -> None:
     """If each node in turn tosses until it shows heads, none tosses while it alone shows heads."""

@@ -74,6 +74,7 @@ def test_zones_show_the_unlucky_loop():
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(
     "arguments",
     [

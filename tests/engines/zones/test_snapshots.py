@@ -96,6 +96,7 @@ def resume_until_done(model, directory, stride, **fields):
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("stride", [8, 2])
 def test_exact_zones_resume(directory, stride):
     assert resume_until_done(timers(directory), directory, stride).violated

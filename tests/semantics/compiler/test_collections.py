@@ -70,6 +70,7 @@ def test_random_operations_on_a_deque() -> None:
     assert sum(steps) > 2 * len(steps)
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("rows", ROWS)
 def test_zip_of_rows_whose_number_depends_on_the_state(rows: str) -> None:
     bodies = [f"rows = {rows}\n{use.format(option)}" for use in USES for option in ("", ", strict=True")]

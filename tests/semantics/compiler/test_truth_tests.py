@@ -95,6 +95,7 @@ def test_a_result_that_ignores_its_conditions_is_refused_in_the_authors_file(tmp
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("engine", ["auto", "bmc", "bdd", "simulate", large("every-n")])
 def test_no_engine_says_holds(tmp_path, engine):
     for use, body in zip(

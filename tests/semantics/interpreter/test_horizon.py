@@ -94,6 +94,7 @@ def test_nothing_is_refuted_by_the_bound() -> None:
     assert run.figures.transitions == 6, "two nodes may begin, then there is one way: 2 * 3"
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("engine", ["pdr", "induction"])
 def test_z3_agrees(engine: str) -> None:
     asked = ("agreement", "no stuck state")

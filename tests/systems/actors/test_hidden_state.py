@@ -163,6 +163,7 @@ COUNTERS = {
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("name", COUNTERS)
 def test_state_in_unusual_places_is_seen(tmp_path, name):
     top, start, step = COUNTERS[name]

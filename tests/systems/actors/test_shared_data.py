@@ -82,7 +82,6 @@ FLOWS = [
 ]
 
 
-@pytest.mark.soundness
 @pytest.mark.parametrize("flow", FLOWS)
 @pytest.mark.parametrize("is_imported", [False, True])
 def test_a_global_is_refused_exactly_if_real_processes_differ_in_it(tmp_path, flow, is_imported, monkeypatch):

@@ -87,7 +87,7 @@ def compare(script, latency):
     return Counter(found.values())
 
 
-@batches(2, middle=12, full=300)
+@batches(2, middle=12, full=300, first=1)
 def test_generated_nodes_have_the_orders_of_single_milliseconds(seeds):
     marks = sum(map_examples(compare, scripts(), st.sampled_from([0, 3, 4, 8]), seeds=seeds), Counter())
     assert min(marks["✗"], marks["✓"]) >= len(seeds)

@@ -8,6 +8,7 @@ from conclave import check
 from conclave.base.errors import ModelMistake
 from conclave.command.main import main
 from conclave.semantics.results.verdict import Outcome
+from tests.random_cases import middle
 
 CLASSES = Path(__file__).with_name("searched.py")
 
@@ -20,11 +21,11 @@ def search(name, properties="uniqueness", **parameters):
 @pytest.mark.parametrize(
     ("parameters", "outcome"),
     [
-        ({"n": 2, "crashes": 1, "restarts": 1}, Outcome.HOLDS),
-        ({"n": 3, "crashes": 1, "restarts": 1}, Outcome.HOLDS),
-        ({"n": 3, "losses": 1, "duplicates": 1, "order": "any"}, Outcome.HOLDS),
         ({"n": 3, "crashes": 1, "restarts": 1, "stores_vote": False}, Outcome.VIOLATED),
-        ({"n": 4, "duplicates": 2, "counts_voters": False}, Outcome.VIOLATED),
+        ({"n": 2, "crashes": 1, "restarts": 1}, Outcome.HOLDS),
+        middle({"n": 3, "crashes": 1, "restarts": 1}, Outcome.HOLDS),
+        middle({"n": 3, "losses": 1, "duplicates": 1, "order": "any"}, Outcome.HOLDS),
+        middle({"n": 4, "duplicates": 2, "counts_voters": False}, Outcome.VIOLATED),
     ],
 )
 def test_a_node_has_the_verdicts_and_the_states_of_the_same_actor(parameters, outcome):
@@ -46,8 +47,6 @@ def test_a_proof_names_what_it_assumes():
     assert "timers may have any length" in assumed
 
 
-@pytest.mark.soundness
-@pytest.mark.costly
 @pytest.mark.parametrize(
     ("faults", "delay"),
     [
@@ -70,7 +69,6 @@ def test_a_lease_is_safe_exactly_if_its_holder_gives_it_up_in_time(faults, delay
     assert search("Tenant", n=2, hold=60 - delay, **faults).verdict("uniqueness").outcome is Outcome.VIOLATED
 
 
-@pytest.mark.soundness
 @pytest.mark.parametrize("is_timed", [False, True])
 @pytest.mark.parametrize("restarts_timer", [False, True])
 def test_termination_says_if_it_needs_a_restarted_timer_to_expire(is_timed, restarts_timer):
@@ -88,7 +86,6 @@ def test_only_a_node_with_a_range_has_a_rule_for_ranges(slack):
     assert [rule.enabled > 0 for rule in run.rules if rule.name == "on_timeout_in_range"] == [True] * bool(slack)
 
 
-@pytest.mark.soundness
 def test_a_stall_of_any_length_breaks_a_lease():
     assert "slow_link" in str(search("Tenant", n=2, hold=10).verdict("uniqueness").trace.names)
 
@@ -109,6 +106,7 @@ def test_a_run_that_does_not_fit_the_real_times_is_no_counterexample():
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("hold", [{"slow_links": 1}, {"slow_links": 0, "pauses": 1}])
 def test_a_message_that_waits_behind_another_gets_no_second_latency(hold):
     """One hold from 20 to 30 ms delays the first message until 30 ms, and then the second is due, too."""
@@ -126,7 +124,6 @@ def test_a_run_that_fits_the_real_times_needs_no_ticks():
     assert verdict.trace.remark.endswith("after 150 ms")
 
 
-@pytest.mark.soundness
 def test_heartbeats_need_a_bound_on_the_links_or_on_the_delays():
     unbounded = search("Voter", n=2, heartbeats=True).verdict("uniqueness")
     assert unbounded.outcome is Outcome.UNKNOWN

@@ -163,6 +163,7 @@ PAIRS = [
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(("merge", "pair"), [*product(MERGES, PAIRS)])
 def test_a_merged_value_hides_no_element_of_another_type(merge: str, pair: tuple[str, ...]) -> None:
     """Every node is in ``Range(9)`` up to n = 9, so no small instance would show the loss."""
