@@ -35,7 +35,7 @@ from tests.random_cases import large
 class Stubborn(Patroni):
     """Wrong: a database goes on taking writes when its agent does not reach etcd."""
 
-    outages = Param(1, "times that a member does not reach etcd", unlimited=True)
+    party_cuts = Param(1, "times that a member does not reach etcd", unlimited=True)
 
     def outage(self, i: int) -> None:
         when(self.acts(i))
