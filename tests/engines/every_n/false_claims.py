@@ -140,7 +140,7 @@ class Copied(Claim):
 
     @rule
     def change(self) -> None:
-        before = self.pair
+        before = self.pair.copy()
         self.pair.a = 1
         self.is_wrong = before.a != self.pair.a
 

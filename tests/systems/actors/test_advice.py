@@ -130,7 +130,7 @@ def test_the_suggested_bound_ends_the_search(tmp_path, monkeypatch, start, step,
     assert reason.startswith(name)
     (folder := tmp_path / "advised").mkdir()
     file = written(folder, step, start, reason.partition("Bound it, as in: ")[2], top)
-    assert check(file, properties="uniqueness", n=2).holds
+    assert check(file, properties="uniqueness", n=2).has_only_proofs
 
 
 def test_thousands_of_nodes_are_refused(tmp_path):

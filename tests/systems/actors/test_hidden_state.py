@@ -105,7 +105,7 @@ def test_a_refusal_passes_through_machine_code(tmp_path, monkeypatch):
 def test_shared_data_may_be_declared_harmless(tmp_path):
     file = written(tmp_path, "beside.bump()", body="harmless = ('count',)")
     run = check(file, properties="uniqueness", n=2)
-    assert run.holds and "changes of count affect no actor" in run.notes[-1]
+    assert run.has_only_proofs and "changes of count affect no actor" in run.notes[-1]
 
 
 @pytest.mark.parametrize("threshold", [5, 900])
@@ -125,7 +125,7 @@ def test_state_that_lies_to_an_invariant(tmp_path):
 @pytest.mark.full
 def test_state_may_omit_irrelevant_attributes(tmp_path):
     run = check(written(tmp_path, "self.x += 1", body="def state(self):\n    return ()"), properties="uniqueness")
-    assert run.holds and run.figures.states == 1 and "what state() returns" in run.notes[-1]
+    assert run.has_only_proofs and run.figures.states == 1 and "what state() returns" in run.notes[-1]
 
 
 @pytest.mark.soundness

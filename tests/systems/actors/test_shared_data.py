@@ -35,7 +35,7 @@ def test_a_cached_object_that_changes_is_refused(tmp_path, cache, singleton, war
 
 def test_a_cached_object_that_is_only_read_is_accepted(tmp_path):
     top = "@functools.lru_cache(maxsize=1)\ndef peers(k):\n    return [k]"
-    assert check(written(tmp_path, "self.x = peers(self.me)[0]", top=top), properties="uniqueness", n=2).holds
+    assert check(written(tmp_path, "self.x = peers(self.me)[0]", top=top), properties="uniqueness", n=2).has_only_proofs
 
 
 @pytest.mark.parametrize("name", ["count", "fresh"])
@@ -119,7 +119,7 @@ def test_waiting_for_a_held_lock_is_refused(tmp_path, monkeypatch, lock, wait):
 
 def test_the_remedy_for_a_held_lock_works(tmp_path):
     file = written(tmp_path, "with self.lock:\n    with self.lock: pass", "self.lock = threading.RLock()")
-    assert check(file, properties="uniqueness", n=2).holds
+    assert check(file, properties="uniqueness", n=2).has_only_proofs
 
 
 def test_a_refusal_also_lists_shared_data(tmp_path):
