@@ -192,7 +192,7 @@ class Disabling(Model):
 
 
 class Copies(Model):
-    """A local name holds what it was bound to, whatever becomes of the variable."""
+    """A copy holds what it was taken of, whatever becomes of the variable."""
 
     seen = Set(Range(4))
     bag = Bag(Range(3), most=3)
@@ -205,8 +205,8 @@ class Copies(Model):
     @rule(k=Range(3))
     def go(self, k: int) -> None:
         when(self.size < 12)
-        seen, bag, row, kept = self.seen, self.bag, self.table[k % 2], self.kept
-        line = self.line
+        seen, bag, row, kept = self.seen.copy(), self.bag.copy(), self.table[k % 2].copy(), self.kept.copy()
+        line = self.line.copy()
         self.seen.add(k)
         self.seen.discard(3)
         self.seen.discard(77 - 70)
@@ -221,7 +221,7 @@ class Copies(Model):
             self.table[0][0] = j
         if len(self.line) == 3:
             head = self.line.popleft()
-            for j in self.line:
+            for j in self.line.copy():
                 self.line.popleft()
                 self.table[1][0] = (j + head) % 4
         else:

@@ -263,6 +263,9 @@ def _call_variable_method(
     elif place.is_queue:
         methods = _QUEUE_METHODS
         remedy = "use append, indices and del"
+    elif place.is_value:
+        methods = {"copy": _SET_METHODS["copy"]}
+        remedy = "use the fields of the record"
     else:
         methods = DICT_METHODS
         remedy = f"use an index: self.{place.leaf.variable}[j] for j in self.Node"

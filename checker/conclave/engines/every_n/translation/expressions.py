@@ -86,6 +86,8 @@ def attribute(ctx: Evaluator, node: core.Attribute) -> Any:
     record = base.kind if isinstance(base, Place) and base.is_value else None
     if isinstance(record, RecordKind) and name in record.fields and not record.variants:
         return variables.field(base, record, name)
+    if isinstance(record, RecordKind) and name == "copy" and record.cls is None:
+        return Method(place=base, name=name)
     if isinstance(base, Place) and not base.is_value:
         if name in QUERIES and base.snapshot is None:  # the method keeps the value that it was bound to
             base = replace(base, snapshot=variables.snapshot(ctx, base))
