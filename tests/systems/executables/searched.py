@@ -135,6 +135,11 @@ class Latecomer(Executable):
     second = Param(40, "see the node")
 
 
+class Hoarder(Executable):
+    command = (sys.executable, "-S", "nodes/hoarder.py")
+    claims = ("uniqueness",)
+
+
 class PunctualVoter(Voter):
     leader_within = Param(5)
 

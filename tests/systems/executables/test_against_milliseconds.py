@@ -74,7 +74,7 @@ def forbidding(order):
 
 def compare(script, latency):
     """Assert the mark of each order, and return how many there are of each."""
-    sent = len(script[0]["start"]["send"])
+    sent = sum(any(reply.get("send") for reply in replies.values()) for replies in script)
     orders = ["".join(order) for order in product("abm", repeat=len(script)) if order.count("m") <= sent]
     command = (sys.executable, "-S", str(RECORDER), json.dumps(script))
     members = {"command": command, "claims": (), **{order: forbidding(order) for order in orders}}
@@ -108,3 +108,10 @@ def hops(first, later, deadline):
 )
 def test_each_end_of_a_range_refines_the_tick(script):
     assert compare(script, latency=0)["✗"]
+
+
+def test_the_latency_refines_the_tick():
+    """Two messages of 2 ms, one after the other, may take as long as the timer "b"."""
+    start = {"timers": {"a": [8, 8], "b": [4, 4]}, "send": SEND}
+    script = [{"start": start}, {"m": {"timers": {}, "send": SEND}, "a": {"timers": {}}, "b": {"timers": {}}}]
+    assert compare(script, latency=2) == {"✗": 2, "✓": 7}

@@ -39,6 +39,11 @@ def test_a_node_has_the_verdicts_and_the_states_of_the_same_actor(parameters, ou
         assert (node.figures.states, node.figures.transitions) == (actor.figures.states, actor.figures.transitions)
 
 
+@pytest.mark.soundness
+def test_states_that_differ_only_on_the_disk_are_told_apart():
+    assert search("Hoarder", n=2, crashes=1, restarts=1).verdict("uniqueness").sign == "✗"
+
+
 def test_a_proof_names_what_it_assumes():
     verdict = search("Voter", n=2).verdict("uniqueness")
     assert (verdict.sign, verdict.qualifier) == ("◐", " while term <= 1")
