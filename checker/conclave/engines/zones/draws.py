@@ -87,7 +87,7 @@ class Draws:
         labels, first = np.unique(zones.graph.labels[self._partial], return_index=True)
         locations = zones.locations[zones.sources[self._partial[first]]]
         for label, location in zip(labels.tolist(), locations.tolist(), strict=True):
-            rule = zones.space.automaton.moves[label].rule
+            rule: Rule = zones.space.automaton.moves[label].rule
             run = run_of(zones.space, model, schedule_to(zones.search, stay_in(zones.space, location, label=label)))
             drawn = {parameter.name for parameter in rule.parameters if parameter.is_random}
             steps = (outcome.step for outcome in run.interpreter.outcomes(run.state, {rule.name}))
