@@ -24,7 +24,7 @@ SETTINGS = {
     "no faults": (Election, {}),
     "nodes fail": (Election, {"crashes": 1, "restarts": 1, "pauses": 1, "hangs": 1, "drift": 1}),
     "links fail": (Election, {"partitions": 1, "broken_links": 1, "cut_links": 1, "wrong_suspicions": 1}),
-    "a service": (Coordination, {"crashes": 1, "restarts": 1}),
+    "a service": (Coordination, {"crashes": 1, "restarts": 1, "party_cuts": 1}),
 }
 
 
@@ -70,7 +70,7 @@ def test_a_clash_changes_nothing_or_is_refused(setting, role):
         else:
             assert steps_of(model, name) == expected(setting, role), name
             allowed.append(name)
-    assert allowed
+    assert allowed or role == "parameter"
 
 
 @pytest.mark.parametrize(

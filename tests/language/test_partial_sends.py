@@ -138,7 +138,7 @@ def test_without_the_fault_nothing_is_added() -> None:
         assert not any("sent" in name for name in (*model.variables, *(rule.name for rule in model.rules)))
 
 
-def test_a_parameter_of_that_name_stays_the_models_own() -> None:
+def test_a_parameter_of_that_name_is_the_fault_even_if_it_is_read() -> None:
     class Own(Crashes):
         partial_sends = Param(True)
         net = Network(Crashes.Node, carries=None)
@@ -148,8 +148,8 @@ def test_a_parameter_of_that_name_stays_the_models_own() -> None:
             when(self.partial_sends)
             self.net.send(i, 0, None)
 
-    assert [rule.name for rule in Own(crashes=1).rules] == ["crash", "restart", "greet"]
-    assert "crash while sending" not in [fault.name for fault in faults_of(Own)]
+    assert [rule.name for rule in Own(crashes=1).rules] == ["crash", "restart", "greet", "unsent"]
+    assert "crash while sending" in [fault.name for fault in faults_of(Own)]
 
 
 def test_every_n_refuses(capsys: pytest.CaptureFixture[str]) -> None:

@@ -212,14 +212,14 @@ def test_it_is_refused_if_it_cannot_work() -> None:
             cls(party_cuts=1)
 
 
-def test_a_parameter_of_that_name_stays_the_models_own() -> None:
+def test_a_parameter_of_that_name_is_the_fault_even_if_it_is_read() -> None:
     class Own(Row):
         party_cuts = Param(1)
 
         def is_rightful(self, i):
             return i <= self.party_cuts
 
-    assert check(Own, properties="uniqueness", n=2).verdict("uniqueness").is_proof
+    assert check(Own, properties="uniqueness", n=2).violated
 
 
 @pytest.mark.parametrize("fault", ["party_cuts", "cut_links", "partial_sends"])
@@ -247,7 +247,7 @@ class Statistics:
 
 @pytest.mark.parametrize("fault", ["party_cuts", "cut_links"])
 @pytest.mark.parametrize("is_read", [False, True])
-def test_a_default_of_an_actor_is_the_fault_unless_the_actor_reads_it(fault: str, is_read: bool) -> None:
+def test_a_default_of_an_actor_is_the_fault_even_if_the_actor_reads_it(fault: str, is_read: bool) -> None:
     class Store(Actor):
         def on_message(self, sender, message):
             self.send(sender, message)
@@ -267,7 +267,7 @@ def test_a_default_of_an_actor_is_the_fault_unless_the_actor_reads_it(fault: str
     readers = {"party_cuts": lambda self: self.party_cuts, "cut_links": lambda self: Settings(self).cuts}
     greeting = readers[fault] if is_read else lambda self: Statistics() and "cut_links"
     cls = type("Declared", (Client,), {fault: Param(1), "greeting": greeting})
-    assert bool(check(cls, properties="termination", n=2).violated) != is_read
+    assert check(cls, properties="termination", n=2).violated
 
 
 def test_a_program_is_told_to_use_partitions(tmp_path) -> None:

@@ -15,6 +15,7 @@ from conclave import (
     check_faults,
     fault,
     invariant,
+    override,
     restart_timer,
     rule,
     timeout,
@@ -184,6 +185,7 @@ class Watchful(Election):
 
 
 class NeverPaused(MonotonicLease):
+    @override
     def is_paused(self, i):
         return False
 
@@ -247,22 +249,26 @@ class OwnFault(TimerLease):
         self.own[i] = 0
 
 
-@pytest.mark.parametrize("cls", [OwnParameter, OwnVariable, OwnMethod, OwnFault])
+@pytest.mark.parametrize("cls", [OwnVariable, OwnMethod, OwnFault])
 def test_a_model_keeps_its_own_suspends(cls):
-    model = cls(suspends=1) if cls is OwnParameter else cls()
+    model = cls()
     assert not any(rule.ends_suspend for rule in model.rules)
     assert all(fault.values != {"suspends": 1} for fault in faults_of(cls))
 
 
 class OwnSteps(MonotonicLease):
-    suspend_length = Param(7)
+    suspend_length = Var(bool, initial=True)
 
     def suspend(self):
         pass
 
     @rule(i=Election.Node)
     def wake_up(self, i):
-        when(self.suspend_length == 0)
+        when(not self.suspend_length)
+
+
+def test_a_parameter_of_that_name_is_the_fault_even_if_it_is_read():
+    assert any(rule.ends_suspend for rule in OwnParameter(suspends=1).rules)
 
 
 def test_the_fault_takes_other_names_if_the_model_has_its_steps():

@@ -202,17 +202,11 @@ def test_a_subclass_with_times_of_another_scale_has_no_unit_until_it_declares_on
 
 
 def test_a_model_keeps_its_own_time_unit():
-    class Scaled:
-        time_unit = 10
-
-    class Mixed(BullyTimed, Scaled):
-        pass
-
     class Own(BullyTimed):
         time_unit = Param(10)
 
-    assert (Mixed().time_unit, Own(time_unit=5).time_unit) == (10, 5)
-    assert time_unit_of(Mixed) is time_unit_of(Own) is None
+    assert Own(time_unit=5).time_unit == 5
+    assert time_unit_of(Own) is None
     with pytest.raises(UsageError, match="time_unit of Own is none of"):
         bound(Own, "period=1s")
 

@@ -208,11 +208,8 @@ def test_a_default_in_the_class_is_in_the_scope():
     assert uniqueness(cls, start_within=3).outcome is Outcome.VIOLATED
 
 
-OWN_NAMES = [
+DEFAULTS = [
     "start_within = 3",
-    "start_within = Var(bool)",
-    "def start_within(self): return 3",
-    "start_within = Param(True)",
     "start_within = Param(3); steps = Var(Range(start_within))",
     "start_within = Param(3); x = Var(Range(9), initial=lambda m: read(m))\ndef read(m): return m.start_within",
     "start_within = Param(3); x = Var(Range(lambda m: read(m)))\ndef read(m): return m.start_within",
@@ -223,7 +220,13 @@ OWN_NAMES = [
 ]
 
 
-@pytest.mark.parametrize("member", OWN_NAMES)
+@pytest.mark.parametrize("member", DEFAULTS)
+def test_a_default_lets_nodes_start_late_even_if_it_is_read(member):
+    model = load_class(f"{HEAD}{TIMEOUT}    {member}\n")(n=2)
+    assert not model.is_alive(0)
+
+
+@pytest.mark.parametrize("member", ["start_within = Var(bool)", "def start_within(self): return 3"])
 def test_a_model_keeps_its_own_start_within(member):
     model = load_class(f"{HEAD}{TIMEOUT}    {member}\n")(n=2)
     assert model.is_alive(0)

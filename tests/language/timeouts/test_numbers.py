@@ -185,10 +185,10 @@ def test_a_lease_survives_only_a_short_outage(load, fault):
 
 
 @pytest.mark.parametrize("own", ["Param(7)", "7", "Var(bool)"])
-def test_a_model_keeps_its_own_longest_outage(load, own):
+def test_longest_outage_is_the_models_own_only_as_a_variable(load, own):
     member = f"longest_outage = {own}; limit = property(lambda self: self.longest_outage)"
     timing = timing_of(load(after=10, member=member)(n=2, partitions=1))
-    assert (timing.outages, timing.resolution) == ([], 10)
+    assert ([*timing.outages], timing.resolution) == (([], 10) if own == "Var(bool)" else (["heal"], 1))
 
 
 @pytest.mark.parametrize("name", ["ttl", "latency", "longest_stall", "longest_outage", "leader_within"])
