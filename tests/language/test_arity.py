@@ -55,7 +55,12 @@ def test_initial_value_per_key(tmp_path: Path, function: str) -> None:
     assert PER_KEY in refusal.value.remedy
 
 
-@pytest.mark.parametrize(("function", "count"), [("i: i == 0", 1), ("s: [i == 0 for i in s.Node]", 0), ("s: True", 0)])
-def test_function_of_a_key_that_accepts_the_model(tmp_path: Path, function: str, count: int) -> None:
-    model = bound(tmp_path, f"x = Map(Node, bool, initial=lambda {function})")
-    assert sum(PER_KEY in warning.remedy for warning in warnings_of(model)) == count
+def test_function_of_a_key_that_accepts_the_model(tmp_path: Path) -> None:
+    with pytest.raises(ModelMistake, match="written for a key") as refusal:
+        bound(tmp_path, "x = Map(Node, bool, initial=lambda i: i == 0)")
+    assert PER_KEY in refusal.value.remedy
+
+
+@pytest.mark.parametrize("function", ["s: [i == 0 for i in s.Node]", "s: True"])
+def test_function_of_the_model_may_call_it_anything(tmp_path: Path, function: str) -> None:
+    assert not warnings_of(bound(tmp_path, f"x = Map(Node, bool, initial=lambda {function})"))
