@@ -237,7 +237,8 @@ def test_every_party_has_a_name() -> None:
     assert [node_name(model, party) for party in parties(model)] == ["node 1", "node 2", "store 0", "store 1", "log"]
     names = {str(outcome.step) for state in model.initial_states() for outcome in Interpreter(model).outcomes(state)}
     assert "crash_store(party=store 1)" in names
-    assert describe_scope(model) == "every order of events, at most 1 crash of store, at most 1 restart of store"
+    faults = "at most 1 crash of store, at most 1 restart of store, reordering links on clients"
+    assert describe_scope(model) == f"every order of events, {faults}"
 
 
 def test_a_store_that_forgets_gives_the_lock_away_twice() -> None:
