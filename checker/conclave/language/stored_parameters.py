@@ -30,5 +30,5 @@ def _renaming(cls: Any) -> dict[str, str]:
         return {plural: store_budget(cls)}
 
     # A user's copy of ``kubernetes`` or ``patroni`` has its own ``outages``, for which its files say ``party_cuts``.
-    own = getattr(cls, "__party_cuts__", None)
+    own: str = getattr(cls, "__party_cuts__", "")
     return {PARTY_CUTS: own} if own in cls.declared_parameters and not cls.declared_parties else {}
