@@ -148,7 +148,6 @@ def check(
 
         with supervisor.supervising():
             result = with_extra("the advice", partial(with_advice, request), request, result)
-    result = replace(result)
     return with_plain_strings(result, Run, Verdict, Counterexamples, Counterexample)
 
 
