@@ -172,6 +172,7 @@ def test_a_model_can_notice_a_stall_at_an_ignored_message(condition: str) -> Non
     assert drops_messages(run) == is_blind
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("engine", ["auto", "explorer"])
 def test_zones_keep_all_messages_if_the_user_names_the_explorer(engine: str, monkeypatch) -> None:
     monkeypatch.setattr("conclave.checking.adapters.explorer.zones.check.threshold", lambda usual, low: low)

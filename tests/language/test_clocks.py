@@ -62,6 +62,7 @@ def test_a_paused_node_handles_its_timer_late() -> None:
     assert times(pauses=1) == {(TICKS, at) for at in late} | {(at, TICKS) for at in late}
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(
     "environment",
     [{"drift": 2}, {"drift": UNLIMITED}, {"pauses": 1}, large({"pauses": UNLIMITED, "drift": 1, "crashes": 1})],

@@ -48,6 +48,7 @@ def outcomes(model, **faults):
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("name", ["suspects", "reaches", "broken"])
 def test_recovery_keeps_its_meaning(name):
     plain = outcomes(told(), cut_links=2)

@@ -140,6 +140,7 @@ class Rounds(Election):
 """
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(
     ("last", "keys"), [*enumerate(["", 'properties = ["uniqueness"]', 'recorded_with = "0.8.0"'], 1)]
 )

@@ -41,10 +41,11 @@ class Blinking(Election):
         return self.leads[i]
 
 
+@pytest.mark.filterwarnings("ignore:no node leads")
 @pytest.mark.parametrize("place", range(3))
 def test_a_guard_behind_an_assignment_resets_the_timer(place):
     settings = {"place": place, "resolution": 10, "properties": "uniqueness"}
-    assert check(Blinking, **settings).holds
+    assert check(Blinking, **settings).verdict("uniqueness").is_proof
     assert check(Blinking, patience=20, **settings).violated
 
 

@@ -49,6 +49,7 @@ def is_compared(engine: str, made: RandomModel) -> bool:
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("engine", ["bmc", "pdr"])
 def test_no_engine_contradicts_the_explorer(engine: str) -> None:
     models = st.sampled_from([1, 2]).flatmap(random_models)

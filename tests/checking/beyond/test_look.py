@@ -357,6 +357,7 @@ BALLOTS = """
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(
     ("wins", "last", "fair"),
     [

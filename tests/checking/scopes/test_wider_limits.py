@@ -48,6 +48,7 @@ def verdict(source=PLAIN, **asked):
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize(
     ("parameters", "line"),
     [({"wraps_at": 192}, "✗"), ({"wraps_at": 194}, "◐ up to epoch 192"), ({"ends_at": 100}, "◐ up to epoch 48")],
@@ -140,6 +141,7 @@ SCANNED = BALLOTS.format(choice="", argument="", take="ballot = max(b for b in r
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("source", [CHOSEN, SCANNED], ids=["chosen", "scanned"])
 def test_a_counter_lifts_no_bound_on_another_number(ample_time, source):
     assert "ballot < 3" in verdict(source, properties="is fresh").qualifier

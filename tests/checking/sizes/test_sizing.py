@@ -370,6 +370,7 @@ class Late(Model):
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("engine", [name for name in engines() if name not in ("every-n", "auto", "simulate")])
 def test_no_engine_proves_what_holds_of_small_sizes_alone(engine):
     for name in ("small", "short", "stays small"):

@@ -100,6 +100,7 @@ TRAPS = {
 }
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("trap", TRAPS)
 def test_no_false_proof(trap: str) -> None:
     source = "".join([FRAME, *TRAPS[trap]])

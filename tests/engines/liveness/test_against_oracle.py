@@ -45,6 +45,7 @@ def compare_linear(case: oracle.Case, claim: Formula) -> bool:
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("kind", KINDS)
 @batches(50, middle=150, full=1500)
 def test_ltl(kind: str, seeds: range) -> None:

@@ -95,6 +95,7 @@ def signs(model, *names, **settings) -> str:
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("cls", [Row, ExpiryAtStore])
 def test_the_margin_must_cover_the_skew(cls) -> None:
     assert signs(cls(skew=500), "uniqueness") == "◐"

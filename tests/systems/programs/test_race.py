@@ -31,6 +31,7 @@ def failing_or_leading(seed):
 
 
 @pytest.mark.soundness
+@pytest.mark.costly
 @pytest.mark.parametrize("seed", [0, *map(large, range(1, 6))])
 @pytest.mark.parametrize(("engine", "cores"), [("auto", 1), ("auto", 2), ("simulate", 2)])
 def test_an_exception_hides_no_violation(tmp_path, monkeypatch, seed, engine, cores):
