@@ -15,6 +15,7 @@ from collections.abc import Hashable, Iterable, Iterator
 from contextlib import ExitStack, closing, contextmanager
 from enum import Enum
 from functools import lru_cache
+from inspect import getattr_static
 from itertools import permutations
 from types import CodeType, FunctionType
 from typing import Any
@@ -64,7 +65,7 @@ def _try_orders(behavior: Behavior, observer: "_Observer", local: LocalState, mo
                     None if process.actor is None else (election_view(process.actor), bool(process.actor.is_within()))
                 )
             except Exception as error:
-                return type(error)
+                return type(error).__name__
             if observer.orders == 1:
                 return None
             behavior.work += local.size
@@ -180,7 +181,9 @@ def _has_stable_hash(value: Any) -> bool:
     fields = getattr(value, "__dataclass_fields__", None)
     if fields is not None:
         return all(_has_stable_hash(getattr(value, name)) for name, field in fields.items() if field.compare)
-    return not isinstance(value, str | bytes | Enum) and type(value).__hash__ is not object.__hash__
+    return (
+        not isinstance(value, str | bytes | Enum) and getattr_static(value, "__hash__") is not vars(object)["__hash__"]
+    )
 
 
 def _observed(function: FunctionType) -> CodeType:
