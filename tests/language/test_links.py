@@ -6,7 +6,21 @@ from typing import Any
 
 import pytest
 
-from conclave import ANY, FIFO, Election, Network, Param, Range, Timer, UnreliableLinks, Var, fault, override, when
+from conclave import (
+    ANY,
+    FIFO,
+    Election,
+    Network,
+    Param,
+    Range,
+    Timer,
+    UnreliableLinks,
+    Var,
+    fault,
+    override,
+    rule,
+    when,
+)
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.kubernetes import Kubernetes
@@ -144,4 +158,17 @@ def test_a_computed_default_that_would_leave_its_fault_off_is_refused() -> None:
             suspends = Election.n - 1
             left = Timer(Election.Node, most=2)
 
+        Sleepy()
+
+
+def test_a_rule_that_takes_the_place_of_suspends_is_refused() -> None:
+    class Sleepy(Election):
+        suspends = Param(1)
+        left = Timer(Election.Node, most=2)
+
+        @rule(i=Election.Node)
+        def suspend(self, i: int) -> None:
+            self.left[i] = 2
+
+    with pytest.raises(ModelMistake, match="the rule suspend takes the place"):
         Sleepy()

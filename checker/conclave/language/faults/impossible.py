@@ -9,8 +9,10 @@ from typing import Any
 from conclave.base.errors import ModelMistake
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.classes.defaults import is_number, value_of
+from conclave.language.classes.marks import mark_value
 from conclave.language.classes.overriding import member_position
 from conclave.language.network import SHARES_FAULTS
+from conclave.language.rules import RuleKind
 from conclave.language.timeouts.parameters import names_read
 
 _ANY_CLOCK = "a Timer or a timeout with after="
@@ -37,10 +39,13 @@ def reject_impossible_faults(cls: Any) -> None:
             continue
         value = value_of(vars(owner)[name])
         if is_number(value) and value and not _may_be_read(cls, name):
+            if name == "suspends" and "suspend" in cls.rule_names:
+                problem = "suspends has no effect: the rule suspend takes the place of the built-in fault"
+                raise ModelMistake(problem, "choose another name for the rule", member_position(owner, name))
             problem = f"{name} has no effect: nothing reads it, and the built-in {name} needs {needs}"
             raise ModelMistake(problem, "remove it, or give the model that", member_position(owner, name))
 
 
 def _may_be_read(cls: Any, name: str) -> bool:
-    is_budget = name in (f"{rule}s" for rule in cls.rule_names)
+    is_budget = name in (f"{rule}s" for rule in cls.rule_names if mark_value(cls, rule).kind is RuleKind.FAULT)
     return is_budget or not names_read(cls, name).isdisjoint((name, *_INDIRECT_READS))
