@@ -188,5 +188,5 @@ def test_a_suite_of_0_12_with_a_setting_that_client_go_rejects_says_what_to_writ
 
 @pytest.mark.parametrize(("margin", "is_vacuous"), [(14999, False), (15000, True)])
 def test_a_margin_that_leaves_no_lease_makes_uniqueness_vacuous(margin, is_vacuous, capsys):
-    assert main(["run", "row-lease", "n=2", f"margin={margin}", "--property", "uniqueness"]) == EXIT_OK
+    assert main(["run", "row-lease", "n=2", f"margin={margin}", "--property", "uniqueness"]) == int(is_vacuous)
     assert ("○ uniqueness" in capsys.readouterr().out) == is_vacuous
