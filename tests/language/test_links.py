@@ -161,7 +161,7 @@ def test_a_computed_default_that_would_leave_its_fault_off_is_refused() -> None:
         Sleepy()
 
 
-def test_a_rule_that_takes_the_place_of_suspends_is_refused() -> None:
+def test_a_rule_called_suspend_leaves_the_fault_on() -> None:
     class Sleepy(Election):
         suspends = Param(1)
         left = Timer(Election.Node, most=2)
@@ -170,5 +170,4 @@ def test_a_rule_that_takes_the_place_of_suspends_is_refused() -> None:
         def suspend(self, i: int) -> None:
             self.left[i] = 2
 
-    with pytest.raises(ModelMistake, match="the rule suspend takes the place"):
-        Sleepy()
+    assert describe_faults(Sleepy()) == "at most 1 suspend"

@@ -39,9 +39,6 @@ def reject_impossible_faults(cls: Any) -> None:
             continue
         value = value_of(vars(owner)[name])
         if is_number(value) and value and not _may_be_read(cls, name):
-            if name == "suspends" and "suspend" in cls.rule_names:
-                problem = "suspends has no effect: the rule suspend takes the place of the built-in fault"
-                raise ModelMistake(problem, "choose another name for the rule", member_position(owner, name))
             problem = f"{name} has no effect: nothing reads it, and the built-in {name} needs {needs}"
             raise ModelMistake(problem, "remove it, or give the model that", member_position(owner, name))
 

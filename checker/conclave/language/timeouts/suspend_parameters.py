@@ -4,8 +4,10 @@ from typing import Any
 
 from conclave.base.exact import Time, exact
 from conclave.language.classes.defaults import declare_parameter
+from conclave.language.classes.marks import mark_value
 from conclave.language.data.expressions import Expression
 from conclave.language.params import Parameter
+from conclave.language.rules import RuleKind
 from conclave.language.timeouts.parameters import AUTOMATIC, has_durations
 
 SUSPENDS = "suspends"
@@ -33,9 +35,9 @@ class SetBySuspends(Expression):
 def declare_suspends(cls: Any) -> None:
     """Add the parameters to a class with time.
 
-    A parameter ``suspends`` would be the budget of a rule ``suspend``, so a class with such a rule gets none.
+    A parameter ``suspends`` would be the budget of a fault ``suspend``, so a class with such a fault gets none.
     """
-    if "suspend" in cls.rule_names:
+    if "suspend" in cls.rule_names and mark_value(cls, "suspend").kind is RuleKind.FAULT:
         return
     doc = "times a host stands still in a run, with its monotonic clock and timers"
     declare_parameter(cls, SUSPENDS, SuspendParameter(0, doc, least=0, most=_MAX_SUSPENDS, unlimited=False))
