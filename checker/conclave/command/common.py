@@ -3,9 +3,11 @@
 import argparse
 import sys
 from argparse import ArgumentParser
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 from typing import TypeAlias
+
+from conclave.semantics.results.passing import Status, passes
 
 Subcommands: TypeAlias = "argparse._SubParsersAction[ArgumentParser]"
 """What ``add_subparsers`` returns. ``argparse`` has no public name for it."""
@@ -18,6 +20,10 @@ EXIT_USAGE = 2
 """A usage error, or an invalid model."""
 EXIT_BUG = 3
 """A bug in Conclave."""
+
+
+def exit_status(statuses: Iterable[Status]) -> int:
+    return EXIT_OK if passes(statuses) else EXIT_FAILED
 
 
 def parse_seconds(text: str) -> float:

@@ -31,12 +31,11 @@ from conclave.checking.engine import engines, with_total_time
 from conclave.checking.run_engine import run_engine
 from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
 from conclave.command.common import (
-    EXIT_FAILED,
-    EXIT_OK,
     Subcommands,
     add_configuration,
     add_verbose,
     add_why,
+    exit_status,
     parse_seconds,
 )
 from conclave.command.since_last import PreviousCheck, add_watch, summarize
@@ -288,10 +287,8 @@ def _check_and_print(args: argparse.Namespace, limits: ExpressionLimits, on_resu
     if debugger is not None:
         _debug(result, debugger)
 
-    is_interrupted = result.interrupted or limits.is_interrupted
-    if result.holds and not is_interrupted and not (args.require_proof and result.bounded):
-        return EXIT_OK
-    return EXIT_FAILED
+    result = replace(result, interrupted=result.interrupted or limits.is_interrupted)
+    return exit_status(result.statuses(args.require_proof))
 
 
 def _parse_grid(args: argparse.Namespace, model: type[Model]) -> "Grid | None":

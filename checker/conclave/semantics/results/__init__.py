@@ -5,6 +5,7 @@ Start with ``verdict.py``: a ``Run`` is the answer to a request, and has a ``Ver
 * What is asked: ``election_properties.py`` has the standard properties, and ``model_properties.py`` adds a model's own.
 * Every limit is a value. An engine states what it leaves out (``limits.py``, ``last_tick.py``), only ``covering.py``
   decides whether that is an answer, and ``scope_text.py`` describes it.
+* ``passing.py`` has the one rule by which every command passes or fails.
 * ``assumptions.py`` has what a *holds* takes for granted, and tells whether one proof is weaker than another.
 * ``refutation.py`` makes a verdict of a counterexample to a state property, once the interpreter confirms it.
 * Several engines: ``merging.py`` joins their answers, and ``contradictions.py`` finds those that cannot both be right.
