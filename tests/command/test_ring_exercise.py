@@ -7,9 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from conclave import Election, Map, Param, rule, when
+from conclave import Election, Map, Param
 from conclave.checking.example_runs import find_example
 from conclave.command.main import main
+from conclave.errors import ModelMistake
 from conclave.language.election import identities_of
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.echo import Echo
@@ -109,25 +110,9 @@ def test_identities_that_change_or_repeat_name_no_node() -> None:
         assert identities_of(model, next(model.initial_states())) == expected
 
 
-def test_a_subclass_keeps_its_own_meaning_of_the_new_names() -> None:
+def test_a_subclass_cannot_make_a_number_of_the_initiators() -> None:
     class Counting(ChangRoberts):
         initiators = Param(2, "how many nodes may start")
 
-        def initiates(self, i: int) -> bool:
-            return i < self.initiators
-
-        @rule(i=Election.Node)
-        def greet(self, i: int) -> None:
-            when(self.initiates(i))
-
-    class Pool(Ring):
-        identities = Param((), "something else")
-
-        @rule
-        def count(self) -> None:
-            when(len(self.identities) > 9)
-
-    model = Counting()
-    steps = Interpreter(model).enabled_steps(next(model.initial_states()))
-    assert [step.value("i") for step in steps if step.rule == "stand"] == [0, 1, 2]
-    assert example(Pool(identities=(9, 1)))[1] == "node 2 is elected"
+    with pytest.raises(ModelMistake, match="initiators is a parameter that takes a whole number here"):
+        Counting()

@@ -77,7 +77,7 @@ def test_a_clash_changes_nothing_or_is_refused(setting, role):
     ("name", "role"),
     [
         *((name, "variable") for name in ("now", "order", "losses", "suspects", "has_ended", "drifted")),
-        *((name, "rule") for name in ("pause", "resume", "restart", "heal", "hang", "monotonic")),
+        *((name, "rule") for name in ("pause", "resume", "restart", "heal", "hang", "monotonic", "wake")),
         *((name, "helper") for name in ("majority_is_up", "has_ended")),
         ("restart", "procedure"),
     ],
@@ -95,6 +95,7 @@ def test_a_harmless_clash_is_allowed(name, role):
         ("cut_link", "fault", {}, "is limited by cut_links"),
         ("pause", "rule", {"pauses": 1}, "which pauses=1 asks for"),
         ("stop_hanging", "rule", {"hangs": 1}, "which hangs=1 asks for"),
+        ("wake", "rule", {"crashes": 1, "restarts": 1}, "wake is a rule here"),
         ("resume", "procedure", {}, "becomes a step itself"),
         ("has_link", "helper", {}, "which the environment calls"),
         ("can_hear", "helper", {}, "a step calls can_hear"),

@@ -69,15 +69,11 @@ def test_a_disclaimer_and_taking_turns_both_say_what_they_leave_out() -> None:
     assert in_turns.holds and any("not that it is the same one" in note for note in in_turns.notes)
 
 
-def test_a_model_keeps_its_own_meaning_of_the_names_of_observers() -> None:
-    class Namesakes(Usurpers):
-        takes_turns = Param(True)
+def test_a_model_may_use_the_name_of_an_observer_that_only_reports_ask() -> None:
+    class Namesake(Usurpers):
         has_ended = Var(Bool)
 
-        def can_hear(self, i: int) -> bool:
-            return i == 0
-
-    assert recovery(Namesakes, cut_links=1) is Outcome.VIOLATED
+    assert recovery(Namesake, cut_links=1) is Outcome.VIOLATED
 
 
 class StuckRenewal(Election):

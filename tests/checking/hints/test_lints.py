@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from conclave import Bool, Election, Map, Model, Network, Optional, Range, check, fault, receive, rule, when
+from conclave import Bool, Election, Map, Model, Network, Optional, Range, check, fault, override, receive, rule, when
 from conclave.base.errors import ModelMistake
 from conclave.checking.loading.find_model import shipped_models
 from conclave.checking.run_engine import run_engine
@@ -123,7 +123,7 @@ def test_steps_of_a_node_that_is_down() -> None:
 
 
 SHARED = """
-from conclave import *
+from conclave import override, *
 
 class M(Crashes):
     lit = Map(Crashes.Node, bool)
@@ -163,6 +163,7 @@ def test_a_guard_after_an_assignment_that_it_reads() -> None:
 
 
 class Undying(Lowest):
+    @override
     def crash(self, i: int) -> None:
         self.leader[i] = None
 
@@ -173,7 +174,6 @@ class Forgetful(Lowest):
         self.leader[i] = None
 
 
-@pytest.mark.filterwarnings("ignore:crash replaces the step")
 def test_a_crash_that_takes_no_node_down() -> None:
     assert any("crash does not call super().crash(...)" in note for note in notes(Undying, crashes=1))
     assert notes(Forgetful, crashes=1) == []
@@ -184,6 +184,8 @@ def test_names_that_mean_something_already() -> None:
         alive = Map(Election.Node, Bool)
 
     class Joining(Born):
+        alive = override(Map(Election.Node, Bool))
+
         @fault(i=Election.Node)
         def join(self, i: int) -> None:
             self.alive[i] = True

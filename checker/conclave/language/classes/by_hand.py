@@ -49,6 +49,12 @@ class _Step:
     def __reduce_ex__(self, protocol: object) -> tuple[Any, ...]:
         return _Step, (self._method,)
 
+    def __eq__(self, other: object) -> bool:
+        return bool(self._method == getattr(other, "_method", other))
+
+    def __hash__(self) -> int:
+        return hash(self._method)
+
     def __repr__(self) -> str:
         return repr(self._method)
 

@@ -5,7 +5,7 @@ from conclave.language.classes.bytecode import declaration_dependencies
 from conclave.language.classes.referenced_names import is_mentioned, names_in_user_code, reachable_names
 from conclave.language.faults.asked_faults import is_asked_for, is_spent_by_own_step
 from conclave.language.model import Model
-from conclave.language.network import FIFO, NO_FAULTS
+from conclave.language.network import ANY, FIFO, NO_FAULTS
 from conclave.language.params import Param
 
 
@@ -65,12 +65,12 @@ class UnreliableLinks(Model):
 
 def _reaches_network(model: Model, name: str) -> bool:
     """Return whether a network has the value of the parameter, or a fault that it computes from that."""
-    return any(
-        getattr(links, name) == model.parameters[name]
-        or (getattr(links, name) != NO_FAULTS[name] and name in declaration_dependencies(getattr(declared, name)))
-        for network, links in model.networks.items()
-        for declared in [model.declared_variables[network]]
-    )
+    for network, links in model.networks.items():
+        value = ANY if name == "order" and links.overtakes else getattr(links, name)
+        is_computed = name in declaration_dependencies(getattr(model.declared_variables[network], name))
+        if value == model.parameters[name] or (value != NO_FAULTS[name] and is_computed):
+            return True
+    return False
 
 
 def _depends_on_parameter(model: Model, name: str) -> bool:
