@@ -37,9 +37,17 @@ RECORDED_ENGINE_SECONDS = 120.0
 """Without ``seconds``, a recorded engine works alone for this long. It might never give up by itself."""
 
 
+def with_settings(request: Request, configuration: Configuration, is_recording: bool = False) -> Request:
+    """Add the keys of a configuration that hold for every engine. ``check``, ``diff`` and ``mutate`` all ask so."""
+    needs_ticks = configuration.expects_ticks(request.model) and not is_recording
+    return request.with_question(wider=configuration.wider).with_policy(
+        races=configuration.races, is_bounded=bool(configuration.bounded), prefers_zones=False if needs_ticks else None
+    )
+
+
 def decide(request: Request, configuration: Configuration, is_recording: bool = False) -> tuple[Run, list[str]]:
     """Return the result, and remarks on how it came about. The options of ``request`` are for the explorer."""
-    request = request.with_question(wider=configuration.wider).with_policy(races=configuration.races)
+    request = with_settings(request, configuration, is_recording)
     decision = _Decision(request, configuration)
     refuted, decision.remarks = replay_listed(request, configuration)
     decision.verdicts.update(refuted)
