@@ -122,7 +122,7 @@ def test_a_heartbeat_that_comes_too_late(seed: int, trials) -> None:
 @pytest.mark.parametrize(("latency", "time"), [(1, 4), (0.01, 3.01)])
 def test_a_failover(latency: float, time: float) -> None:
     result = check(Standby, crashes=1, period=1, silence=3, latency=latency, leader_within=3)
-    assert f"from crash(i=0) on, for {time} (latency {latency} + rise 3)" in result.failover.note
+    assert f"worst case after crash(i=0): latency {latency} + rise 3" in result.failover.note
     assert f"{time} (latency {latency} + rise 3)" in result.verdict("leader within").why
 
 

@@ -10,7 +10,7 @@ import pytest
 from conclave import Bool, Election, Param, check, timeout, when
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
-from conclave.errors import ConclaveWarning, UsageError
+from conclave.errors import UsageError
 from conclave.models.client_go import ClientGo
 from conclave.models.read_lease import ReadLease
 from tests.models.verdicts import run_of
@@ -134,8 +134,13 @@ class InSeconds(ClientGo):
     deadline = Param(10)
     retry = Param(2)
 
+    def check_parameters(self):
+        """Those of client-go are in milliseconds."""
+
 
 class Flaky(ClientGo):
+    poll_at_once = None
+
     @timeout(i=Election.Node, fails=Bool, after=2000)
     def poll(self, i, fails):
         when(not self.is_leader(i))
@@ -145,6 +150,7 @@ class Flaky(ClientGo):
 
 class Renamed(ClientGo):
     poll = None
+    poll_at_once = None
 
     @timeout(i=Election.Node, after=2000)
     def look(self, i):
@@ -160,8 +166,8 @@ def test_subclasses_keep_their_meaning():
     assert uniqueness(Renamed) == "holds"
 
 
-def test_a_rejected_setting_only_warns_a_subclass():
-    with pytest.warns(ConclaveWarning, match="client-go rejects lease=10000"):
+def test_a_subclass_inherits_the_checks_of_client_go():
+    with pytest.raises(UsageError, match="client-go rejects lease=10000"):
         check(FromRenewal, properties=["uniqueness"], n=2, lease=10000)
 
 

@@ -12,6 +12,7 @@ from conclave import check
 from conclave.checking.faults.isolated_failover import isolated_failover
 from conclave.checking.loading.find_model import shipped_models
 from conclave.command.main import main
+from conclave.errors import ModelMistake
 from conclave.semantics.requests.request import Request
 from tests.language.own_names import ROLES, derive
 from tests.random_cases import large
@@ -105,26 +106,15 @@ def test_the_rule_for_shorter_delays_exists_only_with_a_delay() -> None:
     client_go = SHIPPED["client-go"]
     assert has_rule(client_go(demotion=1)) and has_rule(client_go(response=1)) and not has_rule(client_go())
     assert has_rule(derive(client_go, ROLES["rule"], "stop_sooner")())
-    assert not has_rule(derive(client_go, ROLES["parameter"], "demotion")())
 
 
-@pytest.mark.middle
 @pytest.mark.parametrize(
-    ("name", "delay", "parameters"),
-    [
-        ("patroni-timed", "overrun", {}),
-        ("patroni-timed", "takeover_delay", {}),
-        ("read-lease", "takeover_delay", {"slow_links": 0}),
-    ],
+    ("name", "delay"),
+    [("patroni-timed", "overrun"), ("patroni-timed", "takeover_delay"), ("read-lease", "takeover_delay")],
 )
-def test_a_subclass_keeps_its_own_name(name: str, delay: str, parameters: dict[str, Any]) -> None:
-    expected = check(name, properties="recovery", n=2, crashes=1, **parameters).failover
-    assert expected is not None
-    for role in ("variable", "parameter"):
-        run = check(derive(SHIPPED[name], ROLES[role], delay), properties="recovery", n=2, crashes=1, **parameters)
-        assert run.failover is not None
-        assert run.failover.time == expected.time, role
-        assert not any(f"{delay}=" in line for line in run.assumptions), role
+def test_a_variable_of_a_subclass_is_not_taken_for_a_delay(name: str, delay: str) -> None:
+    with pytest.raises(ModelMistake, match=f"{delay} is a variable here"):
+        derive(SHIPPED[name], ROLES["scalar"], delay)(n=2)
 
 
 @pytest.mark.parametrize("name", SHIPPED)
