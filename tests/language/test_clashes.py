@@ -5,7 +5,7 @@ from functools import cache
 import pytest
 
 from conclave import Coordination, Election, Model, check
-from conclave.errors import ModelMistake
+from conclave.base.errors import ModelMistake, NoEffect
 from conclave.language.classes.bytecode import returns_nothing
 from conclave.language.params import Parameter
 from conclave.models.client_go import ClientGo
@@ -67,6 +67,8 @@ def test_a_clash_changes_nothing_or_is_refused(setting, role):
             model = bound(setting, role, name)
         except ModelMistake as mistake:
             assert name in mistake.problem and mistake.remedy, name
+        except NoEffect as refusal:
+            assert name == "suspects" and refusal.parameter == "wrong_suspicions"
         else:
             assert steps_of(model, name) == expected(setting, role), name
             allowed.append(name)
@@ -76,7 +78,8 @@ def test_a_clash_changes_nothing_or_is_refused(setting, role):
 @pytest.mark.parametrize(
     ("name", "role"),
     [
-        *((name, "variable") for name in ("now", "order", "losses", "suspects", "has_ended", "drifted")),
+        *((name, "variable") for name in ("now", "order", "losses", "suspects", "has_ended", "drifted", "links")),
+        *((name, "parameter") for name in ("now", "links")),
         *((name, "rule") for name in ("pause", "resume", "restart", "heal", "hang", "monotonic", "wake")),
         *((name, "helper") for name in ("majority_is_up", "has_ended")),
         ("restart", "procedure"),
@@ -100,7 +103,10 @@ def test_a_harmless_clash_is_allowed(name, role):
         ("has_link", "helper", {}, "which the environment calls"),
         ("can_hear", "helper", {}, "a step calls can_hear"),
         ("paused", "variable", {}, "replaces the variable Clocks.paused"),
-        ("links", "variable", {}, "links is a variable here"),
+        ("party_cuts", "variable", {}, "party_cuts is a variable here"),
+        ("hang", "variable", {}, "hang is a rule, which something else"),
+        ("wake", "rule", {"crashes": 1, "restarts": 1}, "wake is a rule here"),
+        ("forget", "rule", {"crashes": 1}, "forget is a rule here"),
     ],
 )
 def test_a_refusal_has_the_line_and_the_remedy(name, role, faults, words):

@@ -1,13 +1,30 @@
-"""Refuses a built-in fault that was asked for, if the model has removed its steps: it would seem to survive it."""
+"""Refuses a built-in fault that was asked for, if the model has removed its steps, or the method by which it acts.
+
+The model would seem to survive that fault.
+"""
 
 from typing import Any
 
 from conclave.base.errors import NoEffect
-from conclave.language.classes.bytecode import declaration_dependencies, is_user_class, reachable_functions, uses_in
+from conclave.language.classes.bytecode import (
+    assigns,
+    declaration_dependencies,
+    is_user_class,
+    reachable_functions,
+    uses_in,
+)
 from conclave.language.classes.marks import mark_value
-from conclave.language.classes.overriding import suppressed_steps
+from conclave.language.classes.overriding import Replacement, suppressed_methods, suppressed_steps
+from conclave.language.classes.referenced_names import names_in, names_in_user_code, reachable
 from conclave.language.faults.fault_bounds import budget_counter, budget_parameter
 from conclave.language.rules import RuleKind
+
+_OBSERVED = {
+    "is_alive": {"crash": "alive"},
+    "suspects": {"suspect_wrongly": "suspected"},
+    "reaches": {"partition": "broken", "link_fails": "broken", "cut_link": "cut_for_good"},
+}
+"""For each method, the faults that act through it, and the variable that each sets."""
 
 
 def is_asked_for(model: Any, name: str, off: object) -> bool:
@@ -51,3 +68,27 @@ def reject_faults_without_steps(model: Any) -> None:
             remedy = f"give {budget}=0, or keep {step.name} a @fault"
             problem = f"{budget}={value} has no effect on {cls.__name__}: {reason}{place}"
             raise NoEffect(budget, f"{problem}; {remedy}", reason)
+
+
+def reject_unobserved_faults(model: Any) -> None:
+    """Raise ``NoEffect`` for a fault whose steps exist, but which the model's own ``reaches`` or the like ignores."""
+    cls = type(model)
+    for method in suppressed_methods(cls):
+        for fault, variable in _OBSERVED.get(method.name, {}).items():
+            budget = budget_parameter(fault, cls.declared_parameters)
+            if budget is None or not is_user_class(method.owner) or not is_asked_for(model, budget, 0):
+                continue
+            if variable not in names_in_user_code(cls) and not _observes(cls, method, fault):
+                value = cls.declared_parameters[budget].show(model.parameters[budget])
+                reason = f"{method.owner.__name__} has replaced {method.name}"
+                place = f" ({method.position})" if method.position else ""
+                remedy = f"give {budget}=0, choose another name, or let it ask super().{method.name}(...)"
+                problem = f"{budget}={value} has no effect on {cls.__name__}: {reason}{place}"
+                raise NoEffect(budget, f"{problem}; {remedy}", reason)
+
+
+def _observes(cls: Any, method: Replacement, fault: str) -> bool:
+    """Return whether a method reads a variable that a fault assigns, perhaps in ``forget``."""
+    read, _ = reachable(cls, [method.member], lambda function: set(names_in(function.__code__)) - {method.name})
+    _, writers = reachable(cls, [fault])
+    return any(assigns(writer, name) for writer in writers for name in read & cls.declared_variables.keys())

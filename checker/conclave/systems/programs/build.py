@@ -7,6 +7,7 @@ from functools import lru_cache
 
 from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.source_positions import class_position
+from conclave.language.faults.impossible import reject_impossible_faults_of_code
 from conclave.language.model import Model
 from conclave.systems.actors.actor import Actor
 from conclave.systems.actors.build import build_model_class, party_classes
@@ -30,9 +31,11 @@ def model_class(cls: type[Actor]) -> type[Model]:
             raise ModelMistake(problem, "write the party as a subclass of Actor", class_position(cls))
     if hasattr(cls, _SUBJECT_KIND):
         return build_model_class(cls, getattr(cls, _SUBJECT_KIND)())
-    if not any(issubclass(member, Program) for member in (cls, *party_classes(cls))):
-        return build_model_class(cls, ACTORS)
+    kind = ACTORS
+    if any(issubclass(member, Program) for member in (cls, *party_classes(cls))):
+        from conclave.systems.programs.subject import PROGRAMS  # plain actors should not wait for the whole machine
 
-    from conclave.systems.programs.subject import PROGRAMS  # plain actors should not wait for the whole machine
-
-    return build_model_class(cls, PROGRAMS)
+        kind = PROGRAMS
+    model = build_model_class(cls, kind)
+    reject_impossible_faults_of_code(cls, party_classes(cls), model)
+    return model
