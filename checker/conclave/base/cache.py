@@ -107,7 +107,7 @@ def _write(path: Path, location: Path, content: bytes) -> bool:
             folder.mkdir(mode=0o700, parents=True, exist_ok=True)
         if location not in cache_locations(path):  # another user has made the folder meanwhile
             return False
-        write_and_rename(location, hashlib.sha256(content).digest() + content)
+        write_and_rename(location, hashlib.sha256(content).digest() + content, is_private=True)
     except OSError:
         return False
     return True

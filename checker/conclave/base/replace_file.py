@@ -1,75 +1,84 @@
-"""Atomic replacement of files."""
+"""Writes files whole or not at all. ``outputs.py`` decides whether a file may be replaced."""
 
 import contextlib
 import errno
 import os
+import stat
 import sys
-import tempfile
+from collections.abc import Mapping
 from pathlib import Path
-
-_MAX_SYMLINKS = 40
-"""The operating system's limit for one path."""
 
 
 def replace_file(path: Path, content: str | bytes) -> None:
-    """Replace the contents of a file atomically.
-
-    Shared outputs are appended to instead: devices, pipes, streams of this process such as ``/dev/stdout`` wherever
-    they lead, and GitHub's step summary.
-    """
+    """Replace the contents of a file atomically, or append to them if the file is shared."""
     data = content.encode() if isinstance(content, str) else content
-    descriptor = _descriptor_of(path)
-    if descriptor is not None:
+    if (descriptor := _own_stream(path)) is not None:
         sys.stdout.flush()
         sys.stderr.flush()
         with contextlib.suppress(BrokenPipeError), open(descriptor, "wb", closefd=False) as stream:
             stream.write(data)
-        return
-
-    summary = os.environ.get("GITHUB_STEP_SUMMARY")
-    if summary and path.resolve() == Path(summary).resolve():
+    elif _is_step_summary(path):
         with path.open("ab") as file:
             file.write(b"\n\n" + data if file.tell() else data)  # a Markdown block must follow an empty line
-        return
-
-    # A renaming would replace a read-only file, since it needs only the permission of the folder.
-    if path.exists() and not os.access(path, os.W_OK):
+    elif path.exists() and not os.access(path, os.W_OK):  # a renaming needs only the permission of the folder
         raise PermissionError(errno.EACCES, os.strerror(errno.EACCES), str(path))
-    if path.exists() and not path.is_file():
+    elif is_shared(path):
         path.write_bytes(data)
-        return
-    write_and_rename(path.resolve(), data)  # resolving preserves symbolic links
+    else:
+        write_and_rename(Path(os.path.realpath(path)), data)  # this preserves symbolic links
 
 
-def write_and_rename(path: Path, data: bytes) -> None:
-    """Put a new file at ``path``. A symbolic link there is replaced, not followed."""
-    # A renaming is atomic only within one file system, so the temporary file is in the same folder.
-    handle, temporary = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
+def is_shared(path: Path) -> bool:
+    """Return whether this is a device, a pipe, an output stream of this process, or GitHub's step summary."""
+    return (path.exists() and not path.is_file()) or _own_stream(path) is not None or _is_step_summary(path)
+
+
+def write_and_rename(path: Path, data: bytes, *, is_private: bool = False, is_durable: bool = False) -> None:
+    """Put a new file at ``path``, with the permissions of the old one, or else with those that the umask leaves.
+
+    is_private: only the user gets access.
+    is_durable: return only when the file would survive a loss of power.
+    """
+    original = path.stat() if path.exists() and not is_private else None
+    mode = 0o600 if is_private or original else 0o666
+    temporary = path.with_name(f".conclave-{os.urandom(8).hex()}")  # a renaming is atomic within one file system
     try:
-        with os.fdopen(handle, "wb") as new:
+        with open(temporary, "xb", opener=lambda name, flags: os.open(name, flags, mode)) as new:
+            if original:
+                _copy_permissions(original, new.fileno())
             new.write(data)
-        if path.exists():
-            _copy_owner(path.stat(), temporary)
-            os.chmod(temporary, path.stat().st_mode & 0o777)
-        else:
-            os.chmod(temporary, 0o644)
+            if is_durable:
+                new.flush()
+                os.fsync(new.fileno())
         os.replace(temporary, path)
     except BaseException:
-        Path(temporary).unlink(missing_ok=True)  # it may already have been renamed
+        temporary.unlink(missing_ok=True)  # it may already have been renamed
         raise
 
+    if is_durable:
+        folder = os.open(path.parent, os.O_RDONLY)
+        try:
+            os.fsync(folder)
+        finally:
+            os.close(folder)
 
-def _descriptor_of(path: Path) -> int | None:
-    """Return the file descriptor that ``path`` names, or 1 or 2 if that stream is redirected to it."""
-    fd_directories = {Path("/dev/fd").resolve(), Path("/proc/self/fd").resolve()}
-    link = path
-    for _ in range(_MAX_SYMLINKS):
-        if link.name.isdecimal() and link.parent.resolve() in fd_directories:
-            return int(link.name)
-        if not link.is_symlink():
-            break
-        link = link.parent / link.readlink()
 
+def create_files(contents: Mapping[Path, bytes]) -> None:
+    """Create all of these new files with their folders, or none."""
+    with contextlib.ExitStack() as undo:
+        for path, content in contents.items():
+            for folder in reversed(path.parents):
+                if not folder.is_dir():
+                    folder.mkdir()
+                    undo.callback(folder.rmdir)
+            with path.open("xb") as file:
+                undo.callback(path.unlink)
+                file.write(content)
+        undo.pop_all()
+
+
+def _own_stream(path: Path) -> int | None:
+    """Return 1 or 2 if that stream of this process leads to ``path``."""
     for descriptor in (1, 2):
         with contextlib.suppress(OSError):
             if os.path.samestat(path.stat(), os.fstat(descriptor)):
@@ -77,7 +86,17 @@ def _descriptor_of(path: Path) -> int | None:
     return None
 
 
-def _copy_owner(original: os.stat_result, path: str) -> None:
-    """Preserve the owner if permitted: root may write another user's file, such as one mounted in a container."""
-    with contextlib.suppress(OSError):
-        os.chown(path, original.st_uid, original.st_gid)
+def _is_step_summary(path: Path) -> bool:
+    summary = os.environ.get("GITHUB_STEP_SUMMARY")
+    return summary is not None and os.path.realpath(path) == os.path.realpath(summary)
+
+
+def _copy_permissions(original: os.stat_result, descriptor: int) -> None:
+    """The owner stays if possible: root may write another user's file, such as one mounted in a container."""
+    for owner, group in ((-1, original.st_gid), (original.st_uid, -1)):
+        with contextlib.suppress(OSError):
+            os.fchown(descriptor, owner, group)
+    mode = original.st_mode & 0o777
+    if os.fstat(descriptor).st_gid != original.st_gid:  # the members of the new group were among the others
+        mode &= ~stat.S_IRWXG | (mode & stat.S_IRWXO) << 3
+    os.fchmod(descriptor, mode)

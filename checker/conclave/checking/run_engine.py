@@ -14,9 +14,11 @@ the way there each add one thing:
 
 from dataclasses import replace
 from functools import partial
+from pathlib import Path
 
 from conclave.base.deadline import ENDINGS, Cause
 from conclave.base.errors import UsageError
+from conclave.base.outputs import check_output, deferring_failures
 from conclave.base.stack import on_large_stack
 from conclave.base.work import recording_backstops
 from conclave.checking.asking.backstops import with_notes_on
@@ -58,11 +60,16 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
 
         request = with_zones_for_races(request, name)
     request = _allow_reductions(request, name)
-    if not request.options.get("checkpoint"):
-        return _check_under_supervisor(request, name)
-    from conclave.checking.zone_checkpoint import check_with_checkpoint
+    if request.options.get("checkpoint"):
+        from conclave.checking.zone_checkpoint import check_with_checkpoint
 
-    return check_with_checkpoint(request, name, _check_under_supervisor)
+        return check_with_checkpoint(request, name, _check_under_supervisor)
+    if certificate := request.options.get("certificate"):
+        from conclave.checking.verdicts.certificates import without_unwritten_certificate
+
+        with deferring_failures():
+            return without_unwritten_certificate(_check_under_supervisor(request, name), Path(certificate))
+    return _check_under_supervisor(request, name)
 
 
 @on_large_stack
@@ -159,6 +166,10 @@ def _validate_options(request: Request, name: str) -> None:
         else:
             hint = f"there is no such option; its options are {', '.join(one.name for one in available[name].options)}"
         raise UsageError(f"--{option.replace('_', '-')} does not work with --engine {name}: {hint}")
+
+    for output in available[name].options:
+        if output.writes and (path := request.option(output)) is not None:
+            check_output(path, output.writes, output.flag)
 
     is_saved = request.options.get("checkpoint") or request.options.get("cluster") or request.options.get("disk")
     if request.options.get("checkpoint_every") is not None and not is_saved:

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.numerals import plural
+from conclave.base.outputs import FileKind
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands, parse_seconds
 from conclave.language.timeouts.waits import without_fine_ticks
 
@@ -79,9 +80,10 @@ def add_to(commands: Subcommands) -> None:
 def run(args: argparse.Namespace) -> int:
     from conclave.command.progress import load_kernels
     from conclave.command.reports.change_text import Detail, change_markdown, change_text, not_compared_text
-    from conclave.command.write_reports import write_file
+    from conclave.command.write_reports import check_targets, write_file
     from conclave.regression.comparing.changed_models import NotCompared
 
+    check_targets(args)
     _resolve_versions(args)
     load_kernels(quiet=False)
 
@@ -108,7 +110,7 @@ def run(args: argparse.Namespace) -> int:
         if not changes and not skipped:
             print("no model and no suite has changed in this folder and below")
         if args.summary:
-            write_file(args.summary, change_markdown(changes, skipped))
+            write_file(args.summary, change_markdown(changes, skipped), FileKind.SUMMARY)
 
     _print_totals(changes, skipped)
     return _exit_status(changes, skipped)

@@ -4,8 +4,10 @@ import argparse
 from inspect import unwrap
 
 from conclave.base.deadline import Deadline
+from conclave.base.outputs import FileKind
 from conclave.command.api import explore
 from conclave.command.common import EXIT_OK, Subcommands, add_configuration
+from conclave.command.write_reports import check_target
 
 _PROGRAM_CHECK_SECONDS = 60
 """The page of a program takes no steps while it is checked."""
@@ -45,6 +47,8 @@ def run(args: argparse.Namespace) -> int:
     from conclave.semantics.results.model_properties import state_properties
     from conclave.semantics.results.verdict import Run
 
+    if args.output is not None:
+        check_target("--output", args.output, FileKind.PAGE)
     model = find_model(args.model)
     values = parse_parameters(model, args.parameters)
     bound = first_question(instantiate(model, values))

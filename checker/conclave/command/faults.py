@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
+from conclave.base.outputs import FileKind, check_output
 from conclave.base.version import VERSION
 from conclave.command.common import (
     EXIT_FAILED,
@@ -25,7 +26,7 @@ from conclave.command.common import (
     add_verbose,
     parse_seconds,
 )
-from conclave.command.write_reports import announce_report, check_targets, is_writable, write_file
+from conclave.command.write_reports import announce_report, check_targets, write_file
 from conclave.semantics.results.verdict import Outcome
 
 if TYPE_CHECKING:
@@ -112,7 +113,7 @@ def run(args: argparse.Namespace) -> int:
     if args.report is not None:
         from conclave.command.reports.fault_page import fault_report
 
-        write_file(args.report, fault_report(table))
+        write_file(args.report, fault_report(table), FileKind.PAGE)
         announce_report(args)
     if args.suite is not None:
         _write_suite(args.suite, table, question)
@@ -145,9 +146,7 @@ def _check_suite_target(args: argparse.Namespace) -> None:
     if path.exists():
         remedy = f"name a new file, or renew its results with conclave check --record {args.suite}"
         raise UsageError(f"--suite {args.suite} exists: {remedy}")
-    if not is_writable(path):
-        remedy = "name a file in a directory that exists, and that you can write to"
-        raise UsageError(f"--suite {args.suite} cannot be written: {remedy}")
+    check_output(path, FileKind.NEW_SUITE, "--suite")
 
 
 def _write_suite(name: str, table: FaultTable, question: FaultTableQuestion) -> None:
@@ -159,7 +158,8 @@ def _write_suite(name: str, table: FaultTable, question: FaultTableQuestion) -> 
         print(f"conclave: {name} is not written: no search has ended; give more with --seconds", file=sys.stderr)
         return
 
-    write_file(name, suite_text(table, question, Path(name)))
+    if not write_file(name, suite_text(table, question, Path(name)), FileKind.NEW_SUITE):
+        return
     print(f"wrote {name}; conclave check {name} checks it", file=sys.stderr)
     if missing:
         print(f"these searches have not ended, so other engines guard them: {', '.join(missing)}", file=sys.stderr)

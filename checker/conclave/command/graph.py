@@ -4,6 +4,7 @@ import argparse
 from pathlib import Path
 
 from conclave.base.numerals import plural
+from conclave.base.outputs import FileKind
 from conclave.command.common import EXIT_OK, Subcommands, add_configuration
 
 
@@ -35,7 +36,7 @@ def run(args: argparse.Namespace) -> int:
         to_graphml,
     )
     from conclave.command.reports.graphs.svg import small_graph_svg
-    from conclave.command.write_reports import check_picture, write_file, write_picture
+    from conclave.command.write_reports import check_target, write_file
     from conclave.language.parameter_text import instantiate, parse_parameters, title_of
     from conclave.language.timers import refuse_instants
     from conclave.semantics.interpreter.rebinder import Rebinder
@@ -45,8 +46,8 @@ def run(args: argparse.Namespace) -> int:
     writers = {**pictures, ".graphml": to_graphml, ".dot": to_dot, ".aut": to_aldebaran}
     if suffix not in writers:
         raise UsageError(f"--output {args.output}: the ending must be one of {', '.join(writers)}")
-    if suffix in pictures:
-        check_picture("--output", args.output)
+    kind = FileKind.PICTURE if suffix in pictures else FileKind.GRAPH
+    check_target("--output", args.output, kind)
 
     model = find_model(args.model)
     refuse_instants(model, "conclave graph")
@@ -56,8 +57,7 @@ def run(args: argparse.Namespace) -> int:
     if args.fold:
         graph = fold_graph(graph)
 
-    write = write_picture if suffix in pictures else write_file
-    write(args.output, writers[suffix](graph))
     size = f"{plural(len(graph.vertices), 'node')} and {plural(len(graph.edges), 'edge')}"
-    print(f"{graph.title}: {size} in {args.output}")
+    if write_file(args.output, writers[suffix](graph), kind):
+        print(f"{graph.title}: {size} in {args.output}")
     return EXIT_OK

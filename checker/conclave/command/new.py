@@ -8,6 +8,7 @@ from keyword import iskeyword
 from pathlib import Path
 
 from conclave.base.errors import UsageError
+from conclave.base.replace_file import create_files
 from conclave.command.common import EXIT_OK, Subcommands
 
 _TEMPLATES = Path(__file__).parent / "new_election"
@@ -65,9 +66,7 @@ def _write_model(module: str, class_name: str) -> None:
             raise UsageError(f"{file} is there already: choose another name, or remove it")
     _require_unused(module, class_name, texts["{}.py"])
 
-    for file, text in texts.items():
-        with open(file.format(module), "x", encoding="utf-8") as target:
-            target.write(text.replace("my_election", module).replace("MyElection", class_name))
+    _create(texts, Path(), module, class_name)
 
     written = {file.format(module): purpose for file, purpose in _FILES.items()}
     _introduce(written, f"{module}.toml", f"{module}.py n=3 crashes=1 --watch")
@@ -75,14 +74,33 @@ def _write_model(module: str, class_name: str) -> None:
 
 
 def _write_executable(language: str, module: str, class_name: str) -> None:
-    from conclave.command.new_executable import write_folder
+    from conclave.command.new_executable import folder_templates
 
     if Path(module).exists():
         raise UsageError(f"{module} is there already: choose another name, or remove it")
     _require_unused(module, class_name, (_TEMPLATES / language / "check_my_election.py").read_text("utf-8"))
-    written = write_folder(language, module, class_name)
+    texts, purposes = folder_templates(language)
+    _create(texts, Path(module), module, class_name)
+    written = {f"{module}/{file.format(module)}": purpose for file, purpose in purposes.items()}
     arguments = f"{module}/check_{module}.py n=3 crashes=1 restarts=1 durable=false"
     _introduce(written, f"{module}/{module}.toml", arguments)
+
+
+def _create(templates: dict[str, str], folder: Path, module: str, class_name: str) -> None:
+    """Fill in the templates, which are listed under the patterns of their names, and write them into ``folder``."""
+    contents = {
+        folder / file.format(module): text.replace("my_election", module).replace("MyElection", class_name).encode()
+        for file, text in templates.items()
+    }
+    _create_all(contents)
+
+
+def _create_all(contents: dict[Path, bytes]) -> None:
+    try:
+        create_files(contents)
+    except OSError as problem:
+        place = f"{problem.filename}: " if problem.filename else ""
+        raise UsageError(f"no file is written: {place}{problem.strerror}; try again when that is fixed") from None
 
 
 def _introduce(written: dict[str, str], suite: str, run_arguments: str) -> None:
@@ -114,6 +132,7 @@ def _list_in_project(suite: str) -> dict[str, str]:
 
 def _write_examples(folder: Path) -> int:
     """Copy the packaged examples into ``folder``, and keep the files that exist there."""
+    contents = {}
     for source in sorted(_EXAMPLES.rglob("*")):
         target = folder / source.relative_to(_EXAMPLES)
         if source.is_dir() or not BUILT.isdisjoint(target.parts):
@@ -121,9 +140,10 @@ def _write_examples(folder: Path) -> int:
         if target.exists():
             print(f"{target} exists already, and is kept")
         else:
-            target.parent.mkdir(parents=True, exist_ok=True)
-            target.write_bytes(source.read_bytes())
-            print(target)
+            contents[target] = source.read_bytes()
+    _create_all(contents)
+    for target in contents:
+        print(target)
 
     print(f"\nTry:\n  conclave run {folder}/classics.py:Bully n=3 crashes=1")
     return EXIT_OK

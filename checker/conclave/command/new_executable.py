@@ -75,21 +75,15 @@ LANGUAGES = {
 }
 
 
-def write_folder(language_name: str, module: str, class_name: str) -> dict[str, str]:
-    """Write the templates of a language into the new folder ``module``. Return the files with their purposes."""
+def folder_templates(language_name: str) -> tuple[dict[str, str], dict[str, str]]:
+    """Return the texts of a language's files, and the purposes of those to be listed, by the patterns of the names."""
     language = LANGUAGES[language_name]
-    folder = Path(module)
     if problem := language.problem():
         needed = f"{language.tool} {language.oldest[0]}.{language.oldest[1]} or later"
         raise UsageError(f"--language {language_name} needs {needed}, but {problem}: get it from {language.download}")
 
-    folder.mkdir()
-    written = {}
-    for file, purpose in (language.sources | _CLASS_AND_SUITE).items():
-        text = (_TEMPLATES / language_name / file.format("my_election")).read_text("utf-8")
-        target = folder / file.format(module)
-        target.write_text(text.replace("my_election", module).replace("MyElection", class_name), "utf-8")
-        written[str(target)] = purpose
+    purposes = language.sources | _CLASS_AND_SUITE
+    texts = {file: (_TEMPLATES / language_name / file.format("my_election")).read_text("utf-8") for file in purposes}
     if language.built:
-        (folder / ".gitignore").write_text("".join(f"/{name}\n" for name in language.built), "utf-8")
-    return written
+        texts[".gitignore"] = "".join(f"/{name}\n" for name in language.built)
+    return texts, purposes

@@ -23,6 +23,7 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.deadline import Deadline, GaveUp, deferring_first_ctrl_c, time_limit
 from conclave.base.errors import UsageError
 from conclave.base.extras import extra
+from conclave.base.outputs import FileKind
 from conclave.base.stopwatch import activity, recording_activities
 from conclave.checking.asking.extras import with_extra, with_overtime
 from conclave.checking.asking.log import recording
@@ -418,8 +419,9 @@ def _save_counterexample(result: Run, file: str) -> None:
 
     _, shown = counterexamples(result, everything=False, printed=())
     if shown and has_counterexample(shown[0]):
-        write_file(file, save(result, shown[0]).text(Path(file).parent))
-        print(f"saved the counterexample to {shown[0].property}: conclave replay {shlex.quote(file)}", file=sys.stderr)
+        if write_file(file, save(result, shown[0]).text(Path(file).parent), FileKind.SAVED_RUN):
+            command = f"conclave replay {shlex.quote(file)}"
+            print(f"saved the counterexample to {shown[0].property}: {command}", file=sys.stderr)
     else:
         print(f"conclave: no counterexample to write into {file}", file=sys.stderr)
 

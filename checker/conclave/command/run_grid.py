@@ -17,6 +17,7 @@ from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
+from conclave.base.outputs import FileKind
 from conclave.base.text import brief_of
 from conclave.checking.faults.untried import untried_in
 from conclave.checking.shrinking.simplification import simplify_traces
@@ -68,7 +69,7 @@ def run_grid(args: argparse.Namespace, model: type[Model], grid: Grid, options: 
         if args.report:
             from conclave.command.reports.grid_page import grid_report
 
-            write_file(args.report, grid_report(grid, list(_remarks(args, grid, verbose=True))))
+            write_file(args.report, grid_report(grid, list(_remarks(args, grid, verbose=True))), FileKind.PAGE)
     finally:
         if args.json:
             print(json.dumps([_as_dict(cell) for cell in cells], indent=2))

@@ -10,6 +10,9 @@ import os
 import sys
 from typing import Any, TextIO
 
+from conclave.base.errors import UsageError
+from conclave.base.outputs import defer
+
 _STDIN = 0
 _STDOUT = 1
 _STDERR = 2
@@ -52,13 +55,13 @@ class _TolerantOutput(io.FileIO):
         try:
             return super().write(data)
         except OSError as problem:
-            # A result that cannot be written is an error, unless nobody reads it. Lost diagnostics never are.
-            if self.fileno() == _STDOUT and problem.errno not in (errno.EPIPE, errno.EIO):
-                raise
-
             null = os.open(os.devnull, os.O_WRONLY)
             os.dup2(null, self.fileno())
             os.close(null)
+
+            # A result that cannot be written is an error, unless nobody reads it. Lost diagnostics never are.
+            if self.fileno() == _STDOUT and problem.errno not in (errno.EPIPE, errno.EIO):
+                defer(UsageError(f"the output cannot be written: {problem.strerror}; send it elsewhere"))
             return memoryview(data).nbytes
 
 

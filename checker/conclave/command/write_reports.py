@@ -1,4 +1,4 @@
-"""The options that request report files, and atomic writing of those files."""
+"""The options that request report files, and the writing of those files by the rules of ``base/outputs.py``."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 
 from conclave.base.errors import Position, UsageError
 from conclave.base.extras import extra
+from conclave.base.outputs import FileKind, check_output, defer, has_failed, try_output
 from conclave.command.reports.output import OutputFormat, output_formats
 from conclave.semantics.results.verdict import Outcome, Run
 from conclave.semantics.traces.variable_choice import ALL_VARIABLES, VariableChoice
@@ -20,6 +21,8 @@ if TYPE_CHECKING:
     from conclave.command.reports.output import SuiteRow
     from conclave.regression.suites.result import SuiteResult
     from conclave.semantics.requests.request import Request
+
+_OTHER_OUTPUTS = {"save": FileKind.SAVED_RUN, "certificate": FileKind.CERTIFICATE, "umb": FileKind.UMB}
 
 
 def add_outputs(command: argparse.ArgumentParser, kind: str) -> None:
@@ -34,36 +37,40 @@ def add_outputs(command: argparse.ArgumentParser, kind: str) -> None:
 
 
 def check_targets(args: argparse.Namespace) -> None:
-    """Raise ``UsageError``, before any work is done, if a requested report could not be written."""
-    for picture in (output.name for output in output_formats() if output.is_picture):
-        if getattr(args, picture, None) is not None:
-            check_picture(f"--{picture}", getattr(args, picture))
-
-    options = [output.name for output in output_formats() if output.metavar] + ["certificate", "umb", "save"]
-    targets = {option: getattr(args, option) for option in options if getattr(args, option, None) is not None}
+    """Raise ``UsageError``, before any work is done, if a requested file could not or must not be written."""
+    kinds = {output.name: output.kind for output in output_formats() if output.kind} | _OTHER_OUTPUTS
+    targets = {option: name for option in kinds if (name := getattr(args, option, None)) is not None}
     for option, name in targets.items():
-        path = Path(name)
-        if not is_writable(path):
-            remedy = "name a file in a directory that exists, and that you can write to"
-            raise UsageError(f"--{option} {name} cannot be written: {remedy}")
-        if path.suffix in (".py", ".toml"):
-            raise UsageError(f"--{option} {name} would take the place of a model or a suite: give it another ending")
-        if list(map(str, targets.values())).count(str(name)) > 1:
+        check_target(f"--{option}", name, kinds[option])
+    if len(targets) < 2:
+        return
+    from conclave.base.replace_file import is_shared
+
+    files = [os.path.realpath(name) for name in targets.values() if not is_shared(Path(name))]
+    for option, name in targets.items():
+        if files.count(os.path.realpath(name)) > 1:
             raise UsageError(f"--{option} {name}: another report goes there too: name a file for each")
 
 
-def is_writable(path: Path) -> bool:
-    if path.is_dir() or not path.parent.is_dir():
-        return False
-    return os.access(path if path.exists() else path.parent, os.W_OK)
+def check_target(option: str, name: str, kind: FileKind) -> None:
+    path = Path(name)
+    if path.suffix in (".py", ".toml"):
+        raise UsageError(f"{option} {name} would take the place of a model or a suite: give it another ending")
+    if kind is FileKind.PICTURE and path.suffix not in (".svg", ".png"):
+        raise UsageError(f"{option} {name}: pictures are written as .svg or .png")
+    if kind is FileKind.PICTURE and path.suffix == ".png":
+        from conclave.command.reports.png import find_browser
+
+        find_browser()
+    check_output(path, kind, option)
 
 
 def with_example(
     args: argparse.Namespace, request: Request, result: Run, choice: VariableChoice = ALL_VARIABLES
 ) -> Run:
     """Add an example run, if a picture or a report is wanted and nothing has failed. A witness serves as well."""
-    has_failed = any(one.outcome is not Outcome.HOLDS for one in result.with_traces) or result.violated
-    if not (args.picture or args.report) or has_failed or result.interrupted:
+    is_failing = any(one.outcome is not Outcome.HOLDS for one in result.with_traces) or result.violated
+    if not (args.picture or args.report) or is_failing or result.interrupted:
         return result
     if result.with_traces and not result.costs:
         return result
@@ -101,25 +108,21 @@ def write_suites(
 
 
 def _write(output: OutputFormat, args: argparse.Namespace, text: str | None) -> None:
-    if not output.metavar:
+    if output.kind is None:
         print(text, file=sys.stderr if args.json else sys.stdout)  # standard output must stay valid JSON
     elif text is None:
         print(f"conclave: no counterexample to write into {getattr(args, output.name)}", file=sys.stderr)
-    elif output.is_picture:
-        write_picture(getattr(args, output.name), text)
     else:
-        write_file(getattr(args, output.name), text)
+        write_file(getattr(args, output.name), text, output.kind)
 
 
 def announce_report(args: argparse.Namespace, result: Run | None = None) -> None:
     """Say that the page or an example has been written, below all other output. Standard output may be JSON."""
-    if result is not None and result.example is not None and args.picture:
+    example = result.example if result is not None and args.picture else None
+    names = [args.report] if example is None else [args.picture, args.report]
+    if files := " and ".join(name for name in names if name and not has_failed(Path(name))):
         sys.stdout.flush()
-        files = " and ".join(filter(None, [args.picture, args.report]))
-        print(f"wrote {files}\n{result.example.heading}", file=sys.stderr)
-    elif args.report:
-        sys.stdout.flush()
-        print(f"wrote {args.report}", file=sys.stderr)
+        print(f"wrote {files}" if example is None else f"wrote {files}\n{example.heading}", file=sys.stderr)
 
 
 def row_of(checked: SuiteResult) -> SuiteRow:
@@ -148,31 +151,15 @@ def row_of(checked: SuiteResult) -> SuiteRow:
     )
 
 
-def check_picture(option: str, name: str) -> None:
-    """Raise ``UsageError`` if the picture format is unsupported or needs a browser that is missing."""
-    from conclave.command.reports.png import find_browser
-
-    if Path(name).suffix not in (".svg", ".png"):
-        raise UsageError(f"{option} {name}: pictures are written as .svg or .png")
-    if Path(name).suffix == ".png":
-        find_browser()
-
-
-def write_picture(name: str, svg: str) -> None:
-    """Write ``svg`` as SVG or PNG, according to the suffix of ``name``."""
+def write_file(name: str, text: str, kind: FileKind) -> bool:
+    """Write an output, a picture as SVG or PNG according to its name. Defer an error, and then return False."""
+    path = Path(name)
+    if kind is not FileKind.PICTURE or path.suffix != ".png":
+        return try_output(path, text, kind)
     from conclave.command.reports.png import svg_to_png
 
-    if Path(name).suffix == ".png":
-        write_file(name, svg_to_png(svg, Path(name).parent))
-    else:
-        write_file(name, svg)
-
-
-def write_file(name: str, text: str | bytes) -> None:
-    """Write a file atomically. Raise ``UsageError`` if that fails."""
-    from conclave.base.replace_file import replace_file
-
     try:
-        replace_file(Path(name), text)
-    except OSError as problem:
-        raise UsageError(f"{name} cannot be written: {problem.strerror}") from None
+        return try_output(path, svg_to_png(text, path.parent), kind)
+    except (UsageError, OSError) as problem:
+        defer(UsageError(f"{name} cannot be written: {problem}"), path)
+        return False

@@ -44,6 +44,25 @@ def test_lemmas_replace_no_file_of_the_user(tmp_path: Path) -> None:
     assert file.read_text() == "x = 1\n"
 
 
+def test_only_unedited_lemmas_are_replaced(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    file = tmp_path / "proof.py"
+    command = ["run", str(DRAFTS / "lend.py"), *OPTIONS, "--lemmas", str(file)]
+    assert main(command) == main(command) == 0
+    written = file.read_text()
+    earlier_release = "".join(line for line in written.splitlines(True) if "Checksum" not in line)
+
+    for original, is_searched in ((written, False), (earlier_release, True)):
+        file.write_text(edited := f"{original}# my remark\n")
+        capsys.readouterr()
+        assert main(command) == 2
+        output = capsys.readouterr()
+        assert "been edited" in output.err and ("uniqueness" in output.out) == is_searched
+        assert file.read_text() == edited
+
+    file.write_text(earlier_release)
+    assert main(command) == 0 and file.read_text() == written
+
+
 @pytest.mark.full
 @pytest.mark.parametrize("crashes", [0, 1])
 @pytest.mark.parametrize("model", [str(TIMED / "raft.py"), str(TIMED / "prevote.py"), "raft-timed"])

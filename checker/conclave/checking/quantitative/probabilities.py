@@ -23,7 +23,7 @@ from numpy.typing import NDArray
 
 from conclave.base.deadline import REPORT_SECONDS, GaveUp, interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
-from conclave.base.replace_file import replace_file
+from conclave.base.outputs import FileKind, try_output
 from conclave.checking.quantitative.message_bounds import election_goal, goal_states, message_weights
 from conclave.checking.verdicts.temporal import starving_run, valuation_of
 from conclave.engines.liveness.graph import lasso
@@ -83,7 +83,8 @@ def compute_chances(runs: RunGraph, until: str = "", umb: Path | None = None) ->
     if may_miss_in_time and (standstill := describe_starvation(starving_run(runs))):
         raise UsageError(standstill)
     if umb is not None:
-        replace_file(umb, umb_archive(query.mdp, query.initial, query.goal, {c.name: c.weights for c in rewards}))
+        archive = umb_archive(query.mdp, query.initial, query.goal, {c.name: c.weights for c in rewards})
+        try_output(umb, archive, FileKind.UMB)
 
     current_cost = ""
     try:

@@ -8,8 +8,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause
-from conclave.base.errors import UsageError
-from conclave.base.replace_file import replace_file
+from conclave.base.outputs import FileKind, has_failed, try_output
+from conclave.base.replace_file import is_shared
 from conclave.language.data.stored_sizes import stored_sizes
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
@@ -56,10 +56,15 @@ def write_every_n_certificate(
 
 
 def save_certificate(path: Path, text: str) -> None:
-    try:
-        replace_file(path, text)
-    except OSError as problem:
-        raise UsageError(f"{path} cannot be written: {problem.strerror}") from None
+    try_output(path, text, FileKind.CERTIFICATE)
+
+
+def without_unwritten_certificate(result: Run, path: Path) -> Run:
+    """Remove all mention of a certificate that could not be written."""
+    if not has_failed(path):
+        return result
+    notes = tuple(note for note in result.notes if not isinstance(note, CertificateNote))
+    return replace(result, notes=notes, verdicts=tuple(replace(one, certificate=None) for one in result.verdicts))
 
 
 def without_overturned_certificates(earlier: Run, revised: Run) -> Run:
@@ -68,7 +73,7 @@ def without_overturned_certificates(earlier: Run, revised: Run) -> Run:
         path = proof.certificate
         if path is None or not _is_overturned(revised.verdict(proof.property)):
             continue
-        if path.is_file() and not path.is_symlink():  # the user may have named a stream
+        if path.is_file() and not (path.is_symlink() or is_shared(path) or has_failed(path)):
             path.unlink()
         notes = [note for note in revised.notes if not (isinstance(note, CertificateNote) and note.path == path)]
         notes.append(f"no certificate is kept: {proof.property} is proved only within limits that hide this result")

@@ -14,6 +14,7 @@ from typing import NamedTuple
 
 from conclave.base.errors import Position
 from conclave.base.numerals import plural
+from conclave.base.outputs import FileKind
 from conclave.language.diagnostics.source_positions import class_position, is_conclave_file
 from conclave.language.diagnostics.warnings import ModelWarning, sorted_warnings
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
@@ -122,7 +123,7 @@ class OutputFormat:
     of_run: renders one result; None if unsupported. It returns None if there is nothing to write.
     of_suites: likewise for suites, given one row per configuration, and a suffix such as "; skipped: 1 verdict".
     of_unlisted: for a printed output that has no place for that suffix, renders the files of the unlisted suites.
-    is_picture: whether the output is SVG, which can also be converted to PNG.
+    kind: the kind of its file; None if the output is printed. A picture is rendered as SVG.
     """
 
     name: str
@@ -131,7 +132,7 @@ class OutputFormat:
     of_run: Callable[[Run], str | None] | None = None
     of_suites: Callable[[Sequence[SuiteRow], str], str | None] | None = None
     of_unlisted: Callable[[Sequence[str]], str] | None = None
-    is_picture: bool = False
+    kind: FileKind | None = None
 
 
 @cache

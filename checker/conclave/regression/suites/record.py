@@ -20,6 +20,7 @@ from typing import Any, NamedTuple
 
 from conclave.base.errors import UsageError
 from conclave.base.exact import with_rounded_times
+from conclave.base.outputs import defer, deferring_failures
 from conclave.base.replace_file import replace_file
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION
@@ -133,15 +134,21 @@ def record(checked: Sequence[SuiteResult]) -> None:
     """Write the verdicts, sizes and counterexample lengths of all complete checks into their suites.
 
     Concurrent edits are preserved. A new violation gets an empty reason, which fails the suite until it is filled in.
-    If a configuration was edited during the check, record the others and raise ``UsageError``.
+    If a suite cannot be written, or a configuration was edited meanwhile, record the others and raise ``UsageError``.
     """
     by_file: dict[Path, list[SuiteResult]] = {}
     for result in checked:
         by_file.setdefault(result.configuration.suite, []).append(result)
-    changed = [line for path, results in by_file.items() for line in _record_in(path, results)]
-    if changed:
-        names = ", ".join(changed)
-        raise UsageError(f"not recorded, since it has changed while it was checked: {names}; check it again")
+    with deferring_failures():
+        for path, results in by_file.items():
+            try:
+                if names := ", ".join(_record_in(path, results)):
+                    cause = "it has changed while it was checked"
+                    raise UsageError(f"not recorded, since {cause}: {names}; check it again")
+            except OSError as problem:
+                defer(UsageError(f"what was found cannot be recorded in {path}: {problem}"), path)
+            except UsageError as problem:
+                defer(problem, path)
 
 
 def _record_in(path: Path, checked: Sequence[SuiteResult]) -> list[str]:

@@ -11,6 +11,7 @@ from typing import Any, Generic, Self, TypeVar, Unpack
 
 from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
+from conclave.base.outputs import FileKind
 from conclave.language.model import Model
 from conclave.language.parameter_text import title_of
 from conclave.semantics.requests.memory_limit import default_memory
@@ -46,6 +47,7 @@ class Option(Generic[T]):
     metavar: the placeholder for its value in ``--help``; empty for a switch.
     parse: converts text to a value, and raises ``ValueError`` or ``UsageError`` if it is invalid.
     least: the minimum of a numeric option.
+    writes: the kind of the file, if the value names an output.
     """
 
     name: str
@@ -54,6 +56,7 @@ class Option(Generic[T]):
     metavar: str = ""
     parse: Callable[[str], T] | None = None
     least: float | None = None
+    writes: FileKind | None = None
 
     @property
     def flag(self) -> str:

@@ -13,5 +13,6 @@ actor does next, so much of the package tests that. Start with ``actor.py``, the
   ``timelock.py`` that time can pass, and ``horizon.py`` that the last tick lies beyond the ``durations.py``.
   ``cutoffs.py`` names the limits of a ◐.
 * Diagnostics: ``shared_data.py``, ``growth.py``, ``unreached.py`` and ``dead_handlers.py``.
-* ``conclave serve``: ``host.py`` runs an actor on a real network, and ``wire.py`` encodes its messages and its disk.
+* ``conclave serve``: ``host.py`` runs an actor on a real network, ``disk_file.py`` stores its disk, and ``wire.py``
+  encodes both its messages and its disk.
 """

@@ -6,17 +6,16 @@ links are FIFO. Nothing is encrypted or authenticated.
 
 import asyncio
 import logging
-import os
 import random
 import socket
 import struct
 from collections.abc import Callable, Hashable, Sequence
 from contextlib import suppress
-from pathlib import Path
 from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.systems.actors.config import ActorConfig
+from conclave.systems.actors.disk_file import DiskFile
 from conclave.systems.actors.runtime import Runtime
 from conclave.systems.actors.wire import Codec, Malformed, Unencodable
 
@@ -35,14 +34,14 @@ class Host(Runtime):
     """Runs one node or party. ``tick`` and ``patience`` (the initial wait for peers) are in seconds."""
 
     def __init__(
-        self, config: ActorConfig, me: int, addresses: Sequence[Address], file: Path, tick: float, patience: float
+        self, config: ActorConfig, me: int, addresses: Sequence[Address], file: DiskFile, tick: float, patience: float
     ) -> None:
         self._codec = Codec(dict.fromkeys(config.classes))
         self._file = file
         self._addresses = addresses
         self._tick = tick
         self._patience = patience
-        super().__init__(config, me, self._load())
+        super().__init__(config, me, file.load(self._codec))
 
         self._timers: dict[Hashable, asyncio.TimerHandle] = {}
         self._outboxes = [asyncio.Queue[bytes](_BACKLOG) for _ in addresses]
@@ -69,11 +68,12 @@ class Host(Runtime):
 
         links = [asyncio.create_task(self._send_loop(j)) for j in range(self.config.size)]
         try:
-            if self._saved is None:  # as in the model, no message is lost just because its receiver starts late
+            self._file.claim()
+            if self._file.saved is None:  # as in the model, no message is lost just because its receiver starts late
                 with suppress(TimeoutError):
                     await asyncio.wait_for(asyncio.gather(*(event.wait() for event in self._connected)), self._patience)
             self._last_heard = [self._loop.time()] * self.config.size
-            self._step(self.start, self._saved is not None)
+            self._step(self.start, self._file.saved is not None)
             self._has_started.set()
             await self._has_failed.wait()
             assert self._failure is not None
@@ -95,7 +95,7 @@ class Host(Runtime):
             return
         try:
             handler(*arguments)
-            self._save()
+            self._file.save(self._codec, self.disk)
         except Exception as failure:  # the step is half done, which only a crash makes harmless
             self._failure = failure
             self._has_failed.set()
@@ -118,49 +118,12 @@ class Host(Runtime):
             status = f"follows node {leader}"
         log.info("%s %s%s", self.config.names[self.me], status, f" in term {term}" if term else "")
 
-    # Disk
-
-    def _load(self) -> dict[Any, Any]:
-        try:
-            self._saved: bytes | None = self._file.read_bytes()
-            disk = self._codec.decode(self._saved)
-        except FileNotFoundError:
-            self._saved = None
-            disk = {}
-        except (OSError, Malformed) as error:
-            raise UsageError(f"the disk {self._file} cannot be read: {error}") from None
-        if not isinstance(disk, dict) or not self._file.parent.is_dir():
-            raise UsageError(f"{self._file} cannot be the disk of an actor: name a new file in a folder that exists")
-        return disk
-
-    def _save(self) -> None:
-        try:
-            data = self._codec.encode(self.disk)
-        except Unencodable as error:
-            raise UsageError(f"the disk cannot store {error}: keep plain data there") from None
-        if data == self._saved:
-            return
-
-        # A crash leaves either the old file or the new one. The renaming is durable once the folder is synced.
-        new = self._file.with_name(f"{self._file.name}.new")
-        with new.open("wb") as file:
-            file.write(data)
-            file.flush()
-            os.fsync(file.fileno())
-        new.replace(self._file)
-        folder = os.open(self._file.parent, os.O_RDONLY)
-        try:
-            os.fsync(folder)
-        finally:
-            os.close(folder)
-        self._saved = data
-
     # Network. Each line is [sender, message], or [sender] as a heartbeat.
 
     def send(self, target: int, message: Any) -> None:
         name = self.config.names[target]
         # The model assumes that what was written before a message is durable when the message leaves.
-        self._save()
+        self._file.save(self._codec, self.disk)
         try:
             line = self._codec.encode([self.me, message])
         except Unencodable as error:

@@ -11,6 +11,7 @@ from conclave.language.model import did_you_mean
 from conclave.language.params import Param, Parameter
 from conclave.systems.actors.actor import Actor
 from conclave.systems.actors.config import config_of, declarations
+from conclave.systems.actors.disk_file import locked_disk
 from conclave.systems.actors.host import Address, Host
 
 LOOPBACK = "127.0.0.1"
@@ -32,7 +33,7 @@ async def serve(
 ) -> None:
     """Run the node or party ``me`` until it is cancelled or a handler raises an exception.
 
-    disk: the file for its stable storage.
+    disk: the file for its stable storage, which no other node or cluster may use.
     addresses: ``host:port`` of each node and party; by default, consecutive loopback ports from ``port``.
     tick: the length of a tick in seconds.
     patience: the seconds that a first start waits for the other actors.
@@ -65,7 +66,13 @@ async def serve(
     if len(set(endpoints)) != config.size or len(endpoints) != config.size:
         wanted = agreeing(config.size, "1 address, for", f"{config.size} different addresses, one for each of")
         raise UsageError(f"give {wanted} {', '.join(config.names)}")
-    await Host(config, numbers[str(me)], endpoints, Path(disk), tick, patience).run()
+
+    # Defaults are left out, so that a class can gain a parameter without losing its disks.
+    settings = [f"{name}={values[name]}" for name in sorted(known) if values[name] != known[name].default]
+    cluster = ",".join(f"{host}:{number}" for host, number in endpoints)
+    owner = " ".join([config.names[numbers[str(me)]], "of", kind.__name__, *settings, "at", cluster])
+    with locked_disk(Path(disk), owner) as file:
+        await Host(config, numbers[str(me)], endpoints, file, tick, patience).run()
 
 
 def _address(text: str) -> Address:

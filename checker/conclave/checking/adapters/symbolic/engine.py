@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from conclave.base.cores import usable_cores
+from conclave.base.outputs import FileKind
 from conclave.checking.engine import Engine, PortfolioRole, timed_run
 from conclave.checking.time_method import time_method
 from conclave.engines.smt.effort import BOUNDED, INDUCTION, REACHABILITY, Effort, Stage
@@ -40,6 +41,7 @@ CERTIFICATE = Option[Path | None](
     help="write the invariant that proves the property, for any solver (see conclave verify-certificate)",
     metavar="FILE.smt2",
     parse=Path,
+    writes=FileKind.CERTIFICATE,
 )
 LEMMAS = Option[Path | None](
     name="lemmas",

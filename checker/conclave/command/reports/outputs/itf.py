@@ -14,6 +14,7 @@ the value is a number. A third key makes it parse a record instead.
 import json
 from typing import Any
 
+from conclave.base.outputs import FileKind
 from conclave.base.version import VERSION
 from conclave.command.reports.output import OutputFormat
 from conclave.language.data import types
@@ -164,5 +165,9 @@ def _render_first_trace(run: Run) -> str | None:
 
 
 OUTPUT = OutputFormat(
-    "itf", "write the first counterexample in the Informal Trace Format", "FILE.itf.json", _render_first_trace
+    "itf",
+    "write the first counterexample in the Informal Trace Format",
+    "FILE.itf.json",
+    _render_first_trace,
+    kind=FileKind.TRACE,
 )

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
+from conclave.base.outputs import FileKind
 from conclave.command.reports.output import OutputFormat, SuiteRow, blame_position, group_by_model
 from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.trace_text import printable
@@ -95,4 +96,4 @@ def _failure_details(row: SuiteRow, verdict: Verdict) -> str:
     return "\n".join(line for line in lines if line)
 
 
-OUTPUT = OutputFormat("junit", "write the results as JUnit XML", "FILE.xml", of_suites=junit_xml)
+OUTPUT = OutputFormat("junit", "write the results as JUnit XML", "FILE.xml", of_suites=junit_xml, kind=FileKind.JUNIT)

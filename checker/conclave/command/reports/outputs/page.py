@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
+from conclave.base.outputs import FileKind
 from conclave.command.reports.output import OutputFormat, SuiteRow
 from conclave.semantics.results.verdict import Run
 
@@ -23,5 +24,10 @@ def _render_suites(rows: Sequence[SuiteRow], unchecked: str) -> str:
 
 
 OUTPUT = OutputFormat(
-    "report", "write a page with verdicts and diagrams, for any browser", "FILE.html", _render_run, _render_suites
+    "report",
+    "write a page with verdicts and diagrams, for any browser",
+    "FILE.html",
+    _render_run,
+    _render_suites,
+    kind=FileKind.PAGE,
 )

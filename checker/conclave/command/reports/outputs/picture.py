@@ -1,5 +1,6 @@
 """``--picture FILE``: the sequence diagram of the first counterexample or of an example, as an image."""
 
+from conclave.base.outputs import FileKind
 from conclave.command.reports.output import OutputFormat
 from conclave.semantics.results.verdict import Run
 
@@ -12,5 +13,9 @@ def _render_run(run: Run) -> str | None:
 
 
 OUTPUT = OutputFormat(
-    "picture", "draw the first counterexample, or else an example run", "FILE.svg|png", _render_run, is_picture=True
+    "picture",
+    "draw the first counterexample, or else an example run",
+    "FILE.svg|png",
+    _render_run,
+    kind=FileKind.PICTURE,
 )

@@ -4,6 +4,7 @@ import re
 from collections.abc import Sequence
 
 from conclave.base.numerals import plural
+from conclave.base.outputs import FileKind
 from conclave.base.text import join_clauses
 from conclave.command.reports.output import (
     OutputFormat,
@@ -118,4 +119,6 @@ def code_block(text: str) -> str:
     return f"{fence}text\n{printable(text)}\n{fence}"
 
 
-OUTPUT = OutputFormat("summary", "write a summary in Markdown", "FILE.md", of_suites=summary_markdown)
+OUTPUT = OutputFormat(
+    "summary", "write a summary in Markdown", "FILE.md", of_suites=summary_markdown, kind=FileKind.SUMMARY
+)

@@ -3,12 +3,12 @@
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import cached_property
-from os import PathLike, fspath
+from os import PathLike
 from pathlib import Path
 from typing import Any
 
 from conclave.base.errors import ConclaveError, UsageError
-from conclave.base.replace_file import replace_file
+from conclave.base.outputs import FileKind, write_output
 from conclave.checking.dispatch import check_with_open_sizes
 from conclave.checking.questions import first_question
 from conclave.command.reports.live.simulator import StepSimulator
@@ -52,10 +52,7 @@ class StandalonePage:
     """The model that was compiled into the page."""
 
     def save(self, path: str | PathLike[str]) -> None:
-        try:
-            replace_file(Path(path), self.html)
-        except OSError as error:
-            raise UsageError(f"{fspath(path)} cannot be written: {error.strerror}") from None
+        write_output(Path(path), self.html, FileKind.PAGE)
 
     def _repr_html_(self) -> str:
         return str(element("iframe", srcdoc=self.html, title=self.title, style="width: 100%; height: 700px; border: 0"))
