@@ -171,7 +171,7 @@ def test_a_shipped_fault_counts_if_another_rule_calls_it(name: str, fault: str) 
     body = (
         f"    @fault(i=Base.{'Store' if fault == 'jump' else 'Node'})\n    def other(self, i):\n        self.{fault}(i)"
     )
-    model = derive(find_model(name), body)(n=2, **{f"{fault}s": 1})
+    model = derive(find_model(name), body)(n=2, **{"party_cuts" if fault == "outage" else f"{fault}s": 1})
     interpreter, counter = Interpreter(model), list(model.variables).index(f"{fault}s_left")
     waiting = list(interpreter.initial_states())
     for state in waiting:

@@ -5,6 +5,8 @@ import pytest
 from conclave import Crashes, Election, Model, check
 from conclave.base.errors import ModelMistake, NoEffect
 from conclave.semantics.results.scope_text import Method, setting_of
+from conclave.systems.programs.build import model_class
+from conclave.systems.programs.leaderless import LeaderlessSystem
 from tests.language.own_names import ROLES, define, derive
 
 HEARTBEATS = """
@@ -109,3 +111,9 @@ def test_a_timeout_that_restarts_its_timer_does_not_stand_for_its_namesake():
     body = "    @timeout(i=Election.Node, after=5)\n    def resume(self, i): restart_timer(self.resume, i)"
     with pytest.raises(ModelMistake, match="which pauses=1 asks for"):
         derive(Election, body)(n=2, pauses=1)
+
+
+@pytest.mark.parametrize("limit", ["3", "Param(3)"])
+def test_a_program_may_limit_the_time_without_a_leader(limit):
+    source = f"from conclave import *\nclass Node(Program):\n    leader_within = {limit}\n    def main(self): pass"
+    assert issubclass(model_class(define(source)["Node"]), LeaderlessSystem)

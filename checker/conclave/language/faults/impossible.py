@@ -62,11 +62,11 @@ def reject_impossible_faults(cls: Any) -> None:
             raise ModelMistake(problem, remedy, member_position(owner, name))
 
 
-def reject_impossible_faults_of_code(cls: type, parties: Sequence[type], model: Any) -> None:
+def reject_impossible_faults_of_code(cls: type, parties: Sequence[type], model: Any, is_program: bool) -> None:
     """The same for an actor or a program, given the classes of its parties and the model class that checks it."""
     for name in (*_NEEDS, *_BASES, *NO_FAULTS):
         owner = _owner_of_value(cls, name)
-        if owner is None or any(name in vars(base) for base in cls.__mro__ if not is_user_class(base)):
+        if owner is None or (name == "leader_within" and is_program):
             continue
         if _is_built_in(model, name) and is_setting(_value(owner, name), model.declared_parameters[name]):
             continue

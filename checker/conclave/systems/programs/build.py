@@ -37,5 +37,5 @@ def model_class(cls: type[Actor]) -> type[Model]:
 
         kind = PROGRAMS
     model = build_model_class(cls, kind)
-    reject_impossible_faults_of_code(cls, party_classes(cls), model)
+    reject_impossible_faults_of_code(cls, party_classes(cls), model, is_program=kind is not ACTORS)
     return model
