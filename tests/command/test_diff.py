@@ -84,10 +84,10 @@ def test_a_parameter_that_one_version_has(repository: Path, capsys: pytest.Captu
     versions = ["main:counter.py:Counter", "counter.py:Counter"]
     assert main(["diff", *versions]) == EXIT_OK
     (repository.parent / "counter.toml").write_text(SUITE)
-    assert main(["diff", *versions]) == EXIT_OK
+    assert main(["diff", *versions]) == EXIT_FAILED
     out = capsys.readouterr().out
     assert "same  main:counter.py:Counter → counter.py:Counter: to two" in out
-    assert "left out  main:counter.py:Counter → counter.py:Counter: in steps of two" in out
+    assert "unknown  main:counter.py:Counter → counter.py:Counter: in steps of two" in out
     assert "Counter has no parameter step" in out
     assert main(["diff", *versions, "step=2"]) == EXIT_USAGE
     assert "main:counter.py:Counter: Counter has no parameter step" in capsys.readouterr().err

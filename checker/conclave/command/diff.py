@@ -1,8 +1,8 @@
 """``conclave diff OLD NEW [name=value ...]``: compare the verdicts, behavior and costs of two versions of a model.
 
-This module finds what to compare: two named versions, or with ``--since`` all models that may have changed, each in the
-configurations of its suites. ``regression/comparing/`` compares one configuration, and ``reports/change_text.py`` words
-the result. Unchanged configurations are printed at once, and the others at the end, those with changed verdicts first.
+This module finds the pairs of versions: two named ones, or with ``--since`` those of all models that may have changed.
+``regression/comparing/pairs.py`` compares a pair in its configurations, and ``reports/change_text.py`` words the
+result. Unchanged configurations are printed at once, and the others at the end, those with new violations first.
 What cannot be compared is listed with the reason, and an unknown result fails like a change.
 """
 
@@ -13,27 +13,20 @@ import re
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any
 
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.numerals import plural
 from conclave.base.outputs import FileKind
-from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands, parse_seconds
+from conclave.command.common import EXIT_USAGE, Subcommands, exit_status, parse_seconds
 from conclave.language.timeouts.waits import without_fine_ticks
+from conclave.semantics.results.passing import Status
 
 if TYPE_CHECKING:
     from conclave.regression.comparing.changed_models import ChangedModels, NotCompared, SkipReason
     from conclave.regression.comparing.difference import VersionChange
     from conclave.regression.comparing.old_tree import ModelVersion
-    from conclave.regression.suites.suite import Configuration, Suite
-    from conclave.semantics.requests.request import Request
-
-
-class _Side(NamedTuple):
-    """One of the two versions, in one configuration."""
-
-    version: ModelVersion
-    request: Request
+    from conclave.regression.suites.suite import Suite
 
 
 def add_to(commands: Subcommands) -> None:
@@ -44,7 +37,8 @@ def add_to(commands: Subcommands) -> None:
             "Compare two versions of a model in the configurations of its suite, or in the one given. A version is a "
             "shipped name, path/to/file.py:Class, or a file in a commit: main:models/ring.py"
         ),
-        epilog="Exit status: 0 if no visible behavior has changed, 1 if it has, or if this is unknown.",
+        epilog="Exit status: 0 if no visible behavior has changed, 1 if it has, if this is unknown, or if no "
+        "configuration runs some changed code.",
     )
 
     command.add_argument("old", nargs="?", metavar="OLD", help="the old version")
@@ -71,6 +65,8 @@ def add_to(commands: Subcommands) -> None:
     command.add_argument(
         "--seconds", type=parse_seconds, metavar="S", help="time limit in seconds for each configuration"
     )
+    command.add_argument("--memory", metavar="SIZE", help="memory limit of a search, such as 2G")
+    command.add_argument("--threads", type=int, metavar="K", help="number of threads of a search (default: all cores)")
     command.add_argument("--large", action="store_true", help="also compare the large configurations of the suite")
     command.add_argument("--all", action="store_true", help="draw all runs, in every configuration that has changed")
     command.add_argument("--summary", metavar="FILE.md", help="write the result in Markdown, for a pull request")
@@ -113,19 +109,16 @@ def run(args: argparse.Namespace) -> int:
             write_file(args.summary, change_markdown(changes, skipped), FileKind.SUMMARY)
 
     _print_totals(changes, skipped)
-    return _exit_status(changes, skipped)
+    return _exit_status(changes, skipped, bool(args.since))
 
 
-def _exit_status(changes: Sequence[VersionChange], skipped: Sequence[NotCompared]) -> int:
+def _exit_status(changes: Sequence[VersionChange], skipped: Sequence[NotCompared], is_since: bool) -> int:
     from conclave.regression.comparing.changed_models import SkipReason
 
-    reasons = {item.reason for item in skipped}
-    if SkipReason.MISTAKE in reasons:
+    if any(item.reason is SkipReason.MISTAKE for item in skipped):
         return EXIT_USAGE
-    # A new model, or one that never worked, changes no behavior that anyone relies on.
-    if all(change.is_none for change in changes) and reasons <= {SkipReason.NEW, SkipReason.LEFT_OUT}:
-        return EXIT_OK
-    return EXIT_FAILED
+    other_models = [Status.MET] if is_since else []  # Git has shown that their files are the same
+    return exit_status([*other_models, *(change.status for change in changes), *(item.status for item in skipped)])
 
 
 def _resolve_versions(args: argparse.Namespace) -> None:
@@ -146,11 +139,10 @@ def _resolve_versions(args: argparse.Namespace) -> None:
 
 
 def _print_changed(changes: Sequence[VersionChange]) -> None:
-    """Print the configurations with changed verdicts first. Only the first gets more than a line."""
-    from conclave.command.reports.change_text import Detail, change_text
+    """Only the gravest change gets more than a line."""
+    from conclave.command.reports.change_text import Detail, change_text, gravest_first
 
-    ordered = sorted(changes, key=lambda change: (change.is_unknown, not any(change.verdicts())))
-    for k, change in enumerate(ordered):
+    for k, change in enumerate(gravest_first(changes)):
         print(change_text(change, Detail.LINE if k else Detail.SCREEN), flush=True)
 
 
@@ -158,7 +150,8 @@ def _print_totals(changes: Sequence[VersionChange], skipped: Sequence[NotCompare
     from conclave.regression.comparing.changed_models import SkipReason
 
     left_out = sum(item.reason is SkipReason.LEFT_OUT for item in skipped)
-    if not changes or len(changes) + left_out == 1:
+    failed = sum(item.status in (Status.UNCHECKED, Status.DIFFERS) for item in skipped)
+    if not changes or len(changes) + left_out + failed == 1:
         return
 
     same = sum(change.is_none for change in changes)
@@ -167,6 +160,8 @@ def _print_totals(changes: Sequence[VersionChange], skipped: Sequence[NotCompare
     suffix = f", {unknown} unknown" if unknown else ""
     if left_out:
         suffix += f"; {left_out} left out"
+    if failed:
+        suffix += f"; {plural(failed, 'change')} not compared"
     print(f"\n{plural(len(changes), 'configuration')}: {same} the same, {changed} changed{suffix}")
 
 
@@ -187,7 +182,7 @@ def _compare_since(args: argparse.Namespace, stack: ExitStack) -> Iterator[Versi
     from conclave.regression.comparing.changed_models import ChangedModels, NotCompared
 
     models = ChangedModels(args.since, stack)
-    for item in models:
+    for item in list(models):  # a base class is known as such once all files are loaded
         if isinstance(item, NotCompared):
             yield item
             continue
@@ -200,17 +195,21 @@ def _compare_since(args: argparse.Namespace, stack: ExitStack) -> Iterator[Versi
 
 
 def _why_not_compared(old: ModelVersion, new: ModelVersion, models: ChangedModels) -> SkipReason:
-    """Judge a comparison that has failed. A draft that never compiled and has no suite must not fail each commit."""
+    """Judge a comparison that has failed. A base class, or an untouched draft, must not fail each commit."""
     from conclave.regression.comparing.changed_models import SkipReason
+    from conclave.regression.comparing.pairs import configurations_of
 
-    listed = _configurations([new, old], models.suites)
+    listed = configurations_of([new, old], models.suites)
     parameters = listed[0].parameters if listed else {}
     if _compiles(old, parameters):
         return SkipReason.MISTAKE
     if _compiles(new, parameters):  # it has been fixed, and there is nothing to compare it with
         return SkipReason.UNKNOWN
     file, _, _ = new.name.rpartition(":")
-    return SkipReason.MISTAKE if models.has_suite(Path(file)) else SkipReason.LEFT_OUT
+    if models.has_suite(Path(file)):
+        return SkipReason.MISTAKE
+    is_untouched_or_base = new.model.__subclasses__() or not models.has_changed(new.model)
+    return SkipReason.LEFT_OUT if is_untouched_or_base else SkipReason.UNKNOWN
 
 
 def _compiles(version: ModelVersion, parameters: dict[str, Any]) -> bool:
@@ -230,86 +229,17 @@ def _compiles(version: ModelVersion, parameters: dict[str, Any]) -> bool:
 def _compare_pair(
     args: argparse.Namespace, old: ModelVersion, new: ModelVersion, suites: Sequence[Suite]
 ) -> Iterator[VersionChange | NotCompared]:
-    from conclave.base.deadline import Deadline
-    from conclave.language.parameter_text import parse_parameters, shown_parameters
-    from conclave.regression.comparing.changed_models import NotCompared, SkipReason
-    from conclave.semantics.requests.request import Request
+    from conclave.regression.comparing.pairs import PairOptions, VersionPair
+    from conclave.semantics.requests.memory_limit import parse_memory
 
-    sides = ((old, args.old_settings), (new, args.new_settings))
-    pair = " → ".join(" ".join([version.name, *settings]) for version, settings in sides)
-    for version, settings in sides:  # a mistake in these is not one of a configuration
-        with version.entered():
-            parse_parameters(version.model, settings)
-
-    listed = [] if args.parameters else _configurations([new, old], suites)
-    large = [config for config in listed if config.large and not args.large]
-    # None stands for the parameters of the command line, or else the defaults.
-    chosen: Sequence[Configuration | None] = [config for config in listed if config not in large] or [None]
-    is_compared = False
-    for config in chosen:
-        title = config.name if config else ""
-        parameters = config.parameters if config else args.parameters
-        deadline = Deadline(args.seconds)
-        try:
-            before, after = (Request(v.instantiate(parameters, own), v.name, deadline=deadline) for v, own in sides)
-        except UsageError as mistake:
-            if len(chosen) == 1:
-                raise
-            first_line = str(mistake).partition("\n")[0]
-            yield NotCompared(SkipReason.LEFT_OUT, f"{pair}: {title}: {first_line}")
-            continue
-
-        is_compared = True
-        own = {setting.partition("=")[0] for setting in args.new_settings}
-        shown = " ".join(f"{name}={text}" for name, text in shown_parameters(after.model).items() if name not in own)
-        heading = ": ".join(filter(None, (pair, title or shown)))
-        yield _compare(heading, _Side(old, before), _Side(new, after), args.seen.split(","), config)
-        if deadline.is_interrupted:
-            raise KeyboardInterrupt
-
-    if not is_compared:
-        raise UsageError(f"{old.name} and {new.name} have no configuration in common: give one, such as n=3")
-    for config in large:
-        yield NotCompared(SkipReason.LEFT_OUT, f"{pair}: {config.name}: it is large, and not compared without --large")
-
-
-def _compare(title: str, old: _Side, new: _Side, visible: Sequence[str], config: Configuration | None) -> VersionChange:
-    """Compare all that the configuration asks about, as well as all that the versions claim."""
-    from conclave.regression.comparing.every_n import with_proofs
-    from conclave.regression.comparing.versions import compare_versions
-    from conclave.regression.suites.suite import UNTIL
-    from conclave.semantics.results.engine_names import EVERY_N
-
-    only = config.only if config else ()
-    until = (config.chances or {}).get(UNTIL, "") if config else ""
-    before = _asking_also(*old, only)
-    after = _asking_also(*new, only)
-    change = compare_versions(title, before, after, visible, old.version.entered, new.version.entered, until)
-    if config is None or config.engine != EVERY_N:
-        return change
-    return with_proofs(change, before, after, only, config.options)
-
-
-def _asking_also(version: ModelVersion, request: Request, names: Sequence[str]) -> Request:
-    """Add those of the properties that the version has, but does not claim."""
-    from conclave.language.lemmas import needs_history
-    from conclave.semantics.requests.property_selection import existing_properties
-
-    model = request.model
-    with version.entered():
-        claimed = request.selection.names
-        about_the_past = [name.replace("_", " ") for name in model.lemma_names if needs_history(model, name)]
-        added = existing_properties(model, names) - {*claimed, *about_the_past}
-    return request.for_properties(sorted(claimed | added)) if added else request
-
-
-def _configurations(versions: Sequence[ModelVersion], suites: Sequence[Suite]) -> list[Configuration]:
-    """Return those of the suites of the first version that has any."""
-    from conclave.regression.suites.model_suites import smallest_first, suites_for
-
-    selected: list[Suite] = []
-    for version in versions:
-        selected = suites_for(version.model, suites)
-        if selected:
-            break
-    return smallest_first(selected, with_large=True)
+    options = PairOptions(
+        parameters=args.parameters,
+        old_settings=args.old_settings,
+        new_settings=args.new_settings,
+        visible=args.seen.split(","),
+        with_large=args.large,
+        seconds=args.seconds,
+        memory=parse_memory(args.memory) if args.memory else None,
+        threads=args.threads,
+    )
+    return VersionPair(old, new, options).compare(suites)

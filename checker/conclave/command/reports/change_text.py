@@ -1,7 +1,7 @@
 """Formats the differences between two versions of a model, for a terminal or a pull request."""
 
 import html
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from enum import Enum, auto
 from textwrap import indent
@@ -43,6 +43,16 @@ def change_text(change: VersionChange, detail: Detail) -> str:
     return "\n".join([f"  {status}  {change.title}", *_change_lines(change, detail), ""])
 
 
+def gravest_first(changes: Iterable[VersionChange]) -> list[VersionChange]:
+    """Order by new violations, of invariants first, then by other verdicts that have changed, and then by runs."""
+
+    def rank(change: VersionChange) -> tuple[bool, ...]:
+        loops = [trace.loop_start is not None for trace, _ in _new_violations(change)]
+        return not loops, all(loops), change.is_unknown, not any(change.verdicts())
+
+    return sorted(changes, key=rank)
+
+
 def not_compared_text(skipped: NotCompared) -> str:
     detail = f"\n{indent(skipped.detail, '    ')}" if skipped.detail else ""
     return f"  {skipped.reason.value}  {skipped.name}{detail}"
@@ -50,7 +60,7 @@ def not_compared_text(skipped: NotCompared) -> str:
 
 def change_markdown(changes: Sequence[VersionChange], skipped: Sequence[NotCompared] = ()) -> str:
     """Return a Markdown report of the changed configurations, with diagrams, and of the skipped models."""
-    changed = [change for change in changes if not change.is_none]
+    changed = gravest_first(change for change in changes if not change.is_none)
     unchanged = len(changes) - len(changed)
     unknown = sum(change.is_unknown for change in changes)
 
@@ -69,7 +79,8 @@ def change_markdown(changes: Sequence[VersionChange], skipped: Sequence[NotCompa
         parts.append(code_block("\n".join(map(not_compared_text, skipped))))
     for change in changed:
         text = code_block("\n".join(_change_lines(change, Detail.ALL)))
-        parts.append(f"<details><summary>{html.escape(change.title)}</summary>\n\n{text}\n\n</details>")
+        summary = html.escape(f"{change.title} ({_gist(change)})")
+        parts.append(f"<details><summary>{summary}</summary>\n\n{text}\n\n</details>")
     if unchanged and changed:
         parts.append(f"{unchanged} are the same.")
     return "\n\n".join(parts) + "\n"

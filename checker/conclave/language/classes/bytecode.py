@@ -128,6 +128,13 @@ def calls_base(function: object, name: str) -> bool:
     return isinstance(function, FunctionType) and any(use.on_base and use.name == name for use in uses_in(function))
 
 
+def is_overridden(cls: type, function: FunctionType) -> bool:
+    """Return whether a subclass replaces this method of a base of ``cls``, without calling it."""
+    name = function.__name__
+    members = [function_of(vars(base)[name]) for base in cls.__mro__ if name in vars(base)]
+    return function in members and not all(calls_base(heir, name) for heir in members[: members.index(function)])
+
+
 def returns_nothing(function: FunctionType) -> bool:
     # In ``return x if c else None``, a jump to the return skips the constant before it.
     returned = [

@@ -1,7 +1,7 @@
 """Comparing two versions of a model (``conclave diff``), and mutation testing (``conclave mutate``).
 
-Start with ``versions.py``, which chooses among three methods. Runs are compared by what is observable in them
-(``observations.py``).
+Start with ``pairs.py``, which chooses the configurations, and ``versions.py``, which compares one by three methods.
+Runs are compared by what is observable in them (``observations.py``).
 
 - State graphs: ``difference.py`` explores both versions, and ``trace_inclusion.py`` looks for a run that only one
   has.

@@ -29,25 +29,32 @@ from conclave.regression.comparing.old_tree import (
     root_of_repository,
 )
 from conclave.regression.suites.suite import Suite, is_suite, read_suite
+from conclave.semantics.results.passing import Status
 
 
 class SkipReason(Enum):
     NEW = "new"
     REMOVED = "REMOVED"
     UNKNOWN = "unknown"
-    """The old version is invalid."""
+    """The old version is invalid, a version refuses a configuration, or no configuration runs a changed statement."""
     MISTAKE = "ERROR"
     LEFT_OUT = "left out"
-    """Both versions are invalid, like a draft or a base class, and no suite names the model."""
+    """The suite calls a configuration large, or the change cannot have touched a model that has ever worked."""
 
 
 @dataclass(frozen=True)
 class NotCompared:
-    """A model or file that does not have two valid versions."""
+    """A file, model or configuration that does not have two valid versions, or code that has not run."""
 
     reason: SkipReason
     name: str
     detail: str = ""
+
+    @property
+    def status(self) -> Status:
+        """A new model changes no behavior that anyone relies on."""
+        statuses = {SkipReason.NEW: Status.MET, SkipReason.LEFT_OUT: Status.SKIPPED, SkipReason.REMOVED: Status.DIFFERS}
+        return statuses.get(self.reason, Status.UNCHECKED)
 
 
 def suites_of_repository(root: Path) -> list[Suite]:
@@ -93,6 +100,9 @@ class ChangedModels:
 
     def has_suite(self, file: Path) -> bool:
         return any(_model_file(suite) == file.resolve() for suite in self.suites)
+
+    def has_changed(self, model: type[Model]) -> bool:
+        return any(path.resolve() in self._changed for path in dependencies_of(model).files)
 
     @cached_property
     def _tree(self) -> OldTree:

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, nullcontext
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from itertools import groupby, pairwise
 from typing import NamedTuple
 
@@ -25,6 +25,7 @@ from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.search.exploration import explore
 from conclave.language.rules import Pace
 from conclave.language.timeouts.rates import drift_rate_of
+from conclave.regression.comparing.coverage import Line, reached_lines
 from conclave.regression.comparing.observations import (
     MESSAGES,
     PROPERTIES,
@@ -42,6 +43,7 @@ from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.cutoffs import HORIZON_KINDS
+from conclave.semantics.results.passing import Status
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import Trace
@@ -81,11 +83,13 @@ class BehaviorDifference:
 
     only_old, only_new: a run that only this version has, if there is one.
     unknown: why the comparison is incomplete, or "".
+    reached: if state graphs were compared, the lines that the steps of each version have run.
     """
 
     only_old: DistinguishingRun | None = None
     only_new: DistinguishingRun | None = None
     unknown: str = ""
+    reached: tuple[frozenset[Line] | None, frozenset[Line] | None] = field(default=(None, None), compare=False)
 
     @property
     def is_none(self) -> bool:
@@ -108,6 +112,7 @@ class _ExploredVersion:
         self._names = table
         if Traits.of(request.model).has_compiled_steps:
             audit_search(exploration)
+        self.reached = reached_lines(exploration)
 
         self.behavior = ObservedGraph(
             np.asarray(graph.offsets, np.int64),
@@ -232,7 +237,8 @@ def behavior_difference(
     with in_old():
         old_run = before.distinguishing_run(only_old, after)
     with in_new():
-        return BehaviorDifference(old_run, after.distinguishing_run(only_new, before))
+        new_run = after.distinguishing_run(only_new, before)
+    return BehaviorDifference(old_run, new_run, reached=(before.reached, after.reached))
 
 
 def _unmatched_runs(old: ObservedGraph, new: ObservedGraph) -> tuple[Sequence[int] | None, Sequence[int] | None]:
@@ -268,6 +274,10 @@ class VersionChange:
         decided = any(all(v is None or v.outcome is not Outcome.UNKNOWN for v in pair) for pair in pairs)
         has_run = self.difference.only_old or self.difference.only_new
         return not (self.is_none or decided or has_run or self.figures)
+
+    @property
+    def status(self) -> Status:
+        return Status.UNCHECKED if self.is_unknown else Status.of(self.is_none)
 
     def verdicts(self) -> Iterator[tuple[str, Verdict | None, Verdict | None]]:
         """Yield (name, old, new) for each property whose outcome, mark, vacuity or length of run has changed."""

@@ -6,6 +6,7 @@
 4. The verdicts of the default engine, and the state graphs after all if they may fit.
 With zones, the verdicts come first, then a proof, and last a short attempt with ticks.
 If an ``int`` grows forever, the verdicts are followed by a proof for wide numbers, by runs, and by bounded graphs.
+If a suite names another engine, saved runs or wider limits, its verdicts follow step 1, as ``check`` gets them.
 """
 
 from __future__ import annotations
@@ -52,6 +53,7 @@ from conclave.regression.comparing.difference import (
     VersionChange,
     behavior_difference,
 )
+from conclave.regression.comparing.every_n import with_proofs
 from conclave.regression.comparing.growing_numbers import (
     Version,
     has_growing_numbers,
@@ -74,13 +76,15 @@ from conclave.regression.comparing.timing import (
     left_out_above,
     with_measured_durations,
 )
+from conclave.regression.suites.deciding import decide
 from conclave.regression.suites.evidence import uses_int
 from conclave.regression.suites.limits import bounds_of, count_zones
+from conclave.regression.suites.suite import UNTIL, Configuration
 from conclave.semantics.compiler.size_limits import too_many_initial
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import inapplicable_properties
-from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE
+from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, SIMULATE
 from conclave.semantics.results.limits import ROOM_FOR_DUPLICATES, Limit, describe_bounds
 from conclave.semantics.results.verdict import Outcome, Run
 
@@ -112,15 +116,15 @@ def compare_versions(
     visible: Sequence[str],
     in_old: EnterTree,
     in_new: EnterTree,
-    until: str = "",
+    configuration: Configuration | None = None,
 ) -> VersionChange:
     """Compare verdicts and ``visible`` behavior. Raises ``ModelMistake`` and ``UsageError``, like the explorer.
 
-    until: the goal whose probability is compared; by default, agreement on a leader.
+    configuration: that of a suite, whose settings the requests have. It chooses the engine, and the goal of chances.
     """
     for request in (old, new):
         check_observed(request.model, visible)
-    change = _Comparison(title, old, new, visible, in_old, in_new, until).decide()
+    change = _Comparison(title, old, new, visible, in_old, in_new, configuration).decide()
     figures = (*_changed_limit(old.model, new.model), *changed_durations(old.model, new.model), *change.figures)
     if not figures and (change.is_none or change.is_unknown):
         figures = tuple(changed_coverage(old.model, new.model))
@@ -143,14 +147,15 @@ class _Comparison:
         visible: Sequence[str],
         in_old: EnterTree,
         in_new: EnterTree,
-        until: str,
+        configuration: Configuration | None,
     ) -> None:
         self._old = old
         self._new = new
         self._visible = visible
         self._in_old = in_old
         self._in_new = in_new
-        self._until = until
+        self._configuration = configuration
+        self._until = (configuration.chances or {}).get(UNTIL, "") if configuration else ""
         self._deadline = old.deadline
         self._title = title
         self._rules: RuleComparison | None = None
@@ -159,19 +164,62 @@ class _Comparison:
         """The old model with the sizes that a search has needed."""
 
     def decide(self) -> VersionChange:
-        if not all(Traits.of(request.model).has_compiled_steps for request in (self._old, self._new)):
-            change = self._by_states(self._explore(self._old, self._in_old), self._explore(self._new, self._in_new))
-            return with_measured_durations(change, self._old, self._new)
+        config = self._configuration
+        if config is not None and config.engine == EVERY_N:
+            return with_proofs(self._by_behavior(), self._old, self._new, config)
+        if config is None or (config.engine == EXPLORER and not config.replay and config.wider == 1):
+            return self._by_behavior()
+
+        # The explorer may be unable to finish what the suite leaves to other means, and these may go further.
+        if config.wider == 1 and self._has_compiled_steps and not self._has_zones:
+            self._try_rules()
+            if self._proof:
+                return self._by_rules_or_states()
+        after = self._as_in_suite(self._new.until(self._share(1 / 3)), self._in_new, config)
+        before = self._as_in_suite(self._old.until(self._share(1 / 2)), self._in_old, config)
+        change = self._change(before, after, self._found or BehaviorDifference(), is_exhaustive=False)
+        if not change.is_none:
+            return change
+        behavior = self._by_behavior()
+        if behavior.is_none and config.wider > 1 and (undecided := ", ".join(change.undecided())):
+            reason = f"with wider = {config.wider}, {undecided} is not decided; allow more time with --seconds"
+            return replace(change, difference=BehaviorDifference(unknown=reason))
+        return behavior
+
+    def _as_in_suite(self, request: Request, entered: EnterTree, configuration: Configuration) -> Run:
+        with entered():
+            result, _ = decide(request.with_options({"exhaustive": True}), configuration)
+            result = simplify_traces(result, deadline=self._deadline)
+        self._deadline.is_interrupted |= result.interrupted
+        return result
+
+    @property
+    def _has_compiled_steps(self) -> bool:
+        return all(Traits.of(request.model).has_compiled_steps for request in (self._old, self._new))
+
+    @property
+    def _has_zones(self) -> bool:
         with self._in_old():
             had_zones = time_method(self._old).is_by_zones
         with self._in_new():
-            has_zones_now = time_method(self._new).is_by_zones
-        if had_zones or has_zones_now:
-            return self._by_zones()
+            return had_zones or time_method(self._new).is_by_zones
 
-        self._compile(self._old.model, self._new.model)
-        self._attempt(lambda rules: rules.run_in_lockstep(_FIRST_STEPS), _SEARCH_SECONDS)
-        self._attempt(RuleComparison.prove, _PROOF_SECONDS, share=1)
+    def _by_behavior(self) -> VersionChange:
+        if not self._has_compiled_steps:
+            change = self._by_states(self._explore(self._old, self._in_old), self._explore(self._new, self._in_new))
+            return with_measured_durations(change, self._old, self._new)
+        if self._has_zones:
+            return self._by_zones()
+        self._try_rules()
+        return self._by_rules_or_states()
+
+    def _try_rules(self) -> None:
+        if self._rules is None:
+            self._compile(self._old.model, self._new.model)
+            self._attempt(lambda rules: rules.run_in_lockstep(_FIRST_STEPS), _SEARCH_SECONDS)
+            self._attempt(RuleComparison.prove, _PROOF_SECONDS, share=1)
+
+    def _by_rules_or_states(self) -> VersionChange:
         rules = self._rules
         # The verdicts of a search also look beyond the horizon and at competing candidates, which the proof does not.
         has_competition = asks_about_competition(self._old) or asks_about_competition(self._new)
@@ -190,8 +238,8 @@ class _Comparison:
     def _by_zones(self) -> VersionChange:
         """The default engine may search only a copy with counters, whose sizes would not do for the proof."""
         old, new = (request.with_options({"exhaustive": True}) for request in (self._old, self._new))
-        before = self._check(old.until(self._limit(_PROOF_SECONDS, 1 / 2)), self._in_old, EXPLORER)
-        after = self._check(new.until(self._limit(_PROOF_SECONDS, 1)), self._in_new, EXPLORER)
+        before = self._check(old.until(self._time_for_zones(1 / 2)), self._in_old, EXPLORER)
+        after = self._check(new.until(self._time_for_zones(1)), self._in_new, EXPLORER)
         if not before.is_complete or not after.is_complete:
             reason = next((v.reason for v in (*after.verdicts, *before.verdicts) if not v.is_final), self._obstacle())
             return self._change(before, after, BehaviorDifference(unknown=reason), is_exhaustive=False)
@@ -327,6 +375,8 @@ class _Comparison:
         return self._check(request.with_options({"exhaustive": True, "count_messages": has_goal}), entered)
 
     def _check(self, request: Request, entered: EnterTree, engine: str = AUTO) -> Run:
+        if self._configuration is not None and self._configuration.engine == EXPLORER:
+            request = request.with_options({**request.options, **self._configuration.options})
         with entered():
             result = simplify_traces(run_engine(request, engine), deadline=self._deadline)
         self._deadline.is_interrupted |= result.interrupted
@@ -348,7 +398,8 @@ class _Comparison:
             difference = replace(self._found or difference, unknown="; ".join(filter(None, reasons)))
         evidence = _evidence_of_states(before, after)
         if difference.is_none:
-            difference, left_out = further_difference(self._old, self._new, self._visible, self._in_old, self._in_new)
+            further, left_out = further_difference(self._old, self._new, self._visible, self._in_old, self._in_new)
+            difference = difference if further.is_none and not any(further.reached) else further
             evidence = "; ".join(filter(None, [evidence, left_out]))
         figures = (*changed_assumptions(before, after), *changed_failover(before, after))
         change = self._change(before, after, difference, evidence=_limited(evidence, limits), figures=figures)
@@ -543,6 +594,18 @@ class _Comparison:
             end = time.process_time() + seconds
             limit.is_needless = lambda: time.process_time() > end
         return limit
+
+    def _time_for_zones(self, share: float) -> Deadline:
+        """A configuration of a suite has the time that ``check`` gives it."""
+        config = self._configuration
+        if config is None or config.engine != EXPLORER:
+            return self._limit(_PROOF_SECONDS, share)
+        return self._share(share) if config.seconds is None else self._limit(config.seconds, share)
+
+    def _share(self, share: float) -> Deadline:
+        """Return a share of the user's time limit, if there is one."""
+        remaining = self._deadline.remaining
+        return self._deadline if remaining is None else Deadline(share * remaining)
 
     def _limit(self, seconds: float, share: float) -> Deadline:
         remaining = 0 if self._deadline.is_interrupted else self._deadline.remaining

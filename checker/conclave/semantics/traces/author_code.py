@@ -2,8 +2,11 @@
 
 from collections.abc import Callable
 from contextlib import AbstractContextManager, nullcontext
+from types import FunctionType
 from typing import Any, ClassVar
 
+from conclave.language.classes.bytecode import is_overridden
+from conclave.language.classes.referenced_names import hook_names, is_users, reachable, user_functions
 from conclave.language.model import Model
 from conclave.language.properties import Property
 from conclave.semantics.interpreter.interpreter import Interpreter
@@ -22,6 +25,17 @@ class AuthorCode(SubjectInterface):
     def is_traced(self, base: type) -> bool:
         """Return whether the lines of a step are also looked for in this base of a source class."""
         return base not in Model.__mro__
+
+    def checked_functions(self) -> list[tuple[type, FunctionType]]:
+        """Return the author's functions that steps and properties may call, each with the class that it serves."""
+        cls = type(self.model)
+        hooks = hook_names(base for base in cls.__mro__ if not is_users(base)) - {"check_parameters"}
+        _, called = reachable(cls, [*cls.rule_names, *cls.invariant_names, *cls.temporal_names, *hooks])
+        return [(cls, f) for f in user_functions(cls) if f in called and not is_overridden(cls, f)]
+
+    def reached_lines(self) -> frozenset[tuple[str, int]] | None:
+        """Return the lines that the searches so far have run in Python, or None if these are not traced."""
+        return None
 
     def source_function(self, function: Callable[..., Any]) -> Callable[..., Any]:
         """Return the function of a property as its author wrote it."""

@@ -7,7 +7,7 @@ once the search looks it up. A fully covered function is no longer traced.
 import inspect
 import sys
 from collections.abc import Callable, Iterable
-from types import CodeType, FrameType
+from types import CodeType, FrameType, FunctionType
 from typing import Any, TypeVar
 
 from conclave.base.annotations import ANNOTATION_ATTRIBUTES, own_members
@@ -51,6 +51,9 @@ class LineTracer:
         self._pending: dict[int, set[SourceLine]] = {}
         """The unreached lines of each code object, by ``id``. ``_codes`` keeps the objects alive."""
         self._seen: set[SourceLine] = set()
+
+    def follows(self, function: FunctionType) -> bool:
+        return function.__code__.co_filename in self._files
 
     def traced(self, function: Callable[..., T], *arguments: Any) -> T:
         """Call a function and note the lines that it runs, for ``new_lines``."""

@@ -1,0 +1,181 @@
+"""The statements in which the author's code of two versions differs, so that ``diff`` can tell if any never ran.
+
+Statements are compared as text, with constants and defaults replaced by their values, wherever these are defined.
+Names that only one version has, and local names, are numbered, so that a renaming changes no statement.
+"""
+
+import ast
+import builtins
+import copy
+import keyword
+import re
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from difflib import SequenceMatcher
+from enum import Enum
+from numbers import Number
+from types import FunctionType, ModuleType
+from typing import NamedTuple
+
+from conclave.base.errors import ModelMistake
+from conclave.language.classes.referenced_names import hook_names, is_users
+from conclave.language.model import Model
+from conclave.language.params import Parameter
+from conclave.regression.comparing.coverage import Line
+from conclave.semantics.frontend.source import FunctionSource, source_of
+from conclave.semantics.traces.author_code import AuthorCode
+
+_NAME = re.compile(r"[^\W\d]\w*")
+_BLOCKS = ("body", "orelse", "handlers", "finalbody", "cases")
+
+
+class Statement(NamedTuple):
+    """A simple statement, the head of a compound one, or that of a function. It has run if one of its lines has."""
+
+    function: str
+    file: str
+    lines: range
+    text: str
+
+    def is_among(self, executed: frozenset[Line]) -> bool:
+        return any((self.file, line) in executed for line in self.lines)
+
+
+def statements_of(model: Model) -> list[Statement]:
+    """Return the statements that the steps and properties of a model may run."""
+    statements: list[Statement] = []
+    for owner, function in AuthorCode.of(model).checked_functions():
+        with suppress(ModelMistake):  # without a source, nothing that is compiled calls it
+            statements += _statements(source_of(function), owner, type(model))
+    return statements
+
+
+def changed_statements(
+    old: Sequence[Statement], new: Sequence[Statement], model: type[Model]
+) -> tuple[list[Statement], list[Statement]]:
+    """Return those that only the old version has, and those that only the new one has."""
+    old_names, new_names = ({name for s in side for name in _NAME.findall(s.text)} for side in (old, new))
+    shared = {*(old_names & new_names), *keyword.kwlist, *vars(builtins)}
+    shared |= hook_names(base for base in model.__mro__ if not is_users(base))
+    before, after = _by_function(old, shared), _by_function(new, shared)
+
+    removed: list[Statement] = []
+    added: list[Statement] = []
+    for name in before | after:
+        first, second = before.get(name, []), after.get(name, [])
+        matcher = SequenceMatcher(None, [s.text for s in first], [s.text for s in second], autojunk=False)
+        for tag, i, j, k, m in matcher.get_opcodes():
+            if tag != "equal":
+                removed += first[i:j]
+                added += second[k:m]
+    return removed, added
+
+
+def _by_function(statements: Sequence[Statement], shared: set[str]) -> dict[str, list[Statement]]:
+    numbers: dict[str, str] = {}
+
+    def numbered(name: re.Match[str]) -> str:
+        return name[0] if name[0] in shared else numbers.setdefault(name[0], f"#{len(numbers)}")
+
+    functions: dict[str, list[Statement]] = {}
+    for statement in statements:
+        function = _NAME.sub(numbered, statement.function)
+        functions.setdefault(function, []).append(statement._replace(text=_NAME.sub(numbered, statement.text)))
+    return functions
+
+
+def _statements(source: FunctionSource, owner: type, model: type[Model]) -> Iterator[Statement]:
+    tree = source.tree
+    name = source.function.__name__
+    normalize = _Normalizer(source, owner, model)
+
+    def walk(block: Sequence[ast.AST], path: str) -> Iterator[Statement]:
+        for node in filter(_has_effect, block):
+            head = copy.copy(node)
+            inner = {field: getattr(node, field) for field in _BLOCKS if hasattr(node, field)}
+            for field in inner:
+                setattr(head, field, [])
+            lines = [part.lineno for part in ast.walk(head) if hasattr(part, "lineno")]
+            yield Statement(name, source.file, range(min(lines), max(lines) + 1), f"{path} {normalize.text(head)}")
+            for field, statements in inner.items():
+                yield from walk(statements, f"{path}{_BLOCKS.index(field)}")
+
+    if body := list(walk(source.body, "")):
+        marks = " ".join(map(normalize.text, [*getattr(tree, "decorator_list", ()), tree.args]))
+        yield Statement(name, source.file, range(tree.lineno, (tree.end_lineno or tree.lineno) + 1), f"{name} {marks}")
+        yield from body
+
+
+def _has_effect(node: ast.AST) -> bool:
+    """Leave out what has no code, and what is meant to be unreachable."""
+    match node:
+        case ast.Pass() | ast.Global() | ast.Nonlocal() | ast.Expr(ast.Constant()) | ast.AnnAssign(value=None):
+            return False
+        case ast.Raise() | ast.Assert(ast.Constant(False)):
+            return False
+    return True
+
+
+class _Normalizer(ast.NodeTransformer):
+    """Numbers the local names of a function, drops its annotations, and writes its constants as values."""
+
+    def __init__(self, source: FunctionSource, owner: type, model: type[Model]) -> None:
+        self._source = source
+        self._owner = owner
+        self._model = model
+        self._locals = {name: f"@{k}" for k, name in enumerate(source.parameters)}
+
+    def text(self, node: ast.AST) -> str:
+        return ast.unparse(self.visit(copy.deepcopy(node)))
+
+    def visit_arg(self, node: ast.arg) -> ast.AST:
+        return ast.arg(self._locals.setdefault(node.arg, f"@{len(self._locals)}"))
+
+    def visit_Name(self, node: ast.Name) -> ast.AST:
+        if node.id in self._source.local_names or node.id in self._locals:
+            return ast.Name(self._locals.setdefault(node.id, f"@{len(self._locals)}"))
+        return self._with_value(node)
+
+    def visit_Constant(self, node: ast.Constant) -> ast.AST:
+        return ast.Name(str(_constant(node.value)))
+
+    def visit_Attribute(self, node: ast.Attribute) -> ast.AST:
+        return self._with_value(node)
+
+    def _with_value(self, node: ast.Name | ast.Attribute) -> ast.AST:
+        value = self._value(node)
+        if isinstance(value, Parameter):
+            return ast.Name(f"{value.name}={_constant(value.default)}")
+        text = _constant(value)
+        return self.generic_visit(node) if text is None else ast.Name(text)
+
+    def _value(self, node: ast.expr) -> object:
+        """Return what a dotted name stands for outside the function, or ``...`` if only a run can tell."""
+        if isinstance(node, ast.Name):
+            if node.id in self._source.parameters[:1]:
+                return self._owner
+            with suppress(KeyError):
+                return ... if node.id in self._source.local_names else self._source.outer(node.id)
+        if isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Load):
+            holder = self._value(node.value)
+            if holder is self._owner and node.attr in self._model.declared_parameters:
+                return self._model.declared_parameters[node.attr]
+            if isinstance(holder, type | ModuleType) or is_users(holder) or isinstance(holder, tuple):
+                return getattr(holder, node.attr, ...)
+        return ...
+
+
+def _constant(value: object) -> str | None:
+    """Return the text of plain data, and None for anything else."""
+    if isinstance(value, Enum):
+        return f"{type(value).__name__}.{value.name}"
+    if value is None or isinstance(value, Number | range):
+        return str(value)
+    if isinstance(value, str):
+        return str([*map(ord, value)])  # a word might be taken for a name that has changed
+    if isinstance(value, FunctionType):
+        return value.__name__
+    if isinstance(value, dict | list | tuple | set | frozenset):
+        parts = [str(_constant(part)) for part in (value.items() if isinstance(value, dict) else value)]
+        return f"({', '.join(sorted(parts) if isinstance(value, set | frozenset) else parts)})"
+    return None

@@ -1,0 +1,338 @@
+"""Chooses the configurations in which two versions of a model are compared, and finds the changes that none covers.
+
+First come those of the command line, or else of the suites of both versions, or else the defaults and the faults that
+the model says it ``survives``. If all are the same although code has changed (``changed_code.py``), further ones
+follow: with those faults, with the changed defaults that the suite overrides, and with each fault or switch that runs
+a changed statement which has not run yet (``coverage.py``). What none of them runs is unknown.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from os.path import relpath
+from pathlib import Path
+from typing import Any
+
+from conclave.base.deadline import Deadline
+from conclave.base.errors import ConclaveError, UsageError
+from conclave.checking.faults.faults import faults_of, in_units_of
+from conclave.language.faults.survived import survived_faults
+from conclave.language.lemmas import needs_history
+from conclave.language.model import Model
+from conclave.language.parameter_text import parse_parameters, shown_parameters
+from conclave.regression.comparing.changed_code import Statement, changed_statements, statements_of
+from conclave.regression.comparing.changed_models import NotCompared, SkipReason
+from conclave.regression.comparing.coverage import Line, covered_lines
+from conclave.regression.comparing.difference import VersionChange
+from conclave.regression.comparing.old_tree import ModelVersion
+from conclave.regression.comparing.versions import compare_versions
+from conclave.regression.suites.deciding import with_settings
+from conclave.regression.suites.model_suites import smallest_first, suites_for
+from conclave.regression.suites.suite import Configuration, Suite, read_suite
+from conclave.semantics.requests.property_selection import existing_properties
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EVERY_N
+
+_FURTHER_SECONDS = 30.0
+"""For a configuration that the user has not asked for, unless there is a time limit."""
+
+Parameters = Sequence[str] | Mapping[str, Any]
+"""As on the command line, or as in a suite."""
+
+
+@dataclass(frozen=True)
+class PairOptions:
+    """The command line of ``conclave diff``. The settings are parameters of one version alone."""
+
+    parameters: Sequence[str]
+    old_settings: Sequence[str]
+    new_settings: Sequence[str]
+    visible: Sequence[str]
+    with_large: bool
+    seconds: float | None
+    memory: int | None
+    threads: int | None
+
+
+@dataclass(frozen=True)
+class _Case:
+    """One configuration.
+
+    earlier: its parameters in the old suite, for an old version that refuses the present ones.
+    added: parameters that take precedence.
+    """
+
+    parameters: Parameters = ()
+    configuration: Configuration | None = None
+    earlier: Parameters | None = None
+    added: Sequence[str] = ()
+
+
+@dataclass(frozen=True)
+class _Compared:
+    case: _Case
+    requests: tuple[Request, Request]
+    change: VersionChange
+
+
+class VersionPair:
+    def __init__(self, old: ModelVersion, new: ModelVersion, options: PairOptions) -> None:
+        self._old = old
+        self._new = new
+        self._options = options
+        sides = ((old, options.old_settings), (new, options.new_settings))
+        self._name = " → ".join(" ".join([version.name, *settings]) for version, settings in sides)
+        for version, settings in sides:  # a mistake in these is not one of a configuration
+            with version.entered():
+                parse_parameters(version.model, settings)
+
+    def compare(self, suites: Sequence[Suite]) -> Iterator[VersionChange | NotCompared]:
+        """Raise ``UsageError`` if the versions have no configuration in common."""
+        cases = [_Case(self._options.parameters)] if self._options.parameters else self._of_suites(suites)
+        configs = [case.configuration for case in cases if case.configuration]
+        large = [config for config in configs if config.large and not self._options.with_large]
+        cases = [case for case in cases if case.configuration not in large] or self._without_suite()
+
+        compared: list[_Compared] = []
+        for case in cases:
+            try:
+                requests = self._requests(case, self._options.seconds)
+            except UsageError as mistake:
+                if len(cases) == 1:
+                    raise
+                yield NotCompared(SkipReason.UNKNOWN, self._title(case), str(mistake).partition("\n")[0])
+                continue
+            compared.append(self._compare(case, requests))
+            yield compared[-1].change
+            if requests[0].deadline.is_interrupted:
+                raise KeyboardInterrupt
+
+        if not compared:
+            names = f"{self._old.name} and {self._new.name}"
+            raise UsageError(f"{names} have no configuration in common: give one, such as n=3")
+        for config in large:
+            title = f"{self._name}: {config.name}: it is large, and not compared without --large"
+            yield NotCompared(SkipReason.LEFT_OUT, title)
+        if all(one.change.is_none for one in compared):
+            yield from self._for_defaults(compared)
+            yield from self._for_unrun_code(compared)
+
+    # The configurations that are asked for.
+
+    def _of_suites(self, suites: Sequence[Suite]) -> list[_Case]:
+        """A commit that changes the suite, too, is also compared in the configurations that it takes away."""
+        present = configurations_of([self._new, self._old], suites)
+        earlier = self._earlier_configurations({config.suite for config in present})
+        by_name = {(config.suite.name, config.name): config.parameters for config in earlier}
+        cases = [_Case(c.parameters, c, by_name.get((c.suite.name, c.name))) for c in present]
+
+        names = {(config.suite.name, config.name) for config in present}
+        for config in earlier:
+            is_kept = any((c.parameters, c.only) == (config.parameters, config.only) for c in present)
+            is_renamed = not config.parameters.keys() <= self._new.model.declared_parameters.keys()
+            if not is_kept and not (is_renamed and (config.suite.name, config.name) in names):
+                cases.append(_Case(config.parameters, replace(config, name=f"{config.name}, as in the old suite")))
+        return cases
+
+    def _earlier_configurations(self, files: set[Path]) -> list[Configuration]:
+        tree = self._old.tree
+        if tree is None:
+            return []
+        old_files = [path for path in map(tree.old_path, sorted(files)) if path and path.is_file()]
+        with suppress(UsageError), self._old.entered():  # the commit may have mended an invalid suite
+            found = suites_for(self._old.model, list(map(read_suite, old_files)))
+            return smallest_first(found, with_large=True)
+        return []
+
+    def _without_suite(self) -> list[_Case]:
+        return [_Case(), *(_Case(added=faults) for faults in self._survived() if faults)]
+
+    def _survived(self) -> list[tuple[str, ...]]:
+        """Return the faults that each version is meant to survive, as far as the command line leaves them open."""
+        declared = [survived_faults(version.model) or {} for version in (self._new, self._old)]
+        return list(dict.fromkeys(self._assignments(faults) for faults in declared))
+
+    def _assignments(self, values: Mapping[str, str]) -> tuple[str, ...]:
+        options = self._options
+        given = {one.partition("=")[0] for one in (*options.parameters, *options.old_settings, *options.new_settings)}
+        return tuple(f"{name}={text}" for name, text in values.items() if name not in given)
+
+    # Further configurations.
+
+    def _for_defaults(self, compared: Sequence[_Compared]) -> Iterator[VersionChange | NotCompared]:
+        """Compare the changed defaults for which every configuration of the suite has a value of its own."""
+        old, new = (version.model.declared_parameters for version in (self._old, self._new))
+        names = [name for name in new if name in old and str(old[name].default) != str(new[name].default)]
+        unused = [name for name in names if all(name in one.case.parameters for one in compared)]
+        first = compared[0].case
+        if unused and isinstance(first.parameters, Mapping):
+            case = _Case({name: value for name, value in first.parameters.items() if name not in unused})
+            reason = f"for the default of {', '.join(unused)}"
+            try:
+                yield self._compare(case, self._requests(case, self._further_seconds), reason).change
+            except UsageError as mistake:
+                yield NotCompared(SkipReason.UNKNOWN, f"{self._name}: {reason}", str(mistake).partition("\n")[0])
+
+    def _for_unrun_code(self, compared: Sequence[_Compared]) -> Iterator[VersionChange | NotCompared]:
+        changed = unrun = self._changed_statements(compared)
+        if not any(changed):
+            return
+        for one in compared:
+            unrun = self._still_unrun(unrun, one.requests, one.change.difference.reached)
+        base = max(compared, key=lambda one: one.requests[1].model.parameters.get("n", 0))
+        switched_off = self._still_unrun(unrun, base.requests)
+        reason = f"for the change in {_functions(unrun if any(unrun) else changed)}"
+        survived = [faults for faults in self._survived() if not any(_has(one, faults) for one in compared)]
+
+        additions = self._additions(base.requests[1].model) if any(unrun) else []
+        for added in dict.fromkeys([*survived, *additions]):
+            case = replace(base.case, added=(*base.case.added, *added), configuration=_unrestricted(base.case))
+            try:
+                requests = self._requests(case, self._further_seconds)
+                # Each fault that switches code on counts: a crash runs ``forget``, but only a restart shows its effect.
+                is_due = self._still_unrun(switched_off, requests) != switched_off
+                if not is_due and added not in survived and self._still_unrun(unrun, requests) == unrun:
+                    continue
+                change = self._compare(case, requests, reason).change
+            except ConclaveError:  # the model refuses this fault
+                continue
+            if requests[0].deadline.is_interrupted:
+                raise KeyboardInterrupt
+            if change.is_none:
+                rest = self._still_unrun(unrun, requests, change.difference.reached)
+                if is_due or added in survived or rest != unrun:
+                    yield change
+                unrun = rest
+            elif is_due or not change.is_unknown:
+                yield change
+                return
+
+        if any(unrun):
+            remedy = "add a configuration that does to the suite, or give its parameters"
+            lines = [*self._places(unrun), remedy]
+            title = f"{self._name}: no configuration runs the change in {_functions(unrun)}"
+            yield NotCompared(SkipReason.UNKNOWN, title, "\n".join(lines))
+
+    def _changed_statements(self, compared: Sequence[_Compared]) -> list[list[Statement]]:
+        """Leave out the rules that the suite expects never to be enabled."""
+        statements = []
+        for version, request in zip((self._old, self._new), compared[0].requests, strict=True):
+            with version.entered():
+                statements.append(statements_of(request.model))
+        never = [{*one.case.configuration.never} if one.case.configuration else set() for one in compared]
+        excused = set.intersection(*never)
+        changed = changed_statements(statements[0], statements[1], self._new.model)
+        return [[statement for statement in side if statement.function not in excused] for side in changed]
+
+    def _still_unrun(
+        self,
+        unrun: Sequence[Sequence[Statement]],
+        requests: Sequence[Request],
+        reached: Sequence[frozenset[Line] | None] = (None, None),
+    ) -> list[list[Statement]]:
+        rest = []
+        for version, statements, request, lines in zip((self._old, self._new), unrun, requests, reached, strict=True):
+            with version.entered():
+                covered = covered_lines(request, lines) if statements else None
+            # If nothing tells which lines run, as in an actor before its search, any may.
+            rest.append([one for one in statements if covered is not None and not one.is_among(covered)])
+        return rest
+
+    def _additions(self, model: Model) -> list[tuple[str, ...]]:
+        """Return each single fault of a model, and each of its switches turned."""
+        declared = type(model).declared_parameters
+        faults = [in_units_of(model, fault).values for fault in faults_of(type(model))]
+        switches = [{name: not value} for name, value in model.parameters.items() if isinstance(value, bool)]
+        further = ({name: declared[name].show(value) for name, value in one.items()} for one in (*faults, *switches))
+        return list(filter(None, map(self._assignments, further)))
+
+    def _places(self, unrun: Sequence[Sequence[Statement]]) -> Iterator[str]:
+        """Yield the first line of each function, in the new version if that has one."""
+        tree = self._old.tree
+        places: dict[str, str] = {}
+        for statement in (*unrun[1], *unrun[0]):
+            file = Path(statement.file)
+            shown = relpath(file)
+            if tree is not None and file.is_relative_to(tree.folder):
+                shown = f"{tree.revision}:{relpath(tree.root / file.relative_to(tree.folder))}"
+            places.setdefault(statement.function, f"{shown}:{statement.lines.start} in {statement.function}")
+        yield from places.values()
+
+    @property
+    def _further_seconds(self) -> float:
+        return _FURTHER_SECONDS if self._options.seconds is None else self._options.seconds
+
+    # One configuration.
+
+    def _requests(self, case: _Case, seconds: float | None) -> tuple[Request, Request]:
+        """Raise ``UsageError`` if a version refuses the parameters."""
+        options = self._options
+        old_settings, new_settings = (
+            _latest([*case.added, *own]) for own in (options.old_settings, options.new_settings)
+        )
+        new = self._new.instantiate(case.parameters, new_settings)
+        try:
+            old = self._old.instantiate(case.parameters, old_settings)
+        except UsageError:
+            if case.earlier is None:
+                raise
+            old = self._old.instantiate(case.earlier, old_settings)
+
+        deadline = Deadline(seconds)
+        return self._request(self._old, old, case, deadline), self._request(self._new, new, case, deadline)
+
+    def _request(self, version: ModelVersion, model: Model, case: _Case, deadline: Deadline) -> Request:
+        request = Request(model, version.name, (), self._options.memory, deadline, self._options.threads)
+        config = case.configuration
+        if config is None:
+            return request
+        with version.entered():
+            names = existing_properties(model, config.only)
+            if config.engine != EVERY_N:  # only its proofs can ask about the past
+                names -= {name.replace("_", " ") for name in model.lemma_names if needs_history(model, name)}
+            return with_settings(request.for_properties(sorted(names)), config)
+
+    def _compare(self, case: _Case, requests: tuple[Request, Request], reason: str = "") -> _Compared:
+        title = ", ".join(filter(None, [self._title(case, requests[1].model), reason]))
+        entered = (self._old.entered, self._new.entered)
+        change = compare_versions(title, *requests, self._options.visible, *entered, case.configuration)
+        return _Compared(case, requests, change)
+
+    def _title(self, case: _Case, model: Model | None = None) -> str:
+        if case.configuration is not None:
+            words = [case.configuration.name, *(["with", *case.added] if case.added else ())]
+        elif model is None:
+            words = [*case.added] or ["its defaults"]
+        else:
+            own = {setting.partition("=")[0] for setting in self._options.new_settings}
+            words = [f"{name}={text}" for name, text in shown_parameters(model).items() if name not in own]
+        return ": ".join(filter(None, (self._name, " ".join(words))))
+
+
+def configurations_of(versions: Sequence[ModelVersion], suites: Sequence[Suite]) -> list[Configuration]:
+    """Return those of the suites of the first version that has any."""
+    selected = (suites_for(version.model, suites) for version in versions)
+    return smallest_first(next(filter(None, selected), []), with_large=True)
+
+
+def _unrestricted(case: _Case) -> Configuration | None:
+    """Return a configuration for further faults. It keeps the limits of the search, and asks about all properties."""
+    config = case.configuration
+    if config is None:
+        return None
+    plain = Configuration(config.suite, config.index, config.model, config.name, config.parameters)
+    return replace(plain, bounded=config.bounded, races=config.races, chances=config.chances)
+
+
+def _has(compared: _Compared, assignments: Sequence[str]) -> bool:
+    """Return whether a configuration has set all these parameters."""
+    shown = shown_parameters(compared.requests[1].model)
+    return all(assignment.partition("=")[0] in shown for assignment in assignments)
+
+
+def _latest(assignments: Sequence[str]) -> list[str]:
+    return list({assignment.partition("=")[0]: assignment for assignment in assignments}.values())
+
+
+def _functions(unrun: Sequence[Sequence[Statement]]) -> str:
+    return ", ".join(dict.fromkeys(statement.function for side in reversed(unrun) for statement in side))
