@@ -345,10 +345,13 @@ def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: A
 
         explore("bully", n=2, crashes=1).save("bully.html")
     """
+    from conclave.checking.asking.memory_guard import within_memory
     from conclave.checking.sizes.sizing import fit_sizes
     from conclave.command.reports.standalone.standalone_page import standalone_page
     from conclave.language.timeouts.competition import competing_timing
+    from conclave.semantics.compiler.size_limits import require_size
     from conclave.semantics.interpreter.subject import Traits
+    from conclave.semantics.requests.memory_limit import default_memory, parse_memory
 
     name, cls = _resolve_model(model)
     parameters = {key: value for key, value in asked.items() if key in cls.declared_parameters}
@@ -356,9 +359,12 @@ def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: A
 
     limits = {"seconds": _EXPLORE_SECONDS, **{key: value for key, value in asked.items() if key not in parameters}}
     given = {key: bound.parameters[key] for key in cls.declared_parameters if key not in competing_timing(bound)}
+    memory = parse_memory(limits["memory"]) if limits.get("memory") else default_memory()
+    require_size(bound)
     if not Traits.of(bound).has_timeline:  # programs are bound anew, and get their sizes then
-        bound = fit_sizes(bound)
-    return standalone_page(name, bound, lambda: unwrap(check)(cls, **limits, **given))  # within this library call
+        with within_memory(memory):
+            bound = fit_sizes(bound)
+    return standalone_page(name, bound, lambda: unwrap(check)(cls, **limits, **given), memory=memory)
 
 
 @API_LOCK.synchronized

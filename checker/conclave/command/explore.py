@@ -27,6 +27,7 @@ def add_to(commands: Subcommands) -> None:
         metavar="FILE.html",
         help="write one file that explores the model without Conclave, server or network",
     )
+    command.add_argument("--memory", metavar="SIZE", help="memory limit, such as 2G (default: most of the free memory)")
     command.set_defaults(action=run)
 
 
@@ -40,8 +41,10 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.reports.live.server import serve
     from conclave.command.reports.live.session import ExplorerSession
     from conclave.language.parameter_text import instantiate, parse_parameters, title_of
+    from conclave.semantics.compiler.size_limits import require_size
     from conclave.semantics.interpreter.rebinder import Rebinder
     from conclave.semantics.interpreter.subject import Traits
+    from conclave.semantics.requests.memory_limit import parse_memory
     from conclave.semantics.requests.request import Request
     from conclave.semantics.results.election_properties import unclaimed_properties
     from conclave.semantics.results.model_properties import state_properties
@@ -52,9 +55,12 @@ def run(args: argparse.Namespace) -> int:
     model = find_model(args.model)
     values = parse_parameters(model, args.parameters)
     bound = first_question(instantiate(model, values))
+    require_size(bound)
+    memory = parse_memory(args.memory) if args.memory else None
 
     if args.output is not None:
-        page = unwrap(explore)(args.model, **values)  # after Ctrl-C, a command keeps the verdicts that it has
+        limits = {"memory": args.memory} if args.memory else {}
+        page = unwrap(explore)(args.model, **limits, **values)  # after Ctrl-C, a command keeps the verdicts that it has
         page.save(args.output)
         megabytes = len(page.html.encode()) / 1e6
         large = ""
@@ -65,7 +71,7 @@ def run(args: argparse.Namespace) -> int:
 
     def check() -> Run:
         deadline = Deadline(_PROGRAM_CHECK_SECONDS if Traits.of(bound).has_timeline else None)
-        request = Request(instantiate(model, values), args.model, deadline=deadline)
+        request = Request(instantiate(model, values), args.model, memory=memory, deadline=deadline)
         return simplify_traces(run_engine(request))
 
     unclaimed = unclaimed_properties(model)

@@ -20,11 +20,13 @@ def add_to(commands: Subcommands) -> None:
     )
     command.add_argument("--fold", action="store_true", help="one node for all states in which the same nodes lead")
     command.add_argument("--most", type=int, default=20_000, metavar="K", help="the maximum number of states")
+    command.add_argument("--memory", metavar="SIZE", help="memory limit, such as 2G (default: most of the free memory)")
     command.set_defaults(action=run)
 
 
 def run(args: argparse.Namespace) -> int:
     from conclave.base.errors import UsageError
+    from conclave.checking.asking.memory_guard import within_memory
     from conclave.checking.loading.find_model import find_model
     from conclave.checking.questions import first_question
     from conclave.checking.sizes.sizing import fit_sizes
@@ -39,7 +41,9 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.write_reports import check_target, write_file
     from conclave.language.parameter_text import instantiate, parse_parameters, title_of
     from conclave.language.timers import refuse_instants
+    from conclave.semantics.compiler.size_limits import require_size
     from conclave.semantics.interpreter.rebinder import Rebinder
+    from conclave.semantics.requests.memory_limit import default_memory, parse_memory
 
     suffix = Path(args.output).suffix
     pictures = dict.fromkeys((".svg", ".png"), small_graph_svg)
@@ -53,7 +57,9 @@ def run(args: argparse.Namespace) -> int:
     refuse_instants(model, "conclave graph")
     bound = first_question(instantiate(model, parse_parameters(model, args.parameters)))
     title = title_of(args.model, bound)
-    graph = reachable_graph(Rebinder.of(bound).for_single_runs(fit_sizes), title, args.most)
+    require_size(bound)
+    with within_memory(parse_memory(args.memory) if args.memory else default_memory()):
+        graph = reachable_graph(Rebinder.of(bound).for_single_runs(fit_sizes), title, args.most)
     if args.fold:
         graph = fold_graph(graph)
 

@@ -27,6 +27,7 @@ from conclave.base.numerals import plural
 from conclave.base.open_time import CannotOpen, value_at
 from conclave.base.stack import call_on_large_stack
 from conclave.base.text import Summarized, brief_of
+from conclave.checking.asking.memory_guard import within_memory
 from conclave.checking.faults.untried import UntriedFaults, faults_to_add, untried_faults, untried_in
 from conclave.checking.settings.question import SettingsQuestion, Unopened, invariants_of, open_question, share_of
 from conclave.checking.settings.ranges import Box
@@ -78,6 +79,11 @@ _REASONS = {
     Cause.MEMORY: "out of memory; give more --memory, or narrower ranges",
     Cause.INTERRUPT: "interrupted",
 }
+_REASONS_OF_COMPILING = {
+    **_REASONS,
+    Cause.TIME: "out of time; give more --seconds, or fewer nodes",
+    Cause.MEMORY: "out of memory; give more --memory, or fewer nodes",
+}
 
 
 def safe_settings(request: Request, box: Box, on_own: OwnCallback | None = None) -> SafeSettings:
@@ -93,9 +99,12 @@ def safe_settings(request: Request, box: Box, on_own: OwnCallback | None = None)
     def find() -> SafeSettings:
         deadline = with_grace(request.deadline)
         try:
-            with _ending_at(deadline):
-                question = open_question(request, box)
-            answer = Sampling(question, report_own) if isinstance(question, Unopened) else _prepared(question, deadline)
+            with within_memory(request.memory):
+                with _ending_at(deadline):
+                    question = open_question(request, box)
+                answer = (
+                    Sampling(question, report_own) if isinstance(question, Unopened) else _prepared(question, deadline)
+                )
         except ENDINGS as problem:
             return _unanswered(request, box, deadline.cause_of(problem), problem)
         return answer.find()
@@ -122,7 +131,7 @@ def _unanswered(request: Request, box: Box, cause: Cause, problem: BaseException
     properties = tuple(request.properties)
     with suppress(CannotOpen):
         properties = invariants_of(request)
-    ending = "out of time; give more --seconds, or fewer nodes" if cause is Cause.TIME else _REASONS.get(cause, problem)
+    ending = _REASONS_OF_COMPILING.get(cause, problem)
     return SafeSettings(
         model=request.name,
         parameters={name: text for name, text in shown_parameters(request.model).items() if name not in box},

@@ -33,6 +33,7 @@ from conclave.language.properties import Scope
 from conclave.language.time_values import as_intended
 from conclave.language.timeouts.open_ranges import check_ends
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION, has_durations
+from conclave.semantics.compiler.size_limits import require_size
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.outage import TIME_LIMIT
@@ -113,6 +114,7 @@ def open_question(request: Request, box: Box) -> SettingsQuestion | Unopened:
     """Open the parameters of the box, or without one, all that can be. Raise ``UsageError`` if no samples do either."""
     model = request.model
     _require_times(request, box)
+    require_size(model)
     check_ends(model, box)
     refusals: Mapping[str, CannotOpen] = {}
     try:

@@ -20,6 +20,7 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.regression.faults.job import FaultTableQuestion
 from conclave.regression.faults.rows import FaultRow
 from conclave.regression.faults.trial import SWEEP_SHARE, TICKS_SHARE, Job, RowTrial
+from conclave.semantics.compiler.size_limits import require_size
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.request import Request
@@ -48,6 +49,7 @@ class FaultPlan:
         self.question = question
         # This also fills the caches that all jobs inherit, such as that of a program's compiled modules.
         self.model = instantiate(question.cls, question.values)
+        require_size(self.model)
         select_properties(self.model, question.properties)
         self._traits = Traits.of(self.model)
         self._advisor = Advisor.of(self.model)

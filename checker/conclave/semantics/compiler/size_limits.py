@@ -39,6 +39,9 @@ TOO_MANY_INITIAL = "there are more than ten million initial states, too many to 
 _MANY_CELLS = 20_000
 """With more cells than this, the compile time is estimated before compiling starts."""
 
+_MANY_NODES = 12
+"""With fewer, an estimate takes longer than it can save."""
+
 _TRIAL_SIZES = (2, 3, 4, 5, 6, 8, 10, 12, 16, 20, 24, 32, 48, 64, 100, 200)
 
 
@@ -52,13 +55,8 @@ _ESTIMATES = (_Estimate(400_000, 50_000, 2.0), _Estimate(1_600_000, 250_000, 1.0
 """Small sizes understate the growth in work, so the second estimate tries larger ones."""
 
 
-@contextmanager
-def compile_limits(model: Model, trial: Callable[[Model], object], deadline: Deadline) -> Iterator[None]:
-    """Raise ``UsageError`` in the block as soon as it is clear that compiling would take too long.
-
-    If ``deadline`` has a time limit, the user is willing to wait that long, and only the size limits apply.
-    ``trial`` compiles a smaller model in the same way as the block does, for estimating the work.
-    """
+def require_size(model: Model) -> None:
+    """Raise ``UsageError`` if a rule or a state is too large for any command. This takes no time."""
     for rule in model.rules:
         steps = _count_instances(model, rule)
         if steps > MAX_INSTANCES:
@@ -69,20 +67,36 @@ def compile_limits(model: Model, trial: Callable[[Model], object], deadline: Dea
         problem = f"a state has room for more than {format_count(MAX_STATE_SIZE)} numbers, too many to compile"
         raise UsageError(f"{problem}; choose smaller parameters, or give links less capacity")
 
-    if deadline.seconds is not None:
+
+def require_compilable(model: Model, trial: Callable[[Model], object]) -> None:
+    """Refuse what ``compile_limits`` would, for a command that only interprets the model, and so is slower still."""
+    require_size(model)
+    if isinstance(n := model.parameters.get("n"), int) and n > _MANY_NODES:
+        _check_estimate(model, trial, _ESTIMATES[0])
+
+
+@contextmanager
+def compile_limits(model: Model, trial: Callable[[Model], object], deadline: Deadline | None) -> Iterator[None]:
+    """Raise ``UsageError`` in the block as soon as it is clear that compiling would take too long.
+
+    If ``deadline`` has a time limit, the user is willing to wait that long, and only the size limits apply.
+    It is None for a command that takes no time limit.
+    ``trial`` compiles a smaller model in the same way as the block does, for estimating the work.
+    """
+    require_size(model)
+    if deadline is not None and deadline.seconds is not None:
         yield
         return
 
+    or_wait = "" if deadline is None else ", or wait for it with --seconds"
     if has_many_cells(model):
-        _check_estimate(model, trial, _ESTIMATES[0])
+        _check_estimate(model, trial, _ESTIMATES[0], or_wait)
     estimates = [*_ESTIMATES]
 
     def review() -> None:
         if not estimates:
-            raise UsageError(
-                "the model is too large to compile: choose smaller parameters, or wait for it with --seconds"
-            )
-        _check_estimate(model, trial, estimates.pop(0))
+            raise UsageError(f"the model is too large to compile: choose smaller parameters{or_wait}")
+        _check_estimate(model, trial, estimates.pop(0), or_wait)
         total.limit = estimates[0].start if estimates else MAX_COMPILE_WORK
 
     total = Meter(estimates[0].start, review)
@@ -119,7 +133,7 @@ def require_enumerable_initial(model: Model) -> None:
         raise UsageError(f"{TOO_MANY_INITIAL}; choose smaller parameters, or use --engine auto")
 
 
-def _check_estimate(model: Model, trial: Callable[[Model], object], estimate: _Estimate) -> None:
+def _check_estimate(model: Model, trial: Callable[[Model], object], estimate: _Estimate, or_wait: str = "") -> None:
     """Count the work for smaller sizes, extrapolate, and raise ``UsageError`` if the result is too much."""
     names = [name for name, value in model.parameters.items() if type(value) is int and value > 1]
     name = "n" if "n" in names else max(names, key=lambda name: model.parameters[name], default=None)
@@ -152,7 +166,7 @@ def _check_estimate(model: Model, trial: Callable[[Model], object], estimate: _E
         duration = f"{seconds:.0f} seconds" if seconds < 100 else f"{seconds / 60:,.0f} minutes"
         raise UsageError(
             f"{name}={wanted} is too large: to compile the model would take {duration} or more; "
-            f"try {name}={min(fitting, wanted - 1)}, or wait for it with --seconds"
+            f"try {name}={min(fitting, wanted - 1)}{or_wait}"
         )
 
 

@@ -10,15 +10,18 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from itertools import islice
 
 import networkx
 
+from conclave.base.deadline import check_deadlines
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
 from conclave.command.reports.flow import live_leaders
 from conclave.language.model import Model, Rule, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
+from conclave.semantics.compiler.size_limits import too_many_initial
 from conclave.semantics.interpreter.interpreter import Interpreter, Message
 from conclave.semantics.interpreter.parties import node_type
 from conclave.semantics.traces.shown_variables import shown_variables
@@ -98,7 +101,12 @@ def reachable_graph(model: Model, title: str = "", max_states: int = 2000) -> Sm
     Raises ``UsageError`` if there are more than ``max_states`` states.
     """
     interpreter = Interpreter(model)
-    states = list(dict.fromkeys(model.initial_states()))
+    too_many = UsageError(f"there are more than {plural(max_states, 'state')}; choose smaller parameters")
+    if too_many_initial(model):
+        raise too_many
+    states = list(dict.fromkeys(islice(model.initial_states(), max(0, max_states) + 1)))
+    if len(states) > max_states:
+        raise too_many
     numbers = {state: k for k, state in enumerate(states)}
     initial = len(states)
     rules = {rule.name: rule for rule in model.rules}
@@ -107,12 +115,13 @@ def reachable_graph(model: Model, title: str = "", max_states: int = 2000) -> Sm
     has_errors = False
     for source, state in enumerate(states):  # the list grows
         for outcome in interpreter.outcomes(state):
+            check_deadlines()
             if outcome.state is None:
                 has_errors = True
                 continue
             if outcome.state not in numbers:
                 if len(numbers) >= max_states:
-                    raise UsageError(f"there are more than {plural(max_states, 'state')}; choose smaller parameters")
+                    raise too_many
                 numbers[outcome.state] = len(numbers)
                 states.append(outcome.state)
             edges.append(_edge(model, rules[outcome.step.rule], outcome.step, source, numbers[outcome.state]))

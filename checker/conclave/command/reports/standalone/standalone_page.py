@@ -2,13 +2,14 @@
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from functools import cached_property
 from os import PathLike
+from functools import cached_property, partial
 from pathlib import Path
 from typing import Any
 
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.outputs import FileKind, write_output
+from conclave.checking.asking.memory_guard import within_memory
 from conclave.checking.dispatch import check_with_open_sizes
 from conclave.checking.questions import first_question
 from conclave.command.reports.live.simulator import StepSimulator
@@ -25,8 +26,10 @@ from conclave.language.timeouts.competition import present_timing
 from conclave.language.timeouts.timing import TooManyTicks
 from conclave.language.timers import refuse_instants
 from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.compiler.size_limits import compile_limits
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.checker import Checker
+from conclave.semantics.requests.memory_limit import default_memory
 from conclave.semantics.results.election_properties import unclaimed_properties
 from conclave.semantics.results.model_properties import state_properties
 from conclave.semantics.results.verdict import Outcome, Run
@@ -58,19 +61,25 @@ class StandalonePage:
         return str(element("iframe", srcdoc=self.html, title=self.title, style="width: 100%; height: 700px; border: 0"))
 
 
-def standalone_page(name: str, model: Model, check: Callable[[], Run], limit: int | None = None) -> StandalonePage:
+def standalone_page(
+    name: str, model: Model, check: Callable[[], Run], limit: int | None = None, memory: int | None = None
+) -> StandalonePage:
     """Build the page of a model. Its steps are those of the first question.
 
     name: the name by which the user selected the model.
     check: gives the verdicts. For a state property without one, the page searches the states in the browser.
     limit: the maximum number of rule instances (default ``MAX_INSTANCES``). Exceeding it raises ``UsageError``.
+    memory: the limit in bytes for compiling.
     """
     refuse_instants(model, "a page that explores", "use conclave explore without --output, or conclave run --report")
     unclaimed = unclaimed_properties(type(model))
     title = title_of(name, first_question(model))
     properties = [prop for prop in state_properties(model) if prop.name not in unclaimed]
-    model = Checker.of(model).for_page([prop.name for prop in properties], check_with_open_sizes)
-    system = compile_model(model, properties)
+    compile_system = partial(compile_model, properties=properties)
+    with within_memory(memory or default_memory()):
+        model = Checker.of(model).for_page([prop.name for prop in properties], check_with_open_sizes)
+        with compile_limits(model, compile_system, None):
+            system = compile_system(model)
 
     limit = limit or MAX_INSTANCES
     if len(system.instances) > limit:
