@@ -77,7 +77,8 @@ def test_all_is_noticed(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
     suite = file.with_name("ends.toml")
     suite.write_text(f"{SUITE}terminal = 1\n")
     assert main(["mutate", "counter.py", "--suite", "ends.toml"]) == EXIT_OK
-    assert "100 %: 8 of 8 mutants are caught" in capsys.readouterr().out
+    out = capsys.readouterr().out
+    assert "100 %: 8 of 8 mutants are caught, but only " in out and "could catch" not in out
 
 
 def test_no_time(capsys: pytest.CaptureFixture[str]) -> None:
@@ -101,3 +102,17 @@ def test_mistakes(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
     file.with_suffix(".toml").write_text(SUITE.replace("three", "five") + "parameters = { most = 5 }")
     assert main(["mutate", "counter.py"]) == EXIT_USAGE
     assert "counter.toml: to five: small: expected holds, found violated; fix this first" in capsys.readouterr().err
+
+
+def test_a_mutant_that_nothing_runs_survives(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    file.write_text(MODEL.replace("self.x += 1", "self.x += 1\n        if self.most == 7:\n            self.x = 0"))
+    assert main(["mutate", "counter.py"]) == EXIT_FAILED
+    assert "- self.x = 0\n    + pass\n    no configuration runs this line" in capsys.readouterr().out
+
+
+def test_the_faults_that_a_model_survives_stand_in_for_a_suite(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    guarded = MODEL.replace("self.x += 1", "self.x += 1\n        if self.most == 7:\n            self.x = 0")
+    file.write_text(guarded.replace("(Model)", '(Model, survives="most=7")'))
+    main(["mutate", "counter.py"])
+    out = capsys.readouterr().out
+    assert "checked with its defaults and with most=7" in out and "- self.x = 0" not in out

@@ -40,8 +40,10 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.reports.graphs.svg import small_graph_svg
     from conclave.command.write_reports import check_target, write_file
     from conclave.language.parameter_text import instantiate, parse_parameters, title_of
+    from conclave.language.timeouts.waits import without_fine_ticks
     from conclave.language.timers import refuse_instants
-    from conclave.semantics.compiler.size_limits import require_size
+    from conclave.semantics.compiler.compile import compile_model
+    from conclave.semantics.compiler.size_limits import require_compilable
     from conclave.semantics.interpreter.rebinder import Rebinder
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
 
@@ -57,7 +59,7 @@ def run(args: argparse.Namespace) -> int:
     refuse_instants(model, "conclave graph")
     bound = first_question(instantiate(model, parse_parameters(model, args.parameters)))
     title = title_of(args.model, bound)
-    require_size(bound)
+    require_compilable(without_fine_ticks(bound), compile_model)
     with within_memory(parse_memory(args.memory) if args.memory else default_memory()):
         graph = reachable_graph(Rebinder.of(bound).for_single_runs(fit_sizes), title, args.most)
     if args.fold:

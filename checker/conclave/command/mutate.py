@@ -5,7 +5,7 @@ from contextlib import suppress
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
-from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_cluster, parse_seconds
+from conclave.command.common import Subcommands, add_cluster, exit_status, parse_seconds
 
 
 def add_to(commands: Subcommands) -> None:
@@ -16,7 +16,7 @@ def add_to(commands: Subcommands) -> None:
             "Make small mistakes in the rules of a model, one at a time, and check each with the suite of the model. "
             "It shows those that survive, and what would catch them."
         ),
-        epilog="Exit status: 0 if every mutant is caught, 1 if one survives or was not tried.",
+        epilog="Exit status: 0 if every mutant is caught, 1 if one survives, was not tried, or is never run.",
     )
     command.add_argument("model", metavar="MODEL", help="a shipped name, or path/to/file.py:Class")
     command.add_argument("parameters", nargs="*", metavar="name=value", help="one configuration instead of the suite")
@@ -30,7 +30,8 @@ def run(args: argparse.Namespace) -> int:
     from conclave.checking.loading.find_model import find_model
     from conclave.command.progress import StatusLine, load_kernels
     from conclave.command.reports.mutants_text import mutants_text
-    from conclave.language.parameter_text import parse_parameters
+    from conclave.language.faults.survived import survived_faults
+    from conclave.language.parameter_text import format_title, parse_parameters
     from conclave.regression.comparing.mutants import mutants_of
     from conclave.regression.comparing.mutation_testing import MutantResult, MutantStatus, run_mutants
     from conclave.regression.suites.model_suites import smallest_first, suites_for
@@ -58,8 +59,10 @@ def run(args: argparse.Namespace) -> int:
     if not mutants:
         raise UsageError(f"{args.model} has no rule of its own to change")
 
+    survived = {} if configurations or args.parameters else survived_faults(model) or {}
     names = dict.fromkeys(config.suite.name for config in configurations)
-    basis = ", ".join(names) or " ".join(args.parameters) or "its defaults, because it has no suite"
+    own = format_title("its defaults and with", survived) if survived else "its defaults"
+    basis = ", ".join(names) or " ".join(args.parameters) or f"{own}, because it has no suite"
     print(f"{args.model}: {plural(len(mutants), 'mutant')}, one at a time, checked with {basis}\n", flush=True)
     load_kernels(quiet=False)
 
@@ -71,6 +74,7 @@ def run(args: argparse.Namespace) -> int:
             mutants=mutants,
             configurations=configurations,
             parameters=parameters,
+            survived=survived,
             seconds=args.seconds,
             cluster=args.cluster,
         )
@@ -84,6 +88,4 @@ def run(args: argparse.Namespace) -> int:
     results += [MutantResult(mutant, MutantStatus.LEFT_OUT) for mutant in mutants if mutant not in tried]
     print(mutants_text(results))
 
-    if any(result.status in (MutantStatus.SURVIVED, MutantStatus.LEFT_OUT) for result in results):
-        return EXIT_FAILED
-    return EXIT_OK
+    return exit_status(result.in_ledger for result in results)

@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from conclave.base.numerals import agreeing, plural
-from conclave.regression.comparing.mutation_testing import NOT_PROVED, MutantResult, MutantStatus
+from conclave.regression.comparing.mutation_testing import NOT_PROVED, NOT_RUN, MutantResult, MutantStatus
 
 
 def mutants_text(mutants: Sequence[MutantResult]) -> str:
@@ -28,7 +28,9 @@ def _mutant_lines(result: MutantResult) -> Iterator[str]:
     yield f"    + {after}"
     if result.is_outside_suite:
         yield f"    a configuration with {result.configuration} would catch it: {result.evidence}"
-    elif result.evidence.startswith(NOT_PROVED):
+    elif result.evidence == NOT_RUN:
+        yield f"    {NOT_RUN}; add one that does"
+    elif result.status is MutantStatus.NOTICED or result.evidence.startswith(NOT_PROVED):
         yield f"    in {result.configuration!r}: {result.evidence}"
     else:
         yield f"    behaves differently in {result.configuration!r}, so a property could catch it: {result.evidence}"
@@ -43,7 +45,11 @@ def _score_lines(mutants: Sequence[MutantResult], tally: Counter[MutantStatus]) 
     elif counted:
         # Round down, so that 100 % means that every mutant is caught.
         verb = agreeing(counted, "is", "are")
-        yield f"{100 * caught // counted} %: {caught} of {plural(counted, 'mutant')} {verb} caught"
+        score = f"{100 * caught // counted} %: {caught} of {plural(counted, 'mutant')} {verb} caught"
+        noticed = tally[MutantStatus.NOTICED]
+        yield f"{score}, but only {caught - noticed} by a property" if noticed else score
+    elif not tally[MutantStatus.EQUIVALENT]:
+        yield "no score: no mutant is a valid model"
     else:
         yield "no mutant changes the behavior"
 

@@ -15,6 +15,7 @@ from pathlib import Path
 from types import FunctionType, ModuleType
 
 from conclave.base.errors import Position, UsageError
+from conclave.base.syntax import first_line
 from conclave.checking.loading.sibling_modules import package_of, sibling_imports
 from conclave.language.classes.bytecode import calls_base, is_user_class
 from conclave.language.election import Election
@@ -82,6 +83,14 @@ class Mutant:
         """The affected line before and after the mutation."""
         index = self.position.line - 1
         return self.file.read_text().splitlines()[index].strip(), self.source.splitlines()[index].strip()
+
+    @property
+    def statement(self) -> list[tuple[str, int]]:
+        """The lines of the innermost statement around the mutation; for a decorator, those of its function."""
+        line = self.position.line
+        nodes = (node for node in ast.walk(ast.parse(self.file.read_bytes())) if isinstance(node, ast.stmt))
+        spans = (range(first_line(node), (node.end_lineno or 0) + 1) for node in nodes)
+        return [(str(self.file), k) for k in min((span for span in spans if line in span), key=len)]
 
     def load(self) -> type[Model]:
         """Execute the mutated file and return the model's class. Exceptions of the file propagate."""

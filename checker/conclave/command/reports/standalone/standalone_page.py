@@ -2,8 +2,8 @@
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from os import PathLike
 from functools import cached_property, partial
+from os import PathLike
 from pathlib import Path
 from typing import Any
 
