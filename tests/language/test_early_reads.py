@@ -51,6 +51,12 @@ def test_the_choices_of_a_rule_cannot_depend_on_a_variable(choice: Any) -> None:
         Picker()
 
 
+def test_the_type_of_a_variable_may_read_a_type_but_no_variable() -> None:
+    assert model_with(Slot=Range(3), used=Var(Range(lambda m: len(m.Slot)))).variables["used"].size == 3
+    with pytest.raises(ModelMistake, match="seen depends on the variable term"):
+        model_with(term=Var(Range(3), initial=2), seen=Var(Range(lambda m: m.term + 1)))
+
+
 @pytest.mark.parametrize("of_key", [lambda i: i == 0, lambda m: m == 0])
 def test_a_function_of_the_key_is_refused(of_key: Any) -> None:
     with pytest.raises(ModelMistake, match="written for a key"):

@@ -97,4 +97,4 @@ def test_a_type_without_its_arguments(name: str) -> None:
 @pytest.mark.parametrize("decorator", ["rule", "fault(i=Election.Node)", "timeout(after=100)", "invariant"])
 def test_a_method_that_is_indented_too_far_keeps_its_decorator(decorator: str) -> None:
     use = f"@{decorator}\ndef beat(self):  # here\n    pass"
-    assert "indent it like the other methods" in refusal("found = 0", use, "explorer")
+    assert "indent its def by 4 spaces" in refusal("found = 0", use, "explorer")

@@ -133,7 +133,10 @@ class Namespace(ModelState):
     def read_domain(self, declaration: Domain[Any], name: str | None) -> Any:
         """Return the value of ``self.name`` for a declared type or variable."""
         attributes = self.__dict__
-        if name is not None and name in attributes["variables"]:
+        if "variables" not in attributes:  # their types are being resolved, so this read is refused
+            if name in self.declared_variables:
+                return attributes["_state"][name]
+        elif name is not None and name in attributes["variables"]:
             value_type = attributes["variables"][name]
             state = attributes["_state"]
             if isinstance(value_type, types.ScalarType):
