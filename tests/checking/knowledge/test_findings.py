@@ -292,3 +292,36 @@ def test_a_new_access_fails_a_suite_unless_that_is_older(tmp_path, monkeypatch, 
         assert "claim reads leads of other nodes" in capsys.readouterr().out
     suite.write_text(re.sub('recorded_with = ".*"', 'recorded_with = "0.8.0"', suite.read_text()))
     assert main(["check", "peeks.toml"]) == 0
+
+
+PEEKS = """
+from conclave import *
+
+class Peeks(Election):
+    claims = ("uniqueness",)
+    leads = Map(Election.Node, bool)
+    {declaration}
+
+    @rule(i=Election.Node)
+    def claim(self, i):
+        when(i == 0 and not self.leads[i] and {condition})
+        self.leads[i] = True
+
+    def is_leader(self, i):
+        return self.leads[i]
+"""
+
+
+@pytest.mark.parametrize(
+    ("declaration", "condition", "briefs"),
+    [
+        ("", "self.reaches(1, 2)", []),
+        ("", "self.has_link(1, 2)", []),
+        ("", "self.are_linked(0, 1)", []),
+        ("alive = Map(Election.Node, bool, initial=Anything)", "self.alive[1]", ["claim reads alive of other nodes"]),
+    ],
+)
+def test_a_fault_with_which_a_run_may_begin_is_no_constant(declaration, condition, briefs):
+    peeks = load_class(PEEKS.format(declaration=declaration, condition=condition))
+    assert [one.brief for one in assumed_knowledge(peeks())] == briefs
+    assert [one.brief for one in assumed_knowledge(peeks(links="any"))] == (briefs or ["claim reads which links work"])

@@ -26,7 +26,7 @@ _CALLBACKS = ("forget", "wake", "on_lost", "on_expired")
 """The code of a node that a fault calls."""
 OBSERVERS = ("is_leader", "leader_of", "term_of")
 """What these read is the result of the algorithm, and no history variable."""
-LINK_STATE = ("broken", "cut_for_good", "party_is_cut", "_link_heals")
+LINK_STATE = ("broken", "cut_for_good", "broken_for_good", "party_is_cut", "_link_heals")
 
 
 class Use(Enum):
@@ -83,7 +83,6 @@ class _Variables:
         self.of_links = {*self.networks, *(LINK_STATE if isinstance(compiled.model, Partitions) else ())}
 
         self.new_values: dict[str, list[Expr]] = {}
-        """A variable without any is a constant, even if it differs between initial states."""
         writers: defaultdict[int, set[Plain]] = defaultdict(set)
         parties = compiled.model.party_type or ()
         for step in compiled.steps:
@@ -92,7 +91,11 @@ class _Variables:
                 if step.actor is not None and step.rule.is_node_step and step.actor.value not in parties:
                     writers[cell].add(step.actor.value)
         self.owners = owners_of(compiled.model, compiled.cells, writers)
-        self.steps = [*compiled.steps, *observer_logs(compiled.model, OBSERVERS, self.new_values)]
+        initial = compiled.model.initial_values
+        faults = (name for name in ("alive", *self.of_links) if name in initial and initial[name].count > 1)
+        self.unknown = {*self.new_values, *faults}
+        """What a step changes, and the faults with which a run may begin. Nodes may know any other initial value."""
+        self.steps = [*compiled.steps, *observer_logs(compiled.model, OBSERVERS, self.unknown)]
 
     @cached_property
     def influential(self) -> set[str]:
@@ -146,7 +149,7 @@ class _NodeSteps:
     def _judge(self, access: Access, calls: tuple[Call, ...]) -> _Site | None:
         variables = self._variables
         name = variables.names[access.place.rows[0][0]]
-        if name not in variables.new_values:
+        if name not in variables.unknown:
             return None
         rows = _possible_rows(access, calls)
         if len(rows) < len(access.place.rows):

@@ -23,7 +23,7 @@ from conclave.semantics.frontend.lowering import lower
 
 
 def observer_logs(model: Model, names: Iterable[str], changing: Container[str]) -> Iterator[StepLog]:
-    """Yield a log for each observer and node. ``changing``: the variables that some step changes."""
+    """Yield a log for each observer and node. ``changing``: the variables that are no constants."""
     if not isinstance(model, Election):
         return
     compiler = Compiler(control_copy(model) if has_instants(model) else with_own_warnings(model))
