@@ -2,9 +2,14 @@
 
 from __future__ import annotations
 
+from functools import reduce
+from operator import and_
+
 import numpy as np
 import pytest
 
+import conclave
+from conclave import Election, atom, temporal
 from conclave.engines.liveness.decide import check
 from conclave.engines.liveness.graph.csr import Graph
 from conclave.engines.liveness.graph.fairness import FairnessGroups
@@ -59,6 +64,34 @@ def test_a_satisfiable_antecedent_is_not_reported() -> None:
     assert vacuous(always(implies(step("go"), eventually("end")))) is None
     assert vacuous(implies(always_eventually("end"), eventually("end"))) is None
     assert vacuous(AG(implies("start", EF("end")))) is None
+
+
+@pytest.mark.parametrize("name", ["no_deposal", "by_arguments", "by_closures"])
+@pytest.mark.parametrize("chief", [0, 2, None])
+def test_an_implication_for_each_node_is_vacuous_only_if_it_is_for_all(name, chief) -> None:
+    class Fixed(Election):
+        def is_leader(self, i):
+            return i == chief
+
+        def leader_of(self, i):
+            return chief
+
+        @temporal
+        def by_arguments(self):
+            leading = [atom(Fixed.is_leader, arguments=(i,)) for i in self.Node]
+            return reduce(and_, [leads_to(one, always(one)) for one in leading])
+
+        @temporal
+        def by_closures(self):
+            leading = [atom(lambda m, i=i: m.is_leader(i), f"{i} leads") for i in self.Node]
+            return reduce(and_, [leads_to(one, always(one)) for one in leading])
+
+    verdict = conclave.check(Fixed, n=3, properties=name).verdict(name.replace("_", " "))
+    assert verdict.is_proof and bool(verdict.vacuous) == (chief is None)
+
+
+def test_another_implication_does_not_hide_a_vacuous_one() -> None:
+    assert "lost is never true" in vacuous(leads_to("start", "end") & leads_to("lost", "end"))
 
 
 def test_vacuity_detection_can_be_disabled() -> None:

@@ -11,9 +11,10 @@ model.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+import re
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cached_property, partial
 
 import numpy as np
 
@@ -280,26 +281,45 @@ def find_vacuity(
 ) -> str | None:
     """Return a message that names an antecedent that is never true, or None.
 
-    This checks each ``leads_to`` and ``implies`` that is not nested in ``eventually`` or a similar operator.
+    This checks each ``leads_to`` and ``implies`` that is not nested in ``eventually`` or a similar operator. If a
+    formula repeats one, as for each node, it is put to the test as soon as one instance is.
 
     weaken: excuses the runs that a bound cuts off.
     """
-    for implication, antecedent, is_global in _antecedents(formula, False):
-        if isinstance(antecedent, Constant):
-            continue
+
+    def is_never_true(antecedent: Formula, is_global: bool) -> bool:
         never: Formula = ~antecedent
         if is_global:
             never = AG(never) if is_ctl(formula) else Always(never)
         # Steps may well stop in a run that a bound cuts off, so that run refutes that they never do.
-        steps = _stopping_steps(antecedent)
-        if not holds(never if steps else weaken(never)):
+        return holds(never if _stopping_steps(antecedent) else weaken(never))
+
+    instances: dict[Hashable, list[tuple[Formula, Formula, bool]]] = {}
+    for implication, antecedent, is_global in _antecedents(formula, False):
+        if not isinstance(antecedent, Constant):
+            instances.setdefault(_pattern(implication), []).append((implication, antecedent, is_global))
+
+    for alike in instances.values():
+        if not all(is_never_true(antecedent, is_global) for _, antecedent, is_global in alike):
             continue
-        if steps:
+        implication, antecedent, is_global = alike[0]
+        if steps := _stopping_steps(antecedent):
             return f"every fair run takes {steps} infinitely often"
         if isinstance(antecedent, Atom) and antecedent.if_never:
             return antecedent.if_never
         return f"{implication} holds only because {antecedent} is never true {_describe_scope(formula, is_global)}"
     return None
+
+
+def _pattern(formula: Formula) -> Hashable:
+    """Return what a formula is without the arguments of its atoms and steps, and the values that they capture."""
+    match formula:
+        case Atom(name=name, predicate=predicate):
+            function = predicate.func if isinstance(predicate, partial) else predicate
+            return getattr(function, "__code__", name)
+        case StepAtom(name=name):
+            return re.sub(r"\(.*?\)", "", name)
+    return type(formula), frozenset(map(_pattern, formula.parts))
 
 
 def _stopping_steps(premise: Formula) -> str:
