@@ -25,6 +25,7 @@ class Beginnings(Model):
 
     if TYPE_CHECKING:  # provided by the Election that this class is mixed into
         n = Election.n
+        restarts = Election.restarts
 
     beginning = Param(Beginning.NOBODY, "what the nodes know initially")
     initiators: tuple[int, ...] = Param((), "nodes that may notice that the leader is down (default: every node)")
@@ -42,3 +43,11 @@ class Beginnings(Model):
         for i in self.initiators:
             if not 0 <= i < self.n:
                 raise UsageError(f"initiators: there is no node {i} (nodes are numbered from 0 to {self.n - 1})")
+        self.__require_live_initiator__(self.__highest__())
+
+    def __require_live_initiator__(self, leader: int) -> None:
+        """``leader`` is the highest node, as ``initiators`` would name it."""
+        if self.beginning == Beginning.FAILED_LEADER and set(self.initiators) == {leader} and self.restarts == 0:
+            raise UsageError(
+                f"initiators={leader} names only the failed leader, which is down from the start: name a live node"
+            )

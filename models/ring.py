@@ -114,6 +114,7 @@ class Ring(Beginnings, PlainRing, survives="crashes=1 time_outs=true"):
         if self.identities:
             check_identities(self.identities, self.n)
             check_initiators(self.initiators, self.identities)
+            self.__require_live_initiator__(max(self.identities))
         else:
             super().check_parameters()
 

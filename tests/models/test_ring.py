@@ -92,7 +92,12 @@ def test_a_leader_may_be_down_when_it_is_announced() -> None:
 
 @pytest.mark.parametrize(
     ("given", "message"),
-    [({"n": 3, "initiators": (3,)}, "there is no node 3"), ({"n": 3, "duplicates": UNLIMITED}, "fill the ring")],
+    [
+        ({"n": 3, "initiators": (3,)}, "there is no node 3"),
+        ({"n": 3, "beginning": "failed_leader", "initiators": (2,)}, "only the failed leader"),
+        ({"identities": (4, 9, 5), "beginning": "failed_leader", "initiators": (9,)}, "only the failed leader"),
+        ({"n": 3, "duplicates": UNLIMITED}, "fill the ring"),
+    ],
 )
 def test_parameters_that_make_no_sense(given: dict[str, Any], message: str) -> None:
     with pytest.raises(UsageError, match=message):
