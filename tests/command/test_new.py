@@ -49,7 +49,9 @@ def test_odd_names_are_made_valid(folder: Path, name: str) -> None:
     [
         ("3nodes", "begin with a letter"),
         ("", "begin with a letter"),
-        ("class", "begin with a letter"),
+        ("class", "class is a keyword of Python"),
+        ("While", "while is a keyword of Python"),
+        ("a²", "use only letters"),
         ("a/b", "a name alone"),
         ("random", "try my_random"),
         ("election", "try my_election"),

@@ -158,12 +158,17 @@ def _module_name(name: str) -> str:
 def _require_valid(name: str, module: str) -> None:
     if "/" in name:
         raise UsageError(f"{name}: files are written into the working directory: go there, and give a name alone")
-    if not module.isidentifier() or iskeyword(module):
-        raise UsageError(f"{name!r} cannot be the name of a module: begin with a letter, as in my_election")
+    if iskeyword(module):
+        raise UsageError(f"{name!r} cannot be the name of a module: {module} is a keyword of Python; try my_{module}")
+    if not module.isidentifier():
+        remedy = "use only letters, digits and underscores" if module[:1].isidentifier() else "begin with a letter"
+        raise UsageError(f"{name!r} cannot be the name of a module: {remedy}, as in my_election")
 
 
 def _require_unused(module: str, class_name: str, template: str) -> None:
     """Raise ``UsageError`` if the name clashes with a module, or with a name in ``template``."""
     is_in_template = re.search(rf"\b{class_name}\b", template.replace("MyElection", ""))
-    if find_spec(module) is not None or iskeyword(class_name) or is_in_template:
+    if iskeyword(class_name):
+        raise UsageError(f"{class_name} cannot be the name of a class: it is a keyword of Python; try my_{module}")
+    if find_spec(module) is not None or is_in_template:
         raise UsageError(f"something else is called {module} already: try my_{module}")
