@@ -109,7 +109,7 @@ def test_the_unbounded_copy_answers_like_the_bounded_model(seed, monkeypatch):
     assert outcomes(first) == outcomes(run_engine(Request(model, threads=1)))
     if seed == 0:
         assert [entry.question for entry in log] == ["as given", "without bounds", "near ties"]
-        assert log[0].answer == "abandoned: the copy without bounds answers"
+        assert log[0].answer == "stopped, since the copy without bounds answers"
         assert first.holds and not any(verdict.horizon for verdict in first.verdicts)
 
 

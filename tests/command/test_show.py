@@ -52,7 +52,7 @@ def test_a_screen_has_the_first_counterexample_alone(bully: Run, capsys: pytest.
     show_run(bully)
     out = capsys.readouterr().out
     assert "★ no_answer" in out
-    assert out.count("This run violates uniqueness (--all shows the others).") == out.count("This run") == 1
+    assert out.count("This run violates uniqueness (--all shows the others).") == out.count("This run violates") == 1
     deciding_rows = 12
     assert len(out.splitlines()) < 40 + deciding_rows and max(map(len, out.splitlines())) <= 120
     assert out.index("✗ uniqueness") < out.index("★ no_answer") < out.index("covered  every order of events")

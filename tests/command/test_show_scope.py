@@ -27,7 +27,8 @@ from conclave import (
 )
 from conclave.base.text import Context, Phrase
 from conclave.checking.loading.dependencies import _normalized_code
-from conclave.checking.loading.find_model import shipped_models
+from conclave.checking.loading.find_model import find_model, shipped_models
+from conclave.checking.timing.assumptions import assumptions_on_links
 from conclave.command.main import main
 from conclave.command.show_scope import notes_text, scope_text
 from conclave.command.show_verdicts import shown_verdicts, verdicts_text
@@ -168,6 +169,18 @@ def test_a_minor_property_is_shown_if_it_alone_has_a_limit():
     assert "validity" not in verdicts_text(Run(MODEL, "m", {}, (replace(proof, bounded_by=limit), minor)))
 
 
+@pytest.mark.parametrize("pauses", [0, 1])
+def test_proofs_with_and_without_a_limit_on_stalls_state_their_assumption_once(pauses):
+    model = find_model("raft-timed")(n=2, pauses=pauses)
+    proof = Verdict("termination", Outcome.HOLDS, "", "explorer")
+    limited = replace(proof, property="recovery", assumptions=tuple(assumptions_on_links(model)))
+    unlimited = replace(proof, assumptions=tuple(assumptions_on_links(model, has_any_stall=True)))
+    bounded = replace(limited, property="uniqueness", bounded_by=(Cutoff(CutoffKind.STALL, "for stalls up to 9"),))
+    for verdicts in [(unlimited, bounded), (unlimited, limited)]:
+        text = " ".join(scope_text(Run(model, "m", {}, verdicts), verdicts).split())
+        assert text.count("unless a link stalls") == 1 and "any time" not in text
+
+
 @pytest.mark.parametrize("stalls", ["slow_links=0", "slow_links=1"])
 def test_an_ordinary_timed_result_is_short_and_plain(stalls, capsys):
     main(["run", "raft-timed", "n=2", stalls])
@@ -176,7 +189,10 @@ def test_an_ordinary_timed_result_is_short_and_plain(stalls, capsys):
     assert [line.split()[1] for line in beginnings[:3]] == MAJOR[:3]
     assert len(beginnings) <= 3 + 4
     text = " ".join(" ".join(lines).split())
-    assert re.search(r"a leader again within \d+ ms after the last fault", text)
+    without_faults = stalls == "slow_links=0"
+    assert re.search(
+        r"a leader within \d+ ms," if without_faults else r"again within \d+ ms after the last fault", text
+    )
     assert not re.search(r"\b(vacuous|resolution|symbolic|ties?|outages?|further checks)\b", text)
     assert not re.search(r"zone|hull|horizon|tick|interleaving|prompt=|party", text)
 

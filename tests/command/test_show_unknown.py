@@ -6,6 +6,7 @@ from dataclasses import replace
 
 import pytest
 
+from conclave import check
 from conclave.base.deadline import Cause
 from conclave.base.text import Text
 from conclave.checking.asking.unknown import SMALLER, all_unknown, stop_with_remedy
@@ -73,12 +74,39 @@ def test_the_reason_and_the_strongest_findings_are_said_once() -> None:
     assert lines_of(result) == [
         "? uniqueness unknown: out of time",
         "holds without stalls (up to term 3); no violation in 500 random runs with a stall",
-        "? termination unknown, like uniqueness; no violation in 500 random runs with a stall",
-        "? recovery unknown, like uniqueness; no violation in 500 random runs with a stall",
+        "? termination unknown, for the same reason",
+        "holds without stalls (up to term 3); no violation in 500 random runs with a stall",
+        "? recovery unknown, for the same reason",
+        "holds without stalls (up to term 3); no violation in 500 random runs with a stall",
         "? 6 further checks are unknown, too",
     ]
     whole = " ".join(lines_of(result, verbose=True))
     assert all(words in whole for words in ("7 zones", SMALLER, "n=2", "and more", "1 race"))
+
+
+def test_the_length_of_a_stall_has_its_unit() -> None:
+    result = unknown(weaker=(WeakerAnswer({"longest_stall": 2}, True, ""),))
+    assert lines_of(replace(result, model=find_model("raft-timed")()))[1] == "holds for stalls up to 2 ms"
+
+
+def beside_violation(stop: Stop) -> Run:
+    result = unknown(stop)
+    (violation,) = check("bully", n=2, losses=1, properties="uniqueness").violated.values()
+    return replace(result, verdicts=tuple(violation if v.property == "uniqueness" else v for v in result.verdicts))
+
+
+def test_an_unknown_beside_a_violation_gets_a_command_for_itself() -> None:
+    command = "for termination and recovery: conclave run bully n=2 --property termination --property recovery"
+    assert command_after("n=2 --seconds 9", beside_violation(OUT_OF_TIME)) == f"{command} --seconds 90"
+    assert command_after("n=2", beside_violation(Stop(Cause.NOT_NEEDED, "the search ended"))) == command
+
+
+def test_a_search_for_model_errors_that_a_violation_has_ended_has_no_line() -> None:
+    result = beside_violation(Stop(Cause.NOT_NEEDED, "the search ended"))
+    kept = tuple(verdict for verdict in result.verdicts if verdict.property in ("uniqueness", "no model error"))
+    result = replace(result, verdicts=kept)
+    assert lines_of(result) == ["✗ uniqueness violated: nodes 0 and 1 both lead"]
+    assert any(line.startswith("? no model error") for line in lines_of(result, verbose=True))
 
 
 def test_a_violation_in_an_easier_scope_is_the_strongest_answer() -> None:

@@ -7,6 +7,7 @@ import json
 import pytest
 
 from conclave.command.main import main
+from conclave.command.terminal import wrap_text
 
 
 @pytest.mark.parametrize(
@@ -66,3 +67,9 @@ def test_the_users_own_words_are_not_reworded(tmp_path, capsys):
     )
     main(["list", str(file)])
     assert "rounds in periods without a tie" in capsys.readouterr().out
+
+
+def test_a_line_does_not_break_within_a_count_of_verdicts(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("COLUMNS", "80")
+    for length in range(60, 125):
+        assert "○ 2 vacuous" in wrap_text(f"{'x' * length} ○ 2 vacuous")

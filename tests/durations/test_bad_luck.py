@@ -4,7 +4,7 @@ import pytest
 
 from conclave import Election, Network, Var, check, receive, restart_timer, timeout, when
 
-OTHER_DURATIONS = "replay from the loop with other random durations"
+OTHER_DURATIONS = "loop needs bad luck: with other random durations"
 
 
 def drawn(shortest, longest):
@@ -55,6 +55,13 @@ def test_a_loop_has_probability_0_only_if_chance_ends_it(model, is_unlucky, tick
     result = check(model, n=2, slow_links=0, latency=1, properties="termination", **ticks)
     assert "termination" in result.violated
     assert (OTHER_DURATIONS in result.verdict("termination").why) == is_unlucky
+
+
+def test_a_range_within_the_latency_can_be_unlucky() -> None:
+    result = check(contest({"after": 20}, drawn(18, 21)), n=2, slow_links=0, latency=0, properties="termination")
+    assert OTHER_DURATIONS in result.verdict("termination").why
+    result = check(contest({"after": 20}, drawn(18, 21)), n=2, slow_links=0, latency=4, properties="termination")
+    assert "of stand" in result.verdict("termination").why
 
 
 def test_rivals_that_alternate_need_bad_luck_too() -> None:

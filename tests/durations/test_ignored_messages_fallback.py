@@ -149,8 +149,8 @@ def test_a_loop_with_a_tick_may_be_unfair_to_a_message(case: str) -> None:
     with recording() as log:
         assert checked(NEEDS_FAIR_MESSAGES[case], "heard").verdict("heard").outcome is Outcome.HOLDS
     *_, full, reduced, again = (entry.answer for entry in log if entry.question == "as given")
-    assert full == "abandoned: ignored messages can be skipped"
-    assert reduced.startswith("abandoned: a run does not replay")
+    assert full == "stopped, since a search that skips ignored messages takes over"
+    assert reduced.startswith("stopped, since a run does not replay")
     assert again.endswith("✓")
 
 

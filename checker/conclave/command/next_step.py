@@ -1,37 +1,54 @@
-"""The block "next", with which a result ends: one ready command. ``--verbose`` prints each that applies."""
+"""The block "next", with which a result ends.
+
+It has a ready command for each property that fails or is unknown, or else one for a wider check. ``--verbose`` prints
+each that applies.
+"""
 
 import argparse
 import shlex
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 from itertools import islice
 
 from conclave.command.common import options_to_repeat
-from conclave.command.show_unknown import unknown_command
-from conclave.command.show_verdicts import shown_verdicts
+from conclave.command.show import counterexamples
+from conclave.command.show_unknown import minor_properties, run_command, unknown_command
+from conclave.command.show_verdicts import joined_violations, shown_verdicts
 from conclave.command.terminal import labeled
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.widening import FACTORS, MAX_WIDER
 from conclave.semantics.results.engine_names import EVERY_N
-from conclave.semantics.results.verdict import BOUNDED_SIGN, Run, Verdict
-from conclave.semantics.traces.trace_text import printable
+from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, Run, Verdict
+from conclave.semantics.traces.trace_text import join_with_and, printable
 
 
-def next_text(args: argparse.Namespace, result: Run, kept: Verdict | None) -> str:
-    """Format the block for ``conclave run``. ``kept``: the violation that ``conclave replay`` takes."""
+def next_text(args: argparse.Namespace, result: Run, kept: Verdict | None, printed: Collection[str] = ()) -> str:
+    """Format the block for ``conclave run``.
+
+    kept: the violation that ``conclave replay`` takes.
+    printed: the properties whose counterexamples were printed during the search.
+    """
     verbose = args.verbose or args.all
     shown = replace(result, verdicts=tuple(shown_verdicts(result, args.property, verbose)))
-    steps = filter(None, _steps(args, result, shown, kept))
-    return labeled("next", *islice(steps, None if verbose else 1))
+    replay = "" if kept is None or args.why else replay_command(kept, [], has_all_steps=args.all)
+    steps = [*filter(None, [replay, *_other_runs(args, shown, printed), unknown_command(args, shown)])]
+    if verbose or not (steps or result.violated):
+        steps += islice(filter(None, _wider_checks(args, result, shown)), None if verbose else 1)
+    return labeled("next", *steps)
 
 
-def _steps(args: argparse.Namespace, result: Run, shown: Run, kept: Verdict | None) -> Iterator[str]:
-    """Yield the most urgent step first."""
-    if kept is not None and not args.why:
-        yield replay_command(kept, [], has_all_steps=args.all)
-    if result.violated and not (args.verbose or args.all):
-        return
-    yield unknown_command(args, shown)
+def _other_runs(args: argparse.Namespace, shown: Run, printed: Collection[str]) -> Iterator[str]:
+    """Yield a command for each line of a failed property whose counterexample is not printed."""
+    with_runs, drawn = counterexamples(shown, args.all, printed)
+    hidden = {one.property for one in with_runs[len(drawn) :] if one.counterexamples is None}
+    names = [one.property for one in shown.verdicts if one.property in hidden and one.outcome is not Outcome.UNKNOWN]
+    joined = joined_violations(shown.verdicts, minor_properties(shown.model, args.property))
+    for line in [*([name] for name in names if name not in joined), [name for name in names if name in joined]]:
+        if line:
+            yield f"for {join_with_and(line)}: {run_command(args, line)}"
+
+
+def _wider_checks(args: argparse.Namespace, result: Run, shown: Run) -> Iterator[str]:
     yield from _further_faults(args, result)
     yield _wider_limits(args, shown)
 

@@ -506,7 +506,7 @@ def _print_with_advice(
 
         step = ""
         with extra("the next command", Deadline(with_overtime(request.deadline).remaining)):
-            step = next_text(args, result, kept)
+            step = next_text(args, result, kept, printed)
         if step:
             print(step)
     if replies is not None and not args.json:

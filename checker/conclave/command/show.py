@@ -32,7 +32,7 @@ from conclave.semantics.results.election_properties import MAIN_PROPERTIES, elec
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.verdict import Cost, Outcome, Run, Statistics, Verdict
 from conclave.semantics.traces.narrator import Narrator
-from conclave.semantics.traces.trace_text import printable
+from conclave.semantics.traces.trace_text import doc_summary
 
 PARAGRAPH = "\n\n"
 
@@ -259,8 +259,7 @@ def _heading(verdict: Verdict, everything: bool) -> str:
 
     lines = [colorize(f"{verdict.property}: {verdict.outcome.value}", verdict.outcome)]
     if verdict.doc:
-        first_paragraph = verdict.doc.split(PARAGRAPH)[0]
-        lines.append(wrap_text(printable(" ".join(first_paragraph.split())), "  "))
+        lines.append(wrap_text(doc_summary(verdict.doc), "  "))
     if verdict.reason:
         lines.append(wrap_text(verdict.reason, "  "))
     lines += _false_part_lines(verdict, everything)

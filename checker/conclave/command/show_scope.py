@@ -197,6 +197,8 @@ def _brief_assumptions(result: Run, proofs: Sequence[Verdict]) -> str:
         has_stall = any(cutoff.kind is CutoffKind.STALL for cutoff in proof.bounded_by)
         for one in _listed_assumptions(proof):
             briefs.append(render(one.brief, Context.STALL_STATED) if has_stall else one.brief)
+    # Another proof may add a limit to the same assumption.
+    briefs = [one for one in briefs if not any(other.startswith((f"{one}, ", f"{one}; ")) for other in briefs)]
     return assumed_block(run_together([*briefs, *_environment_phrases(result)]))
 
 

@@ -6,7 +6,7 @@
 import argparse
 import math
 import shlex
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Self
 
@@ -15,18 +15,26 @@ from conclave.base.exact import exact_text
 from conclave.base.text import Text, parts_of
 from conclave.checking.engine import engines
 from conclave.command.terminal import colorize
+from conclave.language.model import Model
+from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.memory_limit import default_memory, free_address_space, memory_remedy, parse_memory
 from conclave.semantics.requests.widening import FACTORS, MAX_WIDER
+from conclave.semantics.results.election_properties import (
+    MAIN_PROPERTIES,
+    election_property_names,
+    normalize_property_name,
+)
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER
 from conclave.semantics.results.reasons import WIDER, HowToBound, Preamble, Remedies, Rerun, brief_reason, reruns_in
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.results.weaker import (
+    delays_of,
     describe_answer,
-    describe_delays,
     describe_weaker,
     strongest_answer,
     strongest_trial,
 )
+from conclave.semantics.traces.trace_text import join_with_and
 
 _TIME_FACTOR = 10
 _LEAST_SECONDS = 60
@@ -38,17 +46,14 @@ _HELP = "conclave help unknown.md"
 def unknown_text(result: Run, verdict: Verdict, above: Sequence[Verdict], verbose: bool = False) -> str:
     """Return what follows the name of an unknown property. ``above``: the verdicts that are printed before it."""
     reason, answer, evidence = _statements(result, verdict, verbose)
-    earlier = {one.property: _statements(result, one, verbose) for one in above if one.outcome is Outcome.UNKNOWN}
-    alike = [name for name, (other, _, _) in earlier.items() if other == reason]
+    earlier = [one for one in above if one.outcome is Outcome.UNKNOWN]
+    alike = [one.property for one in earlier if _statements(result, one, verbose)[0] == reason]
     status = colorize("unknown", Outcome.UNKNOWN)
-    if not alike or not reason:
-        findings = "; ".join(filter(None, [answer, evidence]))
-        return Text(status, ": " if reason else "", reason, f"\n{findings}" if findings else "")
-
-    if twins := [name for name in alike if earlier[name][1] == answer]:
-        return "; ".join(filter(None, [f"{status}, like {twins[0]}", evidence]))
-    same = "for the same reason" if len(alike) == len(earlier) else f"for the same reason as {alike[0]}"
-    return "; ".join(filter(None, [f"{status}, {same}", answer, evidence]))
+    cause: str = Text(": ", reason) if reason else ""
+    if alike and reason:
+        cause = ", for the same reason" if len(alike) == len(earlier) else f", for the same reason as {alike[0]}"
+    findings = "; ".join(filter(None, [answer, evidence]))
+    return Text(status, cause, f"\n{findings}" if findings else "")
 
 
 def further_unknowns_text(result: Run, further: Sequence[Verdict], above: Sequence[Verdict]) -> str:
@@ -66,13 +71,13 @@ def further_unknowns_text(result: Run, further: Sequence[Verdict], above: Sequen
     refutations = [(one, answer) for one in (*above, *further) for answer in one.weaker if not answer.holds]
     for verdict, answer in refutations[:1]:
         if verdict.property in reasons:
-            text += f"; {verdict.property} is {describe_answer(answer, describe_delays(result.model))}"
+            text += f"; {verdict.property} is {describe_answer(answer, delays_of(result.model))}"
     return text
 
 
 def _statements(result: Run, verdict: Verdict, verbose: bool) -> tuple[str, str, str]:
     """Return the reason, what is known of easier scopes, and what has failed to refute the property."""
-    delays = describe_delays(result.model)
+    delays = delays_of(result.model)
     if verbose:
         return verdict.reason, describe_weaker(verdict.weaker, delays), "; ".join(map(str, verdict.tried))
 
@@ -112,6 +117,10 @@ class _Command:
         by_name = {setting.partition("=")[0]: setting for setting in (*self.settings, *settings)}
         return replace(self, settings=tuple(by_name.values()))
 
+    def about(self, names: Sequence[str]) -> Self:
+        selection = (("--property", name.replace(" ", "_")) for name in names)
+        return replace(self, options=(*selection, *self.without("--property").options))
+
     def has(self, flag: str) -> bool:
         return any(option[0] == flag for option in self.options)
 
@@ -137,15 +146,43 @@ def _foreign_flags(engine: str) -> set[str]:
     return flags - {option.flag for option in engines()[engine].options}
 
 
+def run_command(args: argparse.Namespace, names: Sequence[str]) -> str:
+    """Return the user's command for only these properties. It shows a counterexample to each."""
+    command = _Command.typed(args).about(names)
+    return str(command.with_option("--all") if names[1:] else command)
+
+
 def unknown_command(args: argparse.Namespace, result: Run) -> str:
-    """Return the next step for the unknown properties of a result, as one item of the block "next", or ""."""
+    """Return the next step for the unknown properties of a result, as one item of the block "next", or "".
+
+    Beside a violation, it asks only about these properties, so that the violation neither ends the search nor returns.
+    """
     unknown = [verdict for verdict in result.verdicts if verdict.outcome is Outcome.UNKNOWN]
-    return next(_next_steps(args, unknown, result.search_obstacle), _HELP) if unknown else ""
-
-
-def _next_steps(args: argparse.Namespace, unknown: Sequence[Verdict], search_obstacle: str) -> Iterator[str]:
-    """Yield the most promising step first: what shows a violation, then what may decide, then what explains."""
+    if not unknown:
+        return ""
     command = _Command.typed(args)
+    if not result.violated:
+        return next(_next_steps(args, command, unknown, result.search_obstacle), _HELP)
+
+    minor = minor_properties(result.model, args.property)
+    unknown = [verdict for verdict in unknown if verdict.property not in minor] or unknown
+    names = [verdict.property for verdict in unknown]
+    command = command.about(names)
+    is_unasked = all(verdict.cause is Cause.NOT_NEEDED for verdict in unknown)
+    step = next(_next_steps(args, command, unknown, result.search_obstacle), command if is_unasked else _HELP)
+    return f"for {join_with_and(names)}: {step}"
+
+
+def minor_properties(model: Model, asked: Collection[str]) -> set[str]:
+    """Return the standard properties beside uniqueness, termination and recovery, unless the user has named them."""
+    standard = {NO_MODEL_ERROR.name, *election_property_names(type(model))}
+    return standard - {*MAIN_PROPERTIES, *map(normalize_property_name, asked)}
+
+
+def _next_steps(
+    args: argparse.Namespace, command: _Command, unknown: Sequence[Verdict], search_obstacle: str
+) -> Iterator[str]:
+    """Yield the most promising step first: what shows a violation, then what may decide, then what explains."""
     is_verbose = args.verbose or args.all
     for answer in (answer for verdict in unknown for answer in verdict.weaker if not answer.holds):
         settings = (f"{name}={exact_text(value)}" for name, value in answer.parameters.items())

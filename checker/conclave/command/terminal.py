@@ -10,8 +10,10 @@ from conclave.semantics.results.verdict import Outcome
 PIPED_WIDTH = 120
 _MARGIN = 9
 
-_WORD = r"(\s*)((?<=: )conclave [^;,\n]+(?=\n|$)|\S+(?:(?<=\d) (?:\d{3}|s)\b\S*)*)"
-"""A gap, and what stays on one line: a command at a line's end, so that it can be copied, a word, "98 598" or "2 s"."""
+_MARK = r"(?:\x1b\[\d+m)?[✓◐○✗?](?:\x1b\[0m)? (?:\d+ )?"
+_WORD = rf"(\s*)((?<=: )conclave [^;,\n]+(?=\n|$)|(?:{_MARK})?\S+(?:(?<=\d) (?:\d{{3}}|s)\b\S*)*)"
+"""A gap, and what stays on one line: a command at a line's end, so that it can be copied, a word, "98 598", "2 s" or
+"○ 2 vacuous"."""
 
 _ANSI_COLORS = {Outcome.HOLDS: "32", Outcome.VIOLATED: "31", Outcome.UNKNOWN: "33", Outcome.MODEL_ERROR: "35"}
 

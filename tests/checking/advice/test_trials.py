@@ -128,7 +128,7 @@ def test_no_fault_is_needed_only_if_the_model_fails_without_faults(reason, fault
 def test_the_order_is_blamed_only_if_a_fair_run_avoids_the_step(fair):
     body = SNATCHES.format(reason="True").replace("@timeout(i=Node", f"@rule(i=Node, fair={fair}")
     why = check(load_class(HEAD.replace("bool)", "bool, initial=[True, False])") + body)).verdict("recovery").why
-    assert ("takes each step as soon as it can" in why) == (fair == "None")
+    assert ("as soon as it is enabled" in why) == (fair == "None")
 
 
 def test_why_names_the_early_timeout_that_makes_a_leader():

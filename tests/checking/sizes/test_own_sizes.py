@@ -123,4 +123,4 @@ def test_the_first_runs_make_room_for_negative_numbers(tmp_path):
     model = backoff(tmp_path, more="n = Param(4)", advance="self.term = 3 - self.n", count="pass", use="pass")
     with recording() as entries:
         assert verdict_of(model).is_proof
-    assert not [entry.answer for entry in entries if "too small" in entry.answer]
+    assert not [entry.answer for entry in entries if "outgrew" in entry.answer]

@@ -37,7 +37,7 @@ def test_a_timed_run_enlarges_a_link_before_the_search_overflows(large_at_once):
     model = Pinged(longest_stall=550)
     found, answers = sized(resized(model, {"net": 4}))
     roomy, (answer,) = sized(resized(model, {"net": 32}))
-    assert answers == ["abandoned: net is too small for a timed run", answer]
+    assert answers == ["stopped, since net outgrew its size in a random run", answer]
     assert found.holds
     assert found.figures.states == roomy.figures.states
 
@@ -60,7 +60,7 @@ def test_a_timed_run_overflows_an_int_before_the_search_does(large_at_once):
     with recording() as entries:
         request = Request(Counted(), properties=["uniqueness"], threads=1, may_use_hulls=False, prefers_zones=True)
         assert check_with_sizing(request, "explorer").holds
-    assert entries[0].answer == "int is too small"
+    assert entries[0].answer == "int outgrew the size of this search"
     assert entries[0].states <= 1
 
 

@@ -64,9 +64,10 @@ def test_a_growing_variable_is_named_first(declaration: str, statement: str, siz
     text = advice(resized(model_class(declaration, statement)(), sizes))
     name = declaration.split()[0]
     assert f"states are in {name} (" in text
-    assert re.fullmatch(
-        rf"stopped; (\d+ messages can pile up on one link of net|{name} takes at least \d+ values)", brief_reason(text)
-    )
+    variety = rf"{name} takes at least \d+ values"
+    if "= Map(" in declaration:
+        variety = rf"the entries of {name} come in at least \d+ combinations"
+    assert re.fullmatch(rf"stopped; (\d+ messages can pile up on one link of net|{variety})", brief_reason(text))
 
 
 def test_neither_bookkeeping_nor_a_constant_is_named() -> None:

@@ -202,4 +202,4 @@ def test_a_bound_that_stops_time_is_named_with_its_effect(bound):
     source = BOUNDED_LINK.format(bound=bound, patience=200)
     line = explore(source).verdict("uniqueness").limit_qualifier
     assert line.startswith(" while ")
-    assert "no message later than the bound on its link allows" in line and "steps that are due at once" in line
+    assert "no message later than the bound on its link allows" in line and "steps that are never late" in line

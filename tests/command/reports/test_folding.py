@@ -217,6 +217,25 @@ def test_a_wait_has_a_row_if_a_lease_ends_in_it():
     assert re.findall(f"{times}★ take", drawn) == ["1000", "7000"] and "time passes" not in drawn
 
 
+class Bidding(Election):
+    has_bid = Map(Election.Node, bool)
+    net = Network(Election.Node, carries=None)
+
+    @timeout(i=Election.Node, after=(0, 3), random=True)
+    def bid(self, i):
+        when(not self.has_bid[i])
+        self.has_bid[i] = True
+
+    def is_leader(self, i):
+        return self.has_bid[i]
+
+
+def test_the_ways_to_expire_read_as_plain_words():
+    trace = run_of(Bidding(n=2, slow_links=0), ["bid_at_once", "bid_together"])
+    for text in views_of(trace):
+        assert "bid at once" in text and "bid in a tie" in text and "bid_" not in text
+
+
 def test_faults_read_as_plain_words():
     model = Impatient(n=2, early_timeouts=1, period=50, patience=500)
     trace = run_of(model, ["beat_early", "slow_link(source=0, target=1"])

@@ -74,14 +74,16 @@ def test_step_needed_for_quiescence_is_relevant(name: str) -> None:
     found = check(Stuck, n=2).verdict(name)
     assert found.trace is not None and not found.trace.aside
     assert re.search(r"elect  stopped: self.written is true", "\n".join(outputs(found)))
-    assert found.why.endswith("The fault step_down() happens in step 2. A replay without that avoids the violation.")
+    assert found.why.endswith(
+        "The fault step_down() happens in step 2. This run needs that event, and has no violation without it."
+    )
 
 
 @pytest.mark.parametrize("name", ["agreement", "no stuck state", "no dead end"])
 def test_a_lost_message_is_to_blame_not_the_step_that_sent_it(name: str) -> None:
     found = check(TokenRing, n=3, losses=1).verdict(name)
     assert found.trace is not None and not found.trace.aside
-    assert "The message True from node 0 to node 1 is lost in step 2. A replay without" in found.why
+    assert "The message True from node 0 to node 1 is lost in step 2. This run needs" in found.why
 
 
 class Lights(Model):

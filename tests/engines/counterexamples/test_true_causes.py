@@ -130,7 +130,7 @@ def test_the_faults_that_are_named_are_those_that_matter(seed):
         return takeovers(hold, rest, end if isinstance(prop, Property) else END)
 
     needed = {at for at in faults if len(leaders_without({at})) < 2}
-    assert "A replay without" in why
+    assert "This run needs" in why
     assert named(faults, why) == needed if needed else len(leaders_without(named(faults, why))) < 2
 
 

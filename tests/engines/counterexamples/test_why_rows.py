@@ -102,7 +102,7 @@ def test_a_loop_has_the_line_that_restarts_a_timer():
 
 def test_a_rule_that_the_budget_does_not_reach_keeps_its_row(monkeypatch):
     monkeypatch.setattr(rule_table, "portion", lambda share: lambda: True)
-    assert "promote nodes 0, 1 does not run; --why promote says more" in rows(bugs.Futile, "termination", n=2)
+    assert "promote nodes 0, 1 is not taken; --why promote says why" in rows(bugs.Futile, "termination", n=2)
 
 
 class Flickers(Election):

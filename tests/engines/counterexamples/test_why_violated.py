@@ -19,7 +19,7 @@ from tests.command.reports.examples import Hasty, run
 from tests.engines.counterexamples.asking import outputs
 from tests.random_cases import large
 
-AVOIDED = "A replay without that avoids the violation."
+AVOIDED = "This run needs that event, and has no violation without it."
 
 
 def told(trace: Trace) -> tuple[str, frozenset[int]]:
@@ -191,7 +191,7 @@ def test_state_loss_is_not_attributed_to_the_sender() -> None:
             "paxos",
             "decision",
             {"n": 2},
-            "A replay that takes each step as soon as it can reaches the goal",
+            "This run needs its order of steps, and has no violation if each happens as soon as it is enabled",
         ),
         (
             "chang-roberts",
@@ -231,7 +231,7 @@ def test_ties() -> None:
 
 def test_the_loss_that_leaves_no_way_to_a_leader() -> None:
     found = check("chang-roberts", n=3, losses=1).verdict("no dead end")
-    assert re.search(r"ELECTION 3 from id \d to id \d is lost in step 2\. A replay without", found.why)
+    assert re.search(r"ELECTION 3 from id \d to id \d is lost in step 2\. This run needs", found.why)
 
 
 def test_without_a_confirmed_cause_nothing_is_said() -> None:

@@ -71,9 +71,9 @@ def test_a_trial_without_a_verdict_has_no_result(violation):
     assert TrialResult.of_replay(ReplayForm.WITHOUT_ONE, lambda: None) == []
 
 
-def test_a_missing_majority_is_told_with_a_declaration_that_works(violation):
+def test_a_missing_majority_is_told_without_advice_to_claim_less(violation):
     assert "no majority is up (1 of 2 nodes)" in sentences_of(violation)
-    assert "def can_elect(self): return self.majority_is_up()" in sentences_of(violation)
+    assert "can_elect" not in sentences_of(violation)
     assert termination(Declared).outcome is Outcome.HOLDS
 
 

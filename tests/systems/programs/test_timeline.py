@@ -64,7 +64,7 @@ def test_a_prepared_statement_is_shown_with_its_arguments():
 
 def test_a_pause_explains_the_leader_that_does_not_step_down():
     why = verdict_of("Lingering", n=2, pauses=1).why
-    assert re.fullmatch(r"Node 0 leads from 0 s on. Node 1 .* 2 s on. Node 0 is paused .* A replay without .*", why)
+    assert re.fullmatch(r"Node 0 leads from 0 s on. Node 1 .* 2 s on. Node 0 is paused .* This run needs .*", why)
 
 
 AWAITING = """

@@ -97,7 +97,7 @@ def logged(engine: str, model: Model) -> Iterator[PlanEntry]:
 
 def note_abandoned(reason: str) -> None:
     if entry := _CURRENT.get():
-        entry.answer = f"abandoned: {reason}"
+        entry.answer = f"stopped, since {reason}"
 
 
 def note_marks(result: Run, question: str, marked: Iterable[Verdict] | None = None) -> Run:
@@ -137,6 +137,6 @@ def _enter(result: Run, entry: PlanEntry) -> None:
 def _summary(result: Run) -> str:
     for verdict in result.verdicts:
         if verdict.overflow is not None:
-            return f"{verdict.overflow.size.name} is too small"
+            return f"{verdict.overflow.size.name} outgrew the size of this search"
     counts = Counter(verdict.sign for verdict in with_cutoffs(result).verdicts)
     return ", ".join(f"{count} {sign}" for sign, count in counts.items())

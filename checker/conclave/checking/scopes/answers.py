@@ -155,7 +155,7 @@ def _with_tried_remedy(tried: WeakerAnswer, part: str) -> str:
     return Remedies(*others, f"give {tried.assignments}, which has {finding}")
 
 
-def describe_answers(title: str, verdicts: Sequence[Verdict]) -> str:
+def describe_answers(title: str, verdicts: Sequence[Verdict], unit: str | None = None) -> str:
     """Return a line on what an easier scope has decided, or "". It names a minor property only if that fails."""
     shown = [verdict for verdict in verdicts if verdict.property in MAIN_PROPERTIES] or verdicts
     clauses = [f"{one.property} is violated" for one in verdicts if one.outcome is Outcome.VIOLATED]
@@ -166,7 +166,7 @@ def describe_answers(title: str, verdicts: Sequence[Verdict]) -> str:
         chance = " with probability 1" if verdict.is_almost_sure else ""
         holding.setdefault(f"{chance} {describe_cutoffs(limits)}" if limits else chance, []).append(verdict.property)
     clauses += [f"{join_with_and(names)} hold{'s' * (len(names) == 1)}{limit}" for limit, names in holding.items()]
-    clauses += filter(None, map(_describe_failover, shown))
+    clauses += filter(None, (_describe_failover(verdict, unit) for verdict in shown))
     return f"{title}: {'; '.join(clauses)}" if clauses else ""
 
 
@@ -174,8 +174,8 @@ def describe_random_violation(verdict: Verdict) -> str:
     return f"in a random run: {verdict.sign} {verdict.property} is violated"
 
 
-def _describe_failover(verdict: Verdict) -> str:
-    return "" if verdict.failover is None else f"longest time without a leader: {verdict.failover.text_in(None)}"
+def _describe_failover(verdict: Verdict, unit: str | None = None) -> str:
+    return "" if verdict.failover is None else f"longest time without a leader: {verdict.failover.text_in(unit)}"
 
 
 def _is_branching(request: Request, verdict: Verdict) -> bool:

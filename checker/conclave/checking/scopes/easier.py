@@ -19,7 +19,7 @@ from conclave.checking.scopes.side_search import CheckScope, Need, Report, SideS
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
-from conclave.semantics.results.weaker import describe_delays, describe_scope
+from conclave.semantics.results.weaker import delays_of, describe_scope
 
 
 def _need_of_stalls(situation: Situation) -> Need:
@@ -107,13 +107,13 @@ def _answer(request: Request, scopes: list[EasierScope], check: CheckScope) -> I
             continue
         with suppress(UsageError, ModelMistake, ModelFault):  # a model need not accept these parameters
             question = request.about(scope.model(request.model))
-            title = describe_scope(scope.changes, describe_delays(request.model))
+            title = describe_scope(scope.changes, delays_of(request.model))
             # The smaller ones are not in order, so one that is too large must leave time for the next.
             with asking_all(title):
                 found = check(question if scope in shorter_stalls(request.model) else as_search(question), folded)
             if any(verdict.lacked_resources for verdict in found.verdicts):
                 too_large.append(scope)
-            if line := describe_answers(title, found.verdicts):
+            if line := describe_answers(title, found.verdicts, delays_of(request.model).unit):
                 yield from report(scope, found, line)
             if line and scope.stall is not None:
                 yield from report(scope, decide(found, any_stall(request, found, folded, budgets.MAX_FOLDED_ZONES)), "")

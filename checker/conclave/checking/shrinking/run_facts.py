@@ -7,7 +7,6 @@ from conclave.engines.counterexamples.blame import FaultEvents
 from conclave.engines.counterexamples.why_violated import event_fact
 from conclave.language.election import Election
 from conclave.language.faults.suspends import is_suspend
-from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.statements import Fact, FactForm, Statement, in_words
 from conclave.semantics.results.verdict import Outcome, Verdict
@@ -47,9 +46,4 @@ def _missing_majority(trace: Trace, name: str) -> Iterator[Fact]:
     most_up = max(sum(faults.query(state, "is_alive", node) is True for node in trace.nodes) for state in lasting)
     nodes = len(trace.nodes)
     condition = f"up ({most_up} of {plural(nodes, 'node')})" if 2 * most_up <= nodes else "up and linked to one node"
-
-    line = Advisor.of(model).majority_declaration()
-    if line and any(faults.query(state, "can_elect") for state in lasting):
-        yield Fact.of(trace, FactForm.UNDECLARED_MAJORITY, condition=condition, line=line)
-    else:
-        yield Fact.of(trace, FactForm.NO_MAJORITY, condition=condition)
+    yield Fact.of(trace, FactForm.NO_MAJORITY, condition=condition)

@@ -18,6 +18,7 @@ from conclave.base.text import Text
 from conclave.checking.asking.unknown import NO_STALLS, SMALLER
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.lifted_bounds import chosen_bounds
+from conclave.language.data.types import MapType
 from conclave.language.faults.fault_bounds import budget_counter
 from conclave.language.model import Model, RuleAction, State
 from conclave.language.rules import Pace, RuleKind
@@ -157,15 +158,13 @@ def describe_largest(model: Model, states: Sequence[State]) -> str:
     if not varied:
         return ""
     listed = ", ".join(f"{one.label} ({counts[one]})" for one in varied[:_MAX_LISTED_VARIABLES])
-    clause = f"; the most different values in {plural(len(states), 'sampled state')} are in {listed}"
+    clause = f"; the most different contents in {plural(len(states), 'sampled state')} are in {listed}"
 
     # Late messages vary more than anything else, so a variable that comes close to them is named as well.
     least = max(_MANY_VALUES, counts[varied[0]] / 2)
     large = [one for one in varied if counts[one] >= least]
     networks = [_describe_traffic(one, states) for one in large if one.name in model.networks]
-    variables = [
-        f"{_name_of(one)} takes at least {counts[one]} values" for one in large if one.name not in model.networks
-    ]
+    variables = [_describe_variety(one, counts[one]) for one in large if one.name not in model.networks]
     facts = ", and ".join([*networks[:1], *variables[:1]])
     return Text(detail(clause), f"; {facts}" if facts else "")
 
@@ -182,8 +181,12 @@ def _variables_of_author(model: Model) -> Iterator[ShownVariable]:
             yield variable
 
 
-def _name_of(variable: ShownVariable) -> str:
-    return variable.name if variable.label == variable.name else f"the time {variable.label}"
+def _describe_variety(variable: ShownVariable, count: int) -> str:
+    """``count`` is about the whole variable, and may exceed the values of each of its parts."""
+    name = variable.name if variable.label == variable.name else f"the time {variable.label}"
+    if isinstance(variable.type, MapType):
+        return f"the entries of {name} come in at least {count} combinations"
+    return f"{name} takes at least {count} values"
 
 
 def _describe_traffic(network: ShownVariable, states: Sequence[State]) -> str:

@@ -157,7 +157,7 @@ def assumptions_on_links(
     length = LONGEST_STALL if LONGEST_STALL in open_names else with_unit(model, stall)
     brief = f"messages take at most {delay}" if shown_latency else "messages arrive at once"
     if has_any_stall and slow_links:
-        brief += " unless a link stalls, for any time"
+        brief += " unless a link stalls"
     elif slow_links:
         brief = Text(brief, " unless a link stalls", Phrase(f", for up to {length}", {Context.STALL_STATED: ""}))
     if clock.pauses and not has_any_stall:

@@ -13,13 +13,17 @@ from conclave.checking.timing.sums import (
     moment_of,
     total,
 )
-from conclave.language.model import State
+from conclave.language.model import RuleAction, State
+from conclave.language.steps import Step
+from conclave.language.timeouts.expansion import slow_link
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.outage import Failover
 from conclave.semantics.results.statements import Fact, FactForm
-from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import join_with_or
+
+_MESSAGE_FAULTS = {RuleAction.LOSE: "the loss of a message", RuleAction.DUPLICATE: "the duplication of a message"}
 
 
 def explained(failover: Failover) -> Failover:
@@ -61,7 +65,17 @@ def _last_outage(trace: Trace) -> tuple[str, list[Wait]]:
     first = next((step for step in earlier if step.is_fault_of_environment or is_over(step.before)), None)
     if first is None:
         return "the start", Chains(whole).to(last)
-    return first.rule.name if first.received else str(first.step), Chains(whole).to(last, first.number)
+    return _event_name(first), Chains(whole).to(last, first.number)
+
+
+def _event_name(step: TraceStep) -> str:
+    """Name a step as the author has, or else say what it does."""
+    action = (step.rule.at_head or step.rule).action
+    if action in _MESSAGE_FAULTS:
+        return _MESSAGE_FAULTS[action]
+    if step.rule.function is slow_link:
+        return "the stall of a link"
+    return step.rule.method if step.received else str(Step(step.rule.method, step.step.arguments))
 
 
 def _describe_endless_wait(trace: Trace) -> str:

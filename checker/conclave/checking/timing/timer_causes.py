@@ -28,7 +28,7 @@ from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.statements import Fact, FactForm, ReplayForm, Statement
 from conclave.semantics.results.trial_results import TrialResult
 from conclave.semantics.results.verdict import Verdict
-from conclave.semantics.traces.random_loops import random_rules_in_loop
+from conclave.semantics.traces.random_loops import drawn_timers, random_rules_in_loop
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace, TraceStep
@@ -90,7 +90,7 @@ class TimedRun:
 
     def try_other_durations(self) -> list[TrialResult]:
         """Find candidates that block each other without a tie, although they can still elect a leader."""
-        drawn = [name for name, timeout in self._clock.timeouts.items() if timeout.can_tie]
+        drawn = [*dict.fromkeys(timer.timeout.rule.name for timer in drawn_timers(self._model))]
         if not drawn or not self._loop or random_rules_in_loop(self._trace):
             return []
         return TrialResult.of_replay(ReplayForm.OTHER_DURATIONS, self._needs_bad_luck, timeouts=join_with_and(drawn))

@@ -59,12 +59,12 @@ def assumed_clocks(model: Model) -> Iterator[Assumption]:
 
 def assumed_urgency(model: Model) -> Iterator[Assumption]:
     names = [rule.name for rule in prompt_rules(model)]
-    condition = "no delay of steps that are due at once"
+    condition = "steps that are never late"
     text = f"no time passes while {join_with_or(names)} is enabled (prompt=True), so late steps are not checked"
     unless_paused = ""
     if model.parameters.get("pauses"):
         unless_paused = " unless paused"
-        condition += " except by a pause"
+        condition += " unless their node is paused"
         text += ", except those of a paused node"
     elif isinstance(model, Clocks):
         text += "; pauses=1 makes a node late"

@@ -28,7 +28,14 @@ _WORDS = {
     "hang": "hang",
 }
 """By the name of the rule's function. The words go with the name of the node that the step affects."""
-
+_EXPIRIES: dict[Expiry | None, str] = {
+    Expiry.EARLY: "too early",
+    Expiry.AT_ONCE: "at once",
+    Expiry.TOGETHER: "in a tie",
+    Expiry.TOGETHER_AT_ONCE: "in a tie",
+}
+_SAME_STEPS = {"on_timeout_in_range": "on_timeout"}
+"""The search of executable nodes has a second rule for a timer that expires before the end of its range."""
 
 _NODE_ARGUMENTS = ("i", "j", "source", "target")
 
@@ -45,9 +52,10 @@ def plain_words(model: Model, step: TraceStep) -> str:
     """Return text such as "link from 0 stalls"; empty if the name of the rule serves."""
     rule = step.rule
     arguments = {argument.name: argument_text(model, step, argument).strip("{}") for argument in step.step.arguments}
-    if rule.expiry is Expiry.EARLY:
+    if rule.expiry in _EXPIRIES or rule.name in _SAME_STEPS:
         others = [a.type.show(a.value) for k, a in enumerate(step.step.arguments) if k != rule.subject and a.is_shown]
-        return printable(" ".join(filter(None, [rule.method, ", ".join(others), "too early"])))
+        name = _SAME_STEPS.get(rule.name, rule.method)
+        return printable(" ".join(filter(None, [name, ", ".join(others), _EXPIRIES.get(rule.expiry)])))
     if rule.function is None or not rule.function.__module__.startswith(_BUILT_IN):
         return ""
 

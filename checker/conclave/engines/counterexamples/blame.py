@@ -33,7 +33,7 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome
 from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace import Trace, TraceStep
-from conclave.semantics.traces.trace_text import format_content, join_with_and, node_name, printable
+from conclave.semantics.traces.trace_text import doc_summary, format_content, join_with_and, node_name, printable
 
 _FROM_THE_START = "from the start"
 MAX_INITIAL_STATES = 2000
@@ -380,7 +380,7 @@ class BlameAnalysis:
                 time = len(same) * timing_of(self.trace.model).resolution
                 yield Hypothesis(f"clocks drift by {time} in {step.step}, from step {number} on", (without,))
         elif step.rule.network is None:
-            summary = (step.rule.function.__doc__ or "").strip().partition("\n")[0].partition(". ")[0].rstrip(".")
+            summary = doc_summary(step.rule.function.__doc__ or "").partition(". ")[0].rstrip(".")
             meaning = f' ("{summary}")' if summary else ""
             yield Hypothesis(f"the fault {step.step} happens {faults.wording.during(number)}{meaning}", (without,))
 

@@ -39,6 +39,7 @@ from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.language.timers import has_instants
+from conclave.language.units import with_unit
 from conclave.regression.comparing.beyond_horizon import violations_beyond, with_runs_of, with_wider_runs_of
 from conclave.regression.comparing.by_rules import (
     RuleComparison,
@@ -627,7 +628,7 @@ def _count_states(*results: Run) -> int:
 def _evidence_of_states(before: Run, after: Run) -> str:
     evidence = "by ticks" if count_zones(before, after) else f"by {plural(_count_states(before, after), 'state')}"
     if has_default_stall(before.model):
-        evidence += f"; for stalls up to {longest_stall(before.model)}"
+        evidence += f"; for stalls up to {with_unit(before.model, longest_stall(before.model))}"
     return evidence
 
 

@@ -30,14 +30,13 @@ class FactForm(Enum):
     ENDLESS_WAIT = "at the end, {wait}"
     LEADERLESS = "by {end}, no node has led for more than {limit}, and no fault has happened in that time"
     NO_MAJORITY = "at the end, no majority is {condition}"
-    UNDECLARED_MAJORITY = "at the end, no majority is {condition}. If an election needs one, declare that: {line}"
 
 
 class ReplayForm(Enum):
-    WITHOUT_ONE = "a replay without that avoids the violation"
-    WITHOUT_EACH = "a replay without any one of these avoids the violation"
-    EAGER = "a replay that takes each step as soon as it can reaches the goal"
-    OTHER_DURATIONS = "a replay from the loop with other random durations of {timeouts} elects a leader"
+    WITHOUT_ONE = "this run needs that event, and has no violation without it"
+    WITHOUT_EACH = "this run needs each of these events, and has no violation if one is missing"
+    EAGER = "this run needs its order of steps, and has no violation if each happens as soon as it is enabled"
+    OTHER_DURATIONS = "the loop needs bad luck: with other random durations of {timeouts}, this run elects a leader"
 
 
 @dataclass(frozen=True, init=False)

@@ -10,10 +10,20 @@ from conclave.language.model import Model
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.timeouts.parameters import LONGEST_STALL, SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.units import time_unit_of
 from conclave.semantics.results.reasons import brief_reason
 
-_STALLS = "stalls"
 _OF_TIMING = (LONGEST_STALL, SLOW_LINKS, EARLY_TIMEOUTS)
+
+
+class Delays(NamedTuple):
+    """What ``longest_stall`` limits in a model, such as "stalls and pauses", and the unit of their length."""
+
+    name: str
+    unit: str | None = None
+
+
+_STALLS = Delays("stalls")
 
 
 class WeakerAnswer(NamedTuple):
@@ -67,28 +77,28 @@ def strongest_answer(answers: Sequence[WeakerAnswer]) -> WeakerAnswer | None:
     return min(answers, key=distance, default=None)
 
 
-def describe_answer(answer: WeakerAnswer, delays: str = _STALLS) -> str:
+def describe_answer(answer: WeakerAnswer, delays: Delays = _STALLS) -> str:
     """Return text such as "holds with n=4 (up to term 12)", with no more of the qualifier than its limits."""
     limits = brief_reason(answer.qualifier)
     clause = f"{'holds' if answer.holds else 'violated'} {describe_scope(answer.parameters, delays)}"
     return f"{clause} ({limits})" if limits else clause
 
 
-def describe_delays(model: Model) -> str:
-    """Return what ``longest_stall`` limits in a model: "stalls", "pauses", or "stalls and pauses"."""
+def delays_of(model: Model) -> Delays:
     timing = timing_of(model)
+    unit = time_unit_of(type(model))
     if not timing.pauses:
-        return _STALLS
+        return Delays(_STALLS.name, unit)
     can_stall = model.parameters.get(SLOW_LINKS) and any(map(timing.must_be_received, model.rules))
-    return "stalls and pauses" if can_stall else "pauses"
+    return Delays("stalls and pauses" if can_stall else "pauses", unit)
 
 
-def describe_weaker(answers: Sequence[WeakerAnswer], delays: str = _STALLS) -> str:
+def describe_weaker(answers: Sequence[WeakerAnswer], delays: Delays = _STALLS) -> str:
     """Return text such as "holds with crashes=1, and with n=4 (up to term 12)". Violations come first."""
     groups: dict[tuple[bool, str], list[str]] = {}
     for answer in sorted(answers, key=lambda answer: answer.holds):
         scopes = groups.setdefault((answer.holds, answer.qualifier), [])
-        if answer.holds and LONGEST_STALL in answer.parameters and delays == _STALLS:
+        if answer.holds and LONGEST_STALL in answer.parameters and delays.name == _STALLS.name:
             scopes.append(describe_scope({SLOW_LINKS: 0}))
         scopes.append(describe_scope(answer.parameters, delays))
 
@@ -99,11 +109,11 @@ def describe_weaker(answers: Sequence[WeakerAnswer], delays: str = _STALLS) -> s
     return "; ".join(clauses)
 
 
-def describe_scope(parameters: Mapping[str, Time], delays: str = _STALLS) -> str:
+def describe_scope(parameters: Mapping[str, Time], delays: Delays = _STALLS) -> str:
     if parameters == {SLOW_LINKS: 0}:
         return "without stalls"
     if LONGEST_STALL in parameters:
-        return f"for {delays} up to {parameters[LONGEST_STALL]}"
+        return f"for {delays.name} up to {parameters[LONGEST_STALL]} {delays.unit or ''}".rstrip()
     return f"with {_assignments(parameters)}"
 
 

@@ -121,7 +121,7 @@ class TerminationVerdicts:
         if self._is_argued(prop) or (feature := self._termination.obstacle_to_guessing()) is None:
             return None
         remedy = "a @lemma that names this property in proves=" if isinstance(prop, Property) else "a @measure"
-        reason = f"nothing is guessed about the ends of runs if a model has {feature}"
+        reason = f"Conclave cannot find this proof by itself, since the model has {feature}"
         return f"{reason}: write {remedy}, or use --engine explorer"
 
     def _validated(self, prop: Property | TemporalProperty, proof: TerminationProof) -> VerdictWithNotes:

@@ -88,7 +88,7 @@ class DroppingCheck:
         for k, prop in enumerate(exploration.properties):
             if search.first_violation[k] >= 0:
                 self._shortest[prop.name] = violation_verdict(exploration, k)
-        self._full_search.abandon("ignored messages can be skipped")
+        self._full_search.abandon("a search that skips ignored messages takes over")
 
     def _check_reduced(self, request: Request) -> Run:
         assert self._reduced is not None

@@ -1,7 +1,7 @@
 """The table of the timeouts and fair rules of the live nodes: what stops each in a period, or how often it runs.
 
 The rules keep the order of the model, and nodes with the same status share a row. A handler has a row only if a guard
-keeps it from a message, and a rule without fairness only if it is enabled.
+keeps it from a message that no handler can take, and a rule without fairness only if it is enabled.
 """
 
 import ast
@@ -96,8 +96,8 @@ class RuleTable:
             yield _row(rule, "", f"{rest} more of its steps are not listed", [])
 
     def _instances(self, rule: Rule) -> Iterator[Step]:
-        """Yield one step for each choice of arguments, whatever it draws at random, unless its node stays down."""
-        states = [self._trace.states[at] for at in self._period]
+        """Yield one step for each choice of arguments, whatever it draws at random, unless its node ends down."""
+        states = [self._trace.states[at] for at in (self._period if self._is_loop else self._period[-1:])]
         seen = set()
         for step in self._history.recorder.steps(states[-1], [rule]):
             actor = actor_of(rule, step)
@@ -122,13 +122,13 @@ class RuleTable:
             return None if rule.network else self._of_executions(taken)
 
         if self._is_spent():
-            return None if rule.network else _Status(f"does not run; --why {rule.method} says more")
+            return None if rule.network else _Status(f"is not taken; --why {rule.method} says why")
 
         points = self._history.points(rule, self._period)
         recordings = {point: self._history.recorder.step(point.state, step) for point in points}
         guards = {point: recording.false_guard for point, recording in recordings.items() if recording.false_guard}
         passing = {point: recording for point, recording in recordings.items() if recording.obstacle is None}
-        if rule.network is not None and (passing or not guards):
+        if rule.network is not None and (passing or not guards or self._can_be_received(rule, step)):
             return None
         if not passing and rule.network is None and not is_scheduled(rule):
             return None
@@ -141,6 +141,17 @@ class RuleTable:
         actor = actor_of(rule, step)
         cause = "" if actor is None else why_stopped(self._events, rule, actor, self._trace.states[-1])
         return _Status(f"stopped: the node is {cause}" if cause else "cannot run")
+
+    def _can_be_received(self, rule: Rule, delivery: Step) -> bool:
+        """Return whether some handler passes its guards for the message of a step, at some point of the period."""
+        recorder = self._history.recorder
+        handlers = [one for one in self._trace.model.rules if one.network == rule.network and is_own_rule(one)]
+        return any(
+            _message_of(step) == _message_of(delivery) and recorder.step(point.state, step).obstacle is None
+            for handler in handlers
+            for point in self._history.points(handler, self._period)
+            for step in recorder.steps(point.state, [handler])
+        )
 
     def _of_executions(self, numbers: Sequence[int]) -> _Status:
         times = {1: "once", 2: "twice"}.get(len(numbers), f"{len(numbers)} times")
@@ -210,6 +221,11 @@ def _at_declaration(text: str, rule: Rule) -> _Status:
         return _Status(text)
     source = linecache.getline(rule.position.file, rule.position.line).strip()
     return _Status(text + _place(rule.position), (DecidingLine(rule.position, source),))
+
+
+def _message_of(delivery: Step) -> list[Plain]:
+    """Return the target, the source and the content."""
+    return [argument.value for argument in delivery.arguments[:3]]
 
 
 def _is_after(point: Point, other: Point) -> bool:

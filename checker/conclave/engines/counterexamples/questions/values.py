@@ -6,6 +6,7 @@ from dataclasses import replace
 from functools import partial
 from operator import ne
 
+from conclave.base.numerals import plural
 from conclave.base.work import RECORDED_STEP, spend
 from conclave.engines.counterexamples.questions.listing import Listing
 from conclave.engines.counterexamples.questions.reads import cells_behind
@@ -79,7 +80,8 @@ class ValueAnswers:
 
         senders = _distinct(sorted(_to_missing_messages(obstacles, direct), key=_is_hypothetical), by_node=False)
         if rest := [replace(one, is_detail=True) for one in senders[_MAX_SENDERS:]]:
-            senders[_MAX_SENDERS:] = [*rest, DecidingFact(f"{len(rest)} of these facts appear only with --all")]
+            hint = DecidingFact(f"without --all, this list leaves out {plural(len(rest), 'fact')}")
+            senders[_MAX_SENDERS:] = [*rest, hint]
         if senders:
             yield Section("what could have led to those messages", tuple(senders))
 

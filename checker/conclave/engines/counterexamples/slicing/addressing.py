@@ -83,23 +83,28 @@ class Addressing:
         text: the message, if it is known. One line may send several kinds.
         """
         words = set(re.findall(r"\w+", text))
-        stack = (*send.callers, send.site)
-        if stack not in self._kinds:
-            content = _call_arguments(send.site.node)[2:]
-            self._kinds[stack] = {kind for part in content for kind in self._kinds_sent(part, stack)}
-        kinds = self._kinds[stack] & words or self._kinds[stack]
-        if isinstance(send, PossibleEffect) and self._forwards(send):
-            kinds = self.awaited(send)
+        kinds = self.kinds_of(send) & words or self.kinds_of(send)
         if not kinds or self.awaited(line) & words:
             return True
         tests = self._kind_tests(line)
         kinds = kinds.difference(*(tested for tested, is_required in tests if not is_required))
         return bool(kinds) and all(kinds & tested for tested, is_required in tests if is_required)
 
+    def kinds_of(self, send: PossibleEffect | Effect) -> set[str]:
+        """Return the kinds of messages that a line sends; none if its source does not say."""
+        if isinstance(send, PossibleEffect) and self._forwards(send):
+            return self.awaited(send)
+        stack = (*send.callers, send.site)
+        if stack not in self._kinds:
+            content = _call_arguments(send.site.node)[2:]
+            self._kinds[stack] = {kind for part in content for kind in self._kinds_sent(part, stack)}
+        return self._kinds[stack]
+
     def awaited(self, line: PossibleEffect) -> set[str]:
         """Return the kinds of messages for which a handler has this line."""
-        required = (tested for tested, is_required in self._kind_tests(line) if is_required)
-        return min(required, key=len, default=set())
+        tests = self._kind_tests(line)
+        required = min((tested for tested, is_required in tests if is_required), key=len, default=set[str]())
+        return required.difference(*(tested for tested, is_required in tests if not is_required))
 
     def is_dispatch(self, test: ast.AST) -> bool:
         """Return whether a condition only tells kinds of messages apart."""

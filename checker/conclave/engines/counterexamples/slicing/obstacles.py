@@ -139,8 +139,11 @@ class Obstacles:
 
     def _of_line(self, aim: Aim, line: PossibleEffect) -> Iterator[Obstacle]:
         spend(EXAMINED_LINE)
-        if aim.handler is not None and not self._addressing.can_trigger(line, aim.handler):
-            return
+        if aim.handler is not None:
+            if not self._addressing.can_trigger(line, aim.handler):
+                return
+            kinds = self._addressing.kinds_of(line) & self._addressing.awaited(aim.handler)
+            aim = replace(aim, action=self._sending(kinds, aim.keys[1]))
         if line.rule.network is not None:
             for source, target in self._links_to(line, aim.keys):
                 yield from self._of_handler(aim, line, source, target)
@@ -155,6 +158,9 @@ class Obstacles:
             if not is_own_timer:
                 yield from self._of_step(aim, line, step)
 
+    def _sending(self, kinds: Iterable[str], target: Plain) -> str:
+        return " ".join(filter(None, ["send", " or ".join(sorted(kinds)), "to", self._events.name(target)]))
+
     # Steps that are taken.
 
     def _of_execution(self, aim: Aim, line: PossibleEffect, step: TraceStep) -> Iterator[Obstacle]:
@@ -165,8 +171,7 @@ class Obstacles:
         event = self._event(step)
         if not effects:
             branch = skipping_branch(self._addressing, aim, line, recording)
-            if branch is not None and not self._is_for_others(branch):
-                omission = _omission(aim, line, recording)
+            if branch is not None and not self._is_for_others(branch) and (omission := _omission(aim, line, recording)):
                 text = f"{event} without effect, and {omission}" if is_idle(recording) else f"{event}, but {omission}"
                 obstacle = self._stopped(text, branch, number - 1, number)
                 yield replace(obstacle, node=step.actor, step=number, is_taken=True)
@@ -237,7 +242,9 @@ class Obstacles:
             last = enabled[-1]
             timer = self._history.timer_of(step)
             branch = skipping_branch(self._addressing, aim, line, recordings[last])
-            if timer is not None:
+            if timer is not None and self._ends_down(actor):
+                yield Obstacle(f"{could} {self._events.describe_downtime(actor, self._period[-1])}", node=actor)
+            elif timer is not None:
                 yield from self._of_timer(could, timer, actor)
             elif not guards:
                 is_forever = self._trace.loop_start is not None
@@ -247,8 +254,8 @@ class Obstacles:
             elif window := self._last_window(recordings):
                 text = f"{could} is not taken while it is enabled, {describe_times(window[0], window[-1])}"
                 yield Obstacle(text, [_unexecuted(line)], actor, window[-1].at)
-            if branch is not None:
-                text = f"if {step} runs {_describe_point(last)}, it {_omission(aim, line, recordings[last])}"
+            if branch is not None and (omission := _omission(aim, line, recordings[last])):
+                text = f"if {step} runs {_describe_point(last)}, it {omission}"
                 yield replace(self._stopped(text, branch, last.at), node=actor, step=last.at)
         elif not guards:
             is_paused = self._events.is_paused(self._last_state, actor)
@@ -298,8 +305,9 @@ class Obstacles:
                 lines.append(replace(self._wording.effect(oldest.effect, oldest.number), note=note))
             text = f"{could} its timer has run for {oldest.waited} of {oldest.duration} since {oldest.origin}"
             stops = (later for one, later in pairwise(start_at) if start_at[one] == oldest and not start_at[later])
-            if (stop := next(filter(self._history.is_reached_by_time, stops), None)) is not None:
-                text = f"{progress}: it runs from {oldest.origin}, and stops at time {stop.time}"
+            if (stop := next(stops, None)) is not None:
+                when = f"at time {stop.time}" if self._history.is_reached_by_time(stop) else f"in step {stop.at}"
+                text = f"{progress}: it runs from {oldest.origin}, and stops {when}"
             yield Obstacle(text, lines, actor, oldest.number)
 
     def duration(self, timer: RuleTimer, at: int) -> list[DecidingLine]:
@@ -313,6 +321,10 @@ class Obstacles:
 
     def _stays_down(self, party: Plain) -> bool:
         return party is not None and all(self._events.is_down(self._trace.states[at], party) for at in self._period)
+
+    def _ends_down(self, party: Plain) -> bool:
+        """In a loop, a party that is down in the last state may restart in each round."""
+        return party is not None and not self._is_loop and self._events.is_down(self._last_state, party)
 
     # Handlers.
 
@@ -343,8 +355,7 @@ class Obstacles:
             return
         kind = " or ".join(sorted(self._addressing.awaited(line)))
         name = self._events.name(target)
-        action = f"send {kind} to {name}" if kind else f"send to {name}"
-        send = Aim(EffectKind.SEND, str(line.rule.network), (source, target), action, handler=line)
+        send = Aim(EffectKind.SEND, str(line.rule.network), (source, target), self._sending((), target), handler=line)
         origin = "" if source is ANY else f" from {self._events.name(source)}"
         awaited = f"message {kind}{origin}" if kind else f"message{origin} that leads to line {line.site.line}"
         since = f" after step {last_receipt}" if last_receipt else ""
@@ -459,10 +470,15 @@ def is_idle(recording: Recording) -> bool:
 
 
 def _omission(aim: Aim, line: PossibleEffect, recording: Recording) -> str:
-    """Say that a step leaves a line out. Another of its lines may have a similar effect."""
-    if any(map(aim.is_target_of, recording.effects)):
-        return f"skips line {line.site.line}, which would {aim.action}"
-    return f"does not {aim.action}"
+    """Say that a step leaves a line out. Another of its lines may have a similar effect.
+
+    The text is empty if the step has such an effect and executes the line, too, as by another call of its helper.
+    """
+    if not any(map(aim.is_target_of, recording.effects)):
+        return f"does not {aim.action}"
+    if any((effect.site.file, effect.site.line) == (line.site.file, line.site.line) for effect in recording.effects):
+        return ""
+    return f"skips line {line.site.line}, which would {aim.action}"
 
 
 def _without_repeats(lines: Iterable[DecidingLine]) -> list[DecidingLine]:
