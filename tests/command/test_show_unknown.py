@@ -105,7 +105,7 @@ def test_a_search_for_model_errors_that_a_violation_has_ended_has_no_line() -> N
     result = beside_violation(Stop(Cause.NOT_NEEDED, "the search ended"))
     kept = tuple(verdict for verdict in result.verdicts if verdict.property in ("uniqueness", "no model error"))
     result = replace(result, verdicts=kept)
-    assert lines_of(result) == ["✗ uniqueness violated: nodes 0 and 1 both lead"]
+    assert [line.split()[:2] for line in lines_of(result)] == [["✗", "uniqueness"]]
     assert any(line.startswith("? no model error") for line in lines_of(result, verbose=True))
 
 

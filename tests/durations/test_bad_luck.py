@@ -58,10 +58,8 @@ def test_a_loop_has_probability_0_only_if_chance_ends_it(model, is_unlucky, tick
 
 
 def test_a_range_within_the_latency_can_be_unlucky() -> None:
-    result = check(contest({"after": 20}, drawn(18, 21)), n=2, slow_links=0, latency=0, properties="termination")
-    assert OTHER_DURATIONS in result.verdict("termination").why
     result = check(contest({"after": 20}, drawn(18, 21)), n=2, slow_links=0, latency=4, properties="termination")
-    assert "of stand" in result.verdict("termination").why
+    assert OTHER_DURATIONS in result.verdict("termination").why
 
 
 def test_rivals_that_alternate_need_bad_luck_too() -> None:

@@ -94,8 +94,8 @@ def test_a_leader_may_be_down_when_it_is_announced() -> None:
     ("given", "message"),
     [
         ({"n": 3, "initiators": (3,)}, "there is no node 3"),
-        ({"n": 3, "beginning": "failed_leader", "initiators": (2,)}, "only the failed leader"),
-        ({"identities": (4, 9, 5), "beginning": "failed_leader", "initiators": (9,)}, "only the failed leader"),
+        ({"n": 3, "beginning": Beginning.FAILED_LEADER, "initiators": (2,)}, "only the failed leader"),
+        ({"identities": (4, 9, 5), "beginning": Beginning.FAILED_LEADER, "initiators": (9,)}, "only the failed leader"),
         ({"n": 3, "duplicates": UNLIMITED}, "fill the ring"),
     ],
 )

@@ -9,6 +9,7 @@ from conclave import check
 from conclave.checking.knowledge.assumptions import assumed_knowledge
 from conclave.checking.loading.find_model import shipped_models
 from conclave.command.main import main
+from conclave.language.partitions import Topology
 from tests.language.snippets import load_class
 
 MODEL = """
@@ -324,4 +325,5 @@ class Peeks(Election):
 def test_a_fault_with_which_a_run_may_begin_is_no_constant(declaration, condition, briefs):
     peeks = load_class(PEEKS.format(declaration=declaration, condition=condition))
     assert [one.brief for one in assumed_knowledge(peeks())] == briefs
-    assert [one.brief for one in assumed_knowledge(peeks(links="any"))] == (briefs or ["claim reads which links work"])
+    found = assumed_knowledge(peeks(links=Topology.ANY))
+    assert [one.brief for one in found] == (briefs or ["claim reads which links work"])

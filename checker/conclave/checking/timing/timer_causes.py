@@ -64,6 +64,7 @@ class TimedRun:
         self._moment = self._interpreter.clocked.moment
         self._clock = self._interpreter.clocked.clock
         self._times = TimeAxis(trace).times
+        self._drawn = drawn_timers(trace.model)
 
         self._loop = () if trace.loop_start is None else trace.steps[trace.loop_start :]
         # In a finite run, the last expiry is the closest to the violation.
@@ -90,7 +91,7 @@ class TimedRun:
 
     def try_other_durations(self) -> list[TrialResult]:
         """Find candidates that block each other without a tie, although they can still elect a leader."""
-        drawn = [*dict.fromkeys(timer.timeout.rule.name for timer in drawn_timers(self._model))]
+        drawn = [*dict.fromkeys(timer.timeout.rule.name for timer in self._drawn)]
         if not drawn or not self._loop or random_rules_in_loop(self._trace):
             return []
         return TrialResult.of_replay(ReplayForm.OTHER_DURATIONS, self._needs_bad_luck, timeouts=join_with_and(drawn))
@@ -152,7 +153,7 @@ class TimedRun:
                 if now.waited(timer) == 0:  # with equal durations, the others would keep their distances
                     is_short[timer] = random.random() < _SHARE_OF_SHORT_DRAWS
                 drawn = shortest if timer is favored or is_short.get(timer) else longest
-                duration = drawn if favored and now.is_random(timer) else usual.get(timer, longest)
+                duration = drawn if favored and timer in self._drawn else usual.get(timer, longest)
                 left[timer] = min(max(duration, shortest), longest) - now.waited(timer)
 
             enabled = (outcome.step for outcome in self._interpreter.outcomes(state, rules))
