@@ -53,6 +53,8 @@ class Echo(Initiators, Election, survives=""):
         duplicates=Election.duplicates,
     )
 
+    __assumes__ = {("nodes know their neighbors", "each node knows which of its links exist"): "are_linked"}
+
     def check_parameters(self) -> None:
         """Check that ``edges`` describes a connected network."""
         super().check_parameters()

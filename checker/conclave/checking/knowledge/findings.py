@@ -31,6 +31,8 @@ LINK_STATE = ("broken", "cut_for_good", "broken_for_good", "party_is_cut", "_lin
 
 class Use(Enum):
     READ = auto()
+    READ_INITIAL = auto()
+    """A read of faults that differ between runs, but that no step changes."""
     WRITE = auto()
     SEND = auto()
     SUSPECT = auto()
@@ -167,7 +169,7 @@ class _NodeSteps:
         if name not in self._mentions or self._read.isdisjoint(cells):
             return None
         node, calls = self._mentions[name]
-        return Use.READ, name, node.position, calls
+        return Use.READ if name in variables.new_values else Use.READ_INITIAL, name, node.position, calls
 
     @cached_property
     def _written(self) -> set[int]:

@@ -54,6 +54,8 @@ class AssumptionKind(Enum):
     """A node's step reads what no real node can know. The subject is the variable and the step."""
     OBSERVES = "observes"
     """Likewise for ``is_leader``, ``leader_of`` and ``term_of``, also if they ask the failure detector."""
+    READS_INITIAL_FAULTS = "reads initial faults"
+    """Likewise for faults that no step changes, such as the topology of ``links=any``. Suites do not store this."""
     WRITES = "writes"
     SENDS_FOR_OTHERS = "sends for others"
     DETECTOR = "suspects"
@@ -120,6 +122,7 @@ UNSTORED_KINDS = (
     AssumptionKind.NOT_MODELED,
     AssumptionKind.DELAY,
     AssumptionKind.CLOCKS_RUN_ON,
+    AssumptionKind.READS_INITIAL_FAULTS,
 )
 """Suites and ``diff`` do not count them when they ask whether a proof has become weaker."""
 
