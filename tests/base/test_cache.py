@@ -32,11 +32,18 @@ def test_cached_content_is_read_back(folders: tuple[Path, Path]) -> None:
     assert path.exists() and not [*folders[1].iterdir()]
 
 
-def test_an_unwritable_cache_has_a_fallback(folders: tuple[Path, Path]) -> None:
+def test_an_unwritable_cache_stores_nothing(folders: tuple[Path, Path]) -> None:
     folders[0].write_text("not a folder")
     path = cache_directory() / "found" / "one"
-    assert write_cached(path, b"something")
-    assert read_cached(path) == b"something"
+    assert not write_cached(path, b"something")
+    assert read_cached(path) is None and not [*folders[1].iterdir()]
+
+
+def test_a_user_without_a_home_has_no_cache(monkeypatch: pytest.MonkeyPatch) -> None:
+    for name in ("CONCLAVE_CACHE_DIR", "XDG_CACHE_HOME", "HOME"):
+        monkeypatch.delenv(name, raising=False)
+    monkeypatch.setattr("pwd.getpwuid", {}.__getitem__)
+    assert not write_cached(cache_directory() / "found" / "one", b"something")
 
 
 def test_a_full_disk_leaves_nothing_behind(folders: tuple[Path, Path], monkeypatch: pytest.MonkeyPatch) -> None:
@@ -50,19 +57,15 @@ def test_a_full_disk_leaves_nothing_behind(folders: tuple[Path, Path], monkeypat
     assert not [path for folder in folders for path in folder.rglob("*") if path.is_file()]
 
 
-@pytest.mark.parametrize(
-    "link", ["usual/found", "usual/found/1", "{fallback}", "{fallback}/found", "{fallback}/found/1"]
-)
+@pytest.mark.parametrize("link", ["usual/found", "usual/found/1"])
 def test_no_link_is_followed(folders: tuple[Path, Path], tmp_path: Path, link: str) -> None:
     """The link leads to a copy of a cache, so neither names nor checksums protect its files."""
     path = cache_directory() / "found" / "1"
     write_cached(path, b"kept")
     copy = folders[0].rename(tmp_path / "copy")
     content = (copy / "found" / "1").read_bytes()
-    if "fallback" in link:
-        folders[0].write_text("not a folder")
 
-    source = tmp_path / link.format(fallback=f"temporary/conclave-{os.getuid()}")
+    source = tmp_path / link
     source.parent.mkdir(parents=True, exist_ok=True)
     source.symlink_to(copy / link.partition("/")[2])
 
@@ -81,18 +84,3 @@ def test_only_entries_are_evicted(folders: tuple[Path, Path]) -> None:
 
     evict(folder, re.compile(r"\d"), 0)
     assert sorted(path.name for path in folder.iterdir()) == ["2", "3", "copy of 1"]
-
-
-@pytest.mark.parametrize(("other_user", "mode"), [(1, 0o700), (0, 0o777)])
-def test_a_fallback_that_others_control_is_not_used(
-    folders: tuple[Path, Path], monkeypatch: pytest.MonkeyPatch, other_user: int, mode: int
-) -> None:
-    user = os.getuid() + other_user
-    monkeypatch.setattr(os, "getuid", lambda: user)
-    folders[0].write_text("not a folder")
-    fallback = folders[1] / f"conclave-{user}"
-    fallback.mkdir()
-    fallback.chmod(mode)
-
-    assert not write_cached(cache_directory() / "one", b"something")
-    assert not [*fallback.iterdir()]

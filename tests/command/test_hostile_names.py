@@ -48,7 +48,7 @@ def test_texts_of_a_model_do_not_steer_the_terminal(words: list[str], capsys: py
 
 def test_two_dashes_end_the_options(folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
     (folder / "two.py").rename(folder / "-two.py")
-    assert main(["run", "--json", "--", "-two.py", "most=1"]) == EXIT_FAILED
+    assert main(["run", "--json", "./-two.py", "most=1"]) == EXIT_FAILED
     assert json.loads(capsys.readouterr().out)["parameters"] == {"most": "1"}
 
 

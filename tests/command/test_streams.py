@@ -60,20 +60,10 @@ def test_closed_streams(tmp_path: Path, closed: str) -> None:
 
 
 @pytest.mark.parametrize("encoding", ["ascii", large("latin-1")])
-def test_a_limited_encoding_gets_ascii(encoding: str) -> None:
+def test_the_output_is_utf_8_in_any_locale(encoding: str) -> None:
     done = shell(f"conclave run {COIN}:Greedy n=2 --all", PYTHONIOENCODING=encoding)
     assert (done.returncode, done.stderr) == (1, "")
-    assert "x uniqueness" in done.stdout and "leads[0]: False -> True" in done.stdout
-
-
-@pytest.mark.middle
-def test_ascii_keeps_the_columns_of_a_diagram() -> None:
-    words = "conclave run bully n=3 crashes=1 restarts=1 --property uniqueness --diagram"
-    plain, signs = (shell(words, PYTHONIOENCODING=name).stdout.splitlines() for name in ("ascii", "utf-8"))
-    begin = next(k for k, line in enumerate(signs) if line.split() == ["node", "0", "node", "1", "node", "2"])
-    assert any("ELECTION" in line for line in signs[begin:])
-    end = next(k for k, line in enumerate(signs) if line.startswith("still in transit:"))
-    assert [len(line) for line in plain[begin:end]] == [len(line) for line in signs[begin:end]]
+    assert "✗ uniqueness" in done.stdout and "leads[0]: False → True" in done.stdout
 
 
 def test_output_of_a_model_is_not_part_of_the_result(tmp_path: Path) -> None:

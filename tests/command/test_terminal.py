@@ -53,7 +53,7 @@ def test_the_scope_is_that_of_the_figures_below_it(capsys: pytest.CaptureFixture
 
 def test_bounds_is_no_option_and_leads_to_count_messages(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["run", "chang-roberts", "n=2", "--bounds"]) == 2
-    assert "did you mean --count-messages?" in capsys.readouterr().err
+    assert "write --count-messages" in capsys.readouterr().err
 
 
 def test_the_users_own_words_are_not_reworded(tmp_path, capsys):

@@ -79,7 +79,7 @@ class RayStreams:
         if self.is_finished:
             return
         with uninterrupted():
-            for process in list(with_descendants(self._gateway.pid)):
+            for process in with_descendants(self._gateway.pid):
                 with suppress(ProcessLookupError):
                     os.kill(process, signal.SIGKILL)
             self._gateway.stop()

@@ -114,7 +114,7 @@ class Worker:
 
     @property
     def used_memory(self) -> int:
-        """The bytes beyond those that it has inherited. They are known only on Linux."""
+        """The bytes beyond those that it has inherited."""
         return max(0, resident_bytes(self.pid) - self._inherited_bytes)
 
     @property

@@ -1,9 +1,8 @@
-"""Makes standard output and error robust against closed descriptors, broken pipes and limited encodings.
+"""Makes standard output and error robust against closed descriptors and broken pipes.
 
 Output problems do not stop a check: if the reader goes away, output is discarded and the exit status is still valid.
 """
 
-import codecs
 import errno
 import io
 import os
@@ -17,35 +16,23 @@ _STDIN = 0
 _STDOUT = 1
 _STDERR = 2
 
-_ASCII = {
-    **dict(zip("✓◐○✗×★·–─╌│┃┊├┤┼╭╰◀▶↺●┄╎⋮", "+~oxx*.---||:+++++<>@o-::", strict=True)),
-    "→": "->",
-    "←": "<-",
-    "≠": "!=",
-    "…": "...",
-}
-"""ASCII replacements for the symbols that Conclave prints. Those used in diagrams keep their width."""
-
 
 def prepare_streams() -> None:
-    """Replace ``sys.stdout`` and ``sys.stderr`` by streams that raise only for errors such as a full disk."""
-    codecs.register_error("conclave", _replace_with_ascii)
-
+    """Replace ``sys.stdout`` and ``sys.stderr`` by streams in UTF-8 that report only errors such as a full disk."""
     for descriptor in (_STDIN, _STDOUT, _STDERR):
         try:
             os.fstat(descriptor)
         except OSError:
             os.open(os.devnull, os.O_RDWR)  # occupy the descriptor, or the next opened file would get it
 
-    sys.stdout = _stream(sys.stdout, _STDOUT)
-    sys.stderr = _stream(sys.stderr, _STDERR)
+    sys.stdout = _stream(_STDOUT)
+    sys.stderr = _stream(_STDERR)
 
 
-def _stream(original: TextIO | None, descriptor: int) -> TextIO:
+def _stream(descriptor: int) -> TextIO:
     raw = _TolerantOutput(descriptor, "w", closefd=False)
-    encoding = "utf-8" if original is None else original.encoding
     by_line = descriptor == _STDERR or raw.isatty()
-    return io.TextIOWrapper(io.BufferedWriter(raw), encoding, "conclave", line_buffering=by_line)
+    return io.TextIOWrapper(io.BufferedWriter(raw), "utf-8", "backslashreplace", line_buffering=by_line)
 
 
 class _TolerantOutput(io.FileIO):
@@ -63,10 +50,3 @@ class _TolerantOutput(io.FileIO):
             if self.fileno() == _STDOUT and problem.errno not in (errno.EPIPE, errno.EIO):
                 defer(UsageError(f"the output cannot be written: {problem.strerror}; send it elsewhere"))
             return memoryview(data).nbytes
-
-
-def _replace_with_ascii(problem: UnicodeError) -> tuple[str | bytes, int]:
-    if not isinstance(problem, UnicodeEncodeError):
-        raise problem
-    chars = problem.object[problem.start : problem.end]
-    return "".join(_ASCII.get(c) or c.encode("ascii", "backslashreplace").decode() for c in chars), problem.end

@@ -265,8 +265,7 @@ class Supervisor:
         if self._tasks or self.cluster:  # else none could be evicted, and a small check is spared the import
             from conclave.base.worker import worker_processes
 
-            for worker in worker_processes():
-                processes += with_descendants(worker)
+            processes += with_descendants(*worker_processes())
         upper_bound = sum(map(resident_bytes, processes)) - self._callers_memory
         if upper_bound <= self._eviction_memory:
             return upper_bound

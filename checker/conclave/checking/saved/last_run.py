@@ -7,7 +7,7 @@ import re
 from contextlib import suppress
 from pathlib import Path
 
-from conclave.base.cache import cache_directory, cache_locations, evict, read_cached, write_cached
+from conclave.base.cache import cache_directory, evict, has_link, read_cached, write_cached
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.checking.saved.saved_run import SavedRun, has_counterexample, parse_saved_run, save
 from conclave.semantics.results.verdict import Run, Verdict
@@ -31,9 +31,9 @@ def keep_last_run(result: Run, verdict: Verdict) -> bool:
         if write_cached(path, content) and read_cached(path) == content:
             return True
 
-    for location in cache_locations(path):  # an older run must not pass for this one
+    if not has_link(path):  # an older run must not pass for this one
         with suppress(OSError):
-            location.unlink()
+            path.unlink()
     return False
 
 

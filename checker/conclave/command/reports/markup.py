@@ -13,6 +13,9 @@ from functools import cache
 from importlib.resources import files
 from pathlib import Path
 
+import markupsafe
+from markupsafe import Markup as Markup
+
 from conclave.semantics.traces.trace_text import printable
 
 _FILE_SUFFIX = re.compile(r"\.(?:py|toml|smt2)\b")
@@ -23,24 +26,16 @@ _TITLE_CHAR_WIDTH = 7.2
 _BOLD_CHAR_WIDTH = 8.6
 
 
-class Markup(str):
-    """A string that is already valid HTML or SVG."""
-
-    __slots__ = ()
-
-
 EMPTY = Markup("")
 
 
 def escape(text: object) -> Markup:
     """Escape text unless it is already markup. Control characters are made visible."""
-    if isinstance(text, Markup):
-        return text
-    return Markup(html.escape(printable(str(text)), quote=True))
+    return markupsafe.escape(text if isinstance(text, Markup) else printable(str(text)))
 
 
 def join(parts: Iterable[object]) -> Markup:
-    return Markup("".join(escape(part) for part in parts))
+    return EMPTY.join(map(escape, parts))
 
 
 _VOID_TAGS = {"meta", "input", "br", "hr", "img", "link"}

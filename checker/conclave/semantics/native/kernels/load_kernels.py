@@ -17,7 +17,7 @@ from pathlib import Path
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
-from conclave.base.cache import cache_directory, cache_locations, read_cached, write_cached
+from conclave.base.cache import cache_directory, read_cached, write_cached
 from conclave.semantics.native.kernels.fields import as_number
 
 if TYPE_CHECKING:
@@ -123,7 +123,7 @@ def _cache_optimized(channel: object) -> None:
     """Compile and cache optimized kernels in the background process, unless the cache directory has been removed."""
     path = kernel_cache_path()
     code = compile_kernels()
-    if any(location.parent.exists() for location in cache_locations(path)):
+    if path.parent.exists():
         write_cached(path, code)
 
 

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
-from conclave.base.cache import cache_locations, read_cached
+from conclave.base.cache import has_link, read_cached
 from conclave.base.deadline import GaveUp
 from conclave.base.worker import FreshWorker, Work, WorkerFailed
 
@@ -61,9 +61,9 @@ class BackgroundOptimizer:
         return self._worker.is_finished
 
     def _start(self) -> bool:
-        """Start the process unless another one holds the lock. Return False if no cache location is writable."""
-        for location in cache_locations(self._path):
-            with suppress(OSError), location.with_name(f"{location.name}-lock").open("ab") as lock:
+        """Start the process unless another one holds the lock. Return False if the cache is not writable."""
+        if not has_link(self._path):
+            with suppress(OSError), self._path.with_name(f"{self._path.name}-lock").open("ab") as lock:
                 with suppress(BlockingIOError):
                     fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
                     self._worker = FreshWorker("the optimizer", self._work, lock=lock.fileno())
