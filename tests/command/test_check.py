@@ -11,7 +11,7 @@ import pytest
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import UsageError
-from conclave.command.check import _shipped_banner, parse_duration
+from conclave.command.check import parse_duration
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from conclave.command.progress import ProgressCounter
@@ -31,12 +31,9 @@ def test_a_folder_stands_for_its_suites(
     (tmp_path / "pyproject.toml").write_text('[project]\nname = "mine"\n')
     assert main(["check", "."]) == EXIT_USAGE
     assert "there is no suite in ." in capsys.readouterr().err
-    assert "conclave check ." not in _shipped_banner(300)
     (tmp_path / "mine.toml").write_text(SUITE)
     assert main(["check", ".", "--processes", "1"]) == EXIT_OK
     assert "\nmine\n  ok   two" in capsys.readouterr().out
-    told = _shipped_banner(300)
-    assert "300 shipped configurations" in told and "(mine.toml, ...): conclave check ." in told
 
 
 def test_a_failure_suggests_a_remedy(
@@ -147,13 +144,11 @@ def test_an_interrupted_row_fails_only_with_a_new_violation(
     assert ("interrupted: 1 configuration" in output) == (sign == "stop")
 
 
-@pytest.mark.parametrize(("character", "name"), [("\xa0", "no-break space"), ("\u200b", "zero width space")])
-def test_an_invisible_character_is_named(
-    character: str, name: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+@pytest.mark.parametrize("character", ["\xa0", "\u200b"])
+def test_an_invisible_character_is_located(character: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     status, output = check_text(SUITE.replace("name =", f"name ={character}"), tmp_path, capsys)
     assert status == EXIT_USAGE
-    assert "line 3" in output and name in " ".join(output.split())
+    assert "line 3, column 7" in output
 
 
 def test_a_difference_points_to_no_run_that_is_not_shown(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -56,17 +56,19 @@ def collected(project: pytest.Pytester, *arguments: str) -> list[str]:
     return [line for line in lines if ".toml::" in line]
 
 
-def test_only_suites_that_are_named_are_collected(project: pytest.Pytester) -> None:
+def test_suites_are_collected_by_name_or_by_folder(project: pytest.Pytester) -> None:
     every = [f"greedy.toml::{name}" for name in ("alone", "two in a hurry", "many:all", "misspelled")]
     assert collected(project, "greedy.toml") == every
     assert collected(project, "greedy.toml", "-k", "hurry or many") == every[1:3]
     assert collected(project, *every[1:3]) == every[1:3]
-    assert collected(project, ".") == collected(project) == collected(project, "pyproject.toml") == []
+    assert collected(project, ".") == collected(project) == every
+    assert collected(project, "pyproject.toml") == []
     assert collected(project, "-o", "testpaths=gree*.toml") == every
 
 
 @pytest.mark.parametrize("suite", ["checks/a.toml", "checks/more/a.TOML", "checks/build/a.toml"])
 def test_a_named_suite_is_collected_once_whatever_else_is_named(suite: str, project: pytest.Pytester) -> None:
+    (project.path / "greedy.toml").unlink()
     (project.path / suite).parent.mkdir(parents=True)
     (project.path / suite).write_text(SUITE)
     for words in (["checks", suite], [f"{suite}::alone", "."], ["-o", f"testpaths=checks {suite}"]):
@@ -75,9 +77,12 @@ def test_a_named_suite_is_collected_once_whatever_else_is_named(suite: str, proj
 
 
 @pytest.mark.parametrize("workers", [0, pytest.param(1, marks=pytest.mark.middle)])
-def test_a_suite_that_is_passed_over_is_named(workers: int, project: pytest.Pytester) -> None:
-    result = project.runpytest("-q", "-o", "testpaths=. moved.toml", "-n", str(workers))
-    result.stdout.fnmatch_lines(["conclave: greedy.toml is not checked; *", "conclave: testpaths names moved.toml, *"])
+def test_a_missing_suite_fails_and_one_outside_is_named(workers: int, project: pytest.Pytester) -> None:
+    project.path.joinpath("pyproject.toml").write_text("[tool.conclave]\n")
+    project.mkdir("checks")
+    result = project.runpytest("-q", "-o", "testpaths=checks moved.toml", "-n", str(workers))
+    result.assert_outcomes(failed=1)
+    result.stdout.fnmatch_lines(["testpaths names moved.toml, *", "conclave: greedy.toml is not checked; *"])
     result.stdout.no_fnmatch_line("conclave: pyproject*")
 
 

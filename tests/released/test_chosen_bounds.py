@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from conclave.command.common import EXIT_FAILED, EXIT_OK
+from conclave.command.common import EXIT_FAILED
 from tests.laws.test_chosen_bounds import LOCK
 from tests.released.test_durations import checked
 
@@ -21,11 +21,11 @@ limits = {{"*" = ["timing 0"]}}
 """
 
 
-@pytest.mark.parametrize(("version", "status"), [("0.11.0", EXIT_OK), ("0.12.0", EXIT_FAILED)])
-def test_only_an_older_suite_may_expect_a_proof(version, status, tmp_path, monkeypatch, capsys):
+@pytest.mark.parametrize("version", ["0.11.0", "0.12.0"])
+def test_a_proof_that_is_taken_back_fails(version, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     Path("lock.py").write_text(LOCK)
     Path("lock.toml").write_text(SUITE.format(version=version))
     found, output = checked("lock", capsys)
-    assert found == status
+    assert found == EXIT_FAILED
     assert "found unknown" in output

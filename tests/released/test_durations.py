@@ -11,7 +11,6 @@ from conclave.command.main import main
 from tests.random_cases import large
 
 RELEASE = Path(__file__).parent / "b505157"
-WRONG = "the recorded result was wrong"
 Capture = pytest.CaptureFixture[str]
 
 
@@ -24,6 +23,17 @@ def kept(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 def checked(suite: str, capsys: Capture) -> tuple[int, str]:
     status = main(["check", f"{suite}.toml", "--processes", "1"])
     return status, " ".join(capsys.readouterr().out.split())
+
+
+def accept(suite: str, capsys: Capture) -> None:
+    """Follow the advice of a failed check, after which the suite has to pass."""
+    status, output = checked(suite, capsys)
+    assert status == EXIT_FAILED and "differs: " in output and f"conclave check {suite}.toml --record" in output, output
+    assert main(["check", f"{suite}.toml", "--processes", "1", "--record"]) == EXIT_OK
+    file = Path(f"{suite}.toml")
+    file.write_text(file.read_text().replace('= ""', '= "known"'))
+    status, output = checked(suite, capsys)
+    assert status == EXIT_OK, output
 
 
 def edit(file: str, old: str, new: str) -> None:
@@ -41,7 +51,7 @@ def test_a_saved_run_is_replayed(run: str, capsys: Capture) -> None:
 @pytest.mark.parametrize("suite", ["racing", large("standby"), large("team")])
 def test_a_suite_that_was_right_passes(suite: str, capsys: Capture) -> None:
     status, output = checked(suite, capsys)
-    assert status == EXIT_OK and WRONG not in output, output
+    assert status == EXIT_OK, output
 
 
 @pytest.mark.parametrize(
@@ -49,25 +59,21 @@ def test_a_suite_that_was_right_passes(suite: str, capsys: Capture) -> None:
     [
         ("witnessed", EXIT_OK, "witness stays reachable"),
         large("peeking", EXIT_OK, "did not record all that the proofs rest on"),
-        large("client", EXIT_OK, "counted during a lost connection"),
-        large("mixed", EXIT_OK, "lasted at least one tick"),
-        large("waiting", EXIT_OK, "several waits in a row"),
-        large("tallying", EXIT_OK, "a bound could hide a violation"),
-        ("deserted", EXIT_FAILED, "did not count as deposed"),
-        large("counting", EXIT_FAILED, "counts its timeouts"),
-        large("raft", EXIT_OK, "no tie in a leaderless period"),
-        large("redundant", EXIT_FAILED, "only one of the networks"),
+        large("client", EXIT_OK, "expected unbounded, found 5"),
+        large("mixed", EXIT_FAILED, "transitions: expected 28, found 31"),
+        large("waiting", EXIT_OK, "all as expected"),
+        large("tallying", EXIT_OK, "all as expected"),
+        ("deserted", EXIT_FAILED, "stability: expected holds, found violated"),
+        large("counting", EXIT_FAILED, "uniqueness: expected holds, found violated"),
+        large("raft", EXIT_FAILED, "states: expected 45, found 49"),
+        large("redundant", EXIT_FAILED, "uniqueness: expected holds, found violated"),
     ],
 )
-def test_a_difference_is_explained_only_to_an_earlier_suite(
-    suite: str, expected: int, words: str, capsys: Capture
-) -> None:
+def test_a_suite_passes_or_says_what_differs(suite: str, expected: int, words: str, capsys: Capture) -> None:
     status, output = checked(suite, capsys)
     assert status == expected and words in output, output
-
-    edit(f"{suite}.toml", '"0.9.0"', '"0.10.0"')
-    status, output = checked(suite, capsys)
-    assert status == EXIT_FAILED and WRONG not in output, output
+    if status == EXIT_FAILED:
+        accept(suite, capsys)
 
 
 @pytest.mark.parametrize(

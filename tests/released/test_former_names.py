@@ -29,7 +29,9 @@ def test_a_suite_has_its_states(suite: str, capsys: pytest.CaptureFixture[str]) 
 def test_a_recorded_default_is_still_guarded(default: int, status: int) -> None:
     Path("mine.py").write_text("from conclave.models.lock import Lock\nclass Mine(Lock):\n    party_cuts = 1\n")
     suite = Path("mine.toml")
-    suite.write_text('model = "mine.py"\n[[configuration]]\nname = "two"\nparameters = { n = 2 }\nonly = ["uniqueness"]\n')
+    suite.write_text(
+        'model = "mine.py"\n[[configuration]]\nname = "two"\nparameters = { n = 2 }\nonly = ["uniqueness"]\n'
+    )
     assert main(["check", "mine.toml", "--record", "--processes", "1"]) == EXIT_OK
     assert 'party_cuts = "1"' in suite.read_text()
     suite.write_text(suite.read_text().replace('party_cuts = "1"', f'cuts = "{default}"'))

@@ -19,6 +19,7 @@ from conclave.checking.loading.find_model import find_model
 from conclave.command.common import EXIT_FAILED, EXIT_OK
 from conclave.command.main import main
 from conclave.regression.suites.check_suites import SuiteOptions, check_one
+from conclave.regression.suites.ledger import Topic
 from conclave.regression.suites.suite import read_suite, suite_files
 
 HERE = Path(__file__).parent
@@ -40,7 +41,10 @@ def test_a_subclass_gives_what_it_gave(
     release: str, name: str, parameters: dict, properties: list[str], recorded: dict
 ) -> None:
     model = str(HERE / release / "shipped" / name)
-    found = {verdict.property: verdict.outcome.value for verdict in check(model, properties=properties, **parameters).verdicts}
+    found = {
+        verdict.property: verdict.outcome.value
+        for verdict in check(model, properties=properties, **parameters).verdicts
+    }
     changes = {(was, found.get(one)) for one, was in recorded["verdicts"].items()}
     withdrawn = {("holds", "unknown")} if is_corrected(model, release) else set()
     assert {(was, now) for was, now in changes if was != now} <= withdrawn
@@ -86,7 +90,9 @@ def test_a_correction_is_told(release: str, status: int, tmp_path: Path, capsys:
 
 
 def test_a_suite_with_a_fault_that_has_no_effect() -> None:
-    assert main(["check", str(HERE / "2360ba6" / "led.toml"), "--processes", "1"]) == EXIT_OK
+    for config in read_suite(HERE / "2360ba6" / "led.toml").configurations:
+        checked = check_one(config, SuiteOptions(1 << 30))
+        assert not checked.mistake and {entry.topic for entry in checked.differences} <= {Topic.VACUITY}
 
 
 def test_the_docs_name_each_correction() -> None:

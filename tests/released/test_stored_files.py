@@ -40,7 +40,7 @@ def test_a_copy_of_a_shipped_model_finds_what_it_imports(kept: Path) -> None:
     exec((kept / "imports.txt").read_text(), {})
 
 
-def test_a_suite_is_as_expected_and_recording_only_adds_the_properties(
+def test_a_suite_differs_at_most_in_a_property_that_is_newer_than_it(
     kept: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     def results() -> list[object]:
@@ -50,8 +50,11 @@ def test_a_suite_is_as_expected_and_recording_only_adds_the_properties(
         return [expected, [(c.sizes, c.counterexamples, c.never) for c in configurations]]
 
     before = results()
-    assert main(["check", "greeting.toml"]) == EXIT_OK
-    assert "\nall as expected" in capsys.readouterr().out
+    knows_recovery = "recorded_with" in (kept / "greeting.toml").read_text()
+    status = main(["check", "greeting.toml"])
+    differences = re.findall("differs: (.*)", capsys.readouterr().out)
+    assert differences == ["recovery: expected holds, found violated"] * status
+    assert status == EXIT_OK or not knows_recovery
     assert main(["check", "greeting.toml", "--record"]) == EXIT_OK
     assert results() == before
 
@@ -129,14 +132,14 @@ def test_a_checkpoint_of_a_changed_model_is_refused(
 
 
 @pytest.mark.parametrize("kept", ["8c3c9ae"], indirect=True)
-def test_a_suite_that_is_true_only_within_its_bound_passes_with_a_warning(
+def test_a_suite_that_is_true_only_within_its_bound_has_to_say_so(
     kept: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     suite = kept / "outbid.toml"
     recorded = suite.read_text()
     (kept / "outbid.py").touch()
-    assert main(["check", "outbid.toml"]) == EXIT_OK
-    assert "but today's has not (is cheap: expected holds" in " ".join(capsys.readouterr().out.split())
+    assert main(["check", "outbid.toml"]) == EXIT_FAILED
+    assert "is cheap: expected holds, found violated" in capsys.readouterr().out
 
     suite.write_text(recorded + "bounded = true\n")
     assert main(["check", "outbid.toml"]) == EXIT_OK

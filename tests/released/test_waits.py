@@ -1,4 +1,4 @@
-"""A suite in which version 0.13.0 recorded a wrong verdict about the inside of a wait fails, and says why."""
+"""A suite in which version 0.13.0 recorded a wrong verdict about the inside of a wait fails."""
 
 from pathlib import Path
 
@@ -19,13 +19,15 @@ LUCK = 'only = ["termination"]\nexpect = { termination = "violated" }\nbecause =
 
 @pytest.mark.parametrize(
     ("model", "keys", "words"),
-    [("late_grant(ByInstant)", RACES, "counted as a race"), ("Rounds", LUCK, "a timer that time stops")],
+    [
+        ("late_grant(ByInstant)", RACES, "uniqueness: expected holds, found violated"),
+        ("Rounds", LUCK, "termination: expected violated, found"),
+    ],
     ids=["races", "luck"],
 )
-def test_only_an_earlier_suite_gets_the_correction(model: str, keys: str, words: str, tmp_path: Path, capsys) -> None:
+def test_the_difference_is_named(model: str, keys: str, words: str, tmp_path: Path, capsys) -> None:
     (tmp_path / "subject.py").write_text(MODELS.format(model))
     suite = tmp_path / "suite.toml"
-    for version, is_explained in (("0.13.0", True), ("0.14.0", False)):
-        suite.write_text(f'model = "subject.py"\n[[configuration]]\nname = "a"\n{keys}\nrecorded_with = "{version}"\n')
-        assert main(["check", str(suite), "--processes", "1"]) == EXIT_FAILED
-        assert (words in " ".join(capsys.readouterr().out.split())) == is_explained
+    suite.write_text(f'model = "subject.py"\n[[configuration]]\nname = "a"\n{keys}\nrecorded_with = "0.13.0"\n')
+    assert main(["check", str(suite), "--processes", "1"]) == EXIT_FAILED
+    assert words in " ".join(capsys.readouterr().out.split())

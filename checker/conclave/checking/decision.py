@@ -284,12 +284,12 @@ def _with_real_runs(proof: Verdict, real: Verdict, stand_in: StandIn) -> Verdict
     if not proof.may_be_vacuous or real.may_be_vacuous:
         return proof
     if not real.vacuous or stand_in.relation is Relation.EQUIVALENT:
-        return replace(proof, vacuous=real.vacuous, is_leaderless=real.is_leaderless, may_be_vacuous=bool(real.vacuous))
+        return replace(proof, vacuous=real.vacuous, may_be_vacuous=bool(real.vacuous))
     if stand_in.scope:
         reason = f"{real.vacuous}, {stand_in.scope}"
         if own_limits := [cutoff for cutoff in real.bounded_by if cutoff not in proof.bounded_by]:
             reason += f", {describe_cutoffs(own_limits)}"
-        return replace(proof, vacuous=reason, is_leaderless=real.is_leaderless)
+        return replace(proof, vacuous=reason)
     return proof
 
 

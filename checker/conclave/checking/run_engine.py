@@ -84,6 +84,7 @@ def _check_under_supervisor(request: Request, name: str) -> Run:
                 else:
                     result = _check_all_clocks(findings.request, name, supervisor)
             result = with_notes_on(overdue, result)
+            result = _with_tested_uniqueness(result, findings.request, name)
             result = _add_warnings(result, findings.request)
             return findings.added_to(result)
         except ENDINGS as ending:
@@ -220,6 +221,15 @@ def _explain_use_of_ticks(result: Run, request: Request, name: str) -> Run:
     return with_tick_features(result, method.obstacles)
 
 
+def _with_tested_uniqueness(result: Run, request: Request, name: str) -> Run:
+    """Only the explorer notices by itself that no node ever leads."""
+    if request.question.is_follow_up or all(verdict.engine == EXPLORER for verdict in result.verdicts):
+        return result
+    from conclave.checking.empty_proofs import with_empty_uniqueness_marked
+
+    return with_empty_uniqueness_marked(request, result, name)
+
+
 def _add_warnings(result: Run, request: Request) -> Run:
     warnings = sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)])
     lints = [note for note in faults_without_super(request.model) if note not in result.notes]
@@ -233,5 +243,5 @@ def _unchecked_properties(request: Request, result: Run) -> tuple[str, ...]:
     if request.properties:
         return tuple(result.left_out)
     if any(verdict.property != NO_MODEL_ERROR.name for verdict in result.verdicts):
-        return ()
+        return tuple(request.selection.undecided(result)) if result.has_only_proofs else ()
     return tuple(name for name in listed_claims(type(result.model)) if name in result.left_out)

@@ -385,6 +385,7 @@ def assert_holds(model: type[Model | Actor] | Model | str | PathLike[str], *prop
     """
     __tracebackhide__ = True  # pytest shows the test that failed, not this function
     from conclave.command.reports.assertion import failure_text
+    from conclave.semantics.results.passing import passes
 
     requires_proof = "require_proof" in asked and _take_setting(_resolve_model(model)[1], asked, "require_proof", False)
     result = check(model, properties=properties, **asked)
@@ -393,7 +394,7 @@ def assert_holds(model: type[Model | Actor] | Model | str | PathLike[str], *prop
         skipped.append(f"uniqueness holds, but vacuously: {result.empty_uniqueness}")
     if requires_proof:
         skipped += [f"{name} has no proof: it holds{v.limit_qualifier}" for name, v in result.bounded.items()]
-    if skipped or not result.holds:
+    if not passes(result.statuses(bool(requires_proof))):
         raise AssertionError("\n\n".join([failure_text(result), *skipped]))
 
 

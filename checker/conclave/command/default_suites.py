@@ -16,7 +16,7 @@ import tomlkit
 from conclave.base.errors import UsageError
 from conclave.base.replace_file import replace_file
 from conclave.command.defaults import PROJECT_FILE, find_defaults
-from conclave.regression.suites.discovery import ALL_SUITES, is_pattern, suites_matching
+from conclave.regression.suites.discovery import ALL_SUITES, is_conclave, is_pattern, suites_matching
 from conclave.regression.suites.toml_values import read_toml
 
 _BYTE_ORDER_MARK = "\ufeff"
@@ -36,19 +36,12 @@ def _files_of_project(folder: Path) -> Iterator[Path]:
     home = Path(os.path.expanduser("~")).resolve()
     for place in (folder, *folder.parents):
         path = place / PROJECT_FILE
-        if place != folder and (place == home or _is_conclave(path)):
+        if place != folder and (place == home or is_conclave(path)):
             return
         if path.is_file():
             yield path
         if (place / ".git").exists():
             return
-
-
-def _is_conclave(path: Path) -> bool:
-    with suppress(UsageError):
-        project = read_toml(path).get("project")
-        return isinstance(project, dict) and project.get("name") == "conclave"
-    return False
 
 
 def add_suite(path: Path, suite: Path) -> None:
@@ -60,7 +53,7 @@ def add_suite(path: Path, suite: Path) -> None:
     source, table = find_defaults(path.parent)
     values = read_toml(path) if path.exists() else {}
     if source != path:  # the new table hides the one above, so it takes over the limits
-        table = {key: value for key, value in table.items() if key != "suites"}
+        table = {key: value for key, value in table.items() if key not in ("suites", "skipped")}
     listed = table.get("suites", [])
     if any(_covers(path, name, suite) for name in listed):
         return

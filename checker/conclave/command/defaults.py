@@ -5,12 +5,12 @@
     memory = "4G"                   # as --memory
     threads = 2                     # as --threads
     suites = ["specs/mine.toml"]    # for conclave check; paths and patterns are relative to this file
+    skipped = ["drafts"]            # the suites of the project that it leaves out
 
 The file is looked up in the working directory and its parents. The command line takes precedence.
 """
 
 import argparse
-import os
 from pathlib import Path
 from typing import Any
 
@@ -23,20 +23,18 @@ _KEYS: dict[str, tuple[tuple[type, ...], str]] = {
     "memory": ((str,), 'a text, such as "4G"'),
     "threads": ((int,), "a whole number, such as 2"),
     "suites": ((list,), 'a list of suites, such as ["bully", "specs/mine.toml"]'),
+    "skipped": ((list,), 'a list of files or folders, such as ["drafts", "specs/old-*.toml"]'),
 }
+_OF_SUITES = {"suites", "skipped"}
+"""The keys that ``project_suites.py`` reads."""
 
 
 def with_defaults(args: argparse.Namespace) -> argparse.Namespace:
     """Fill unset arguments from ``pyproject.toml``. Raise ``UsageError`` if its table is invalid."""
-    path, table = find_defaults(Path.cwd())
-    args.has_named_suites = bool(getattr(args, "suites", None))
-    for key, value in table.items():
-        if not hasattr(args, key) or getattr(args, key) not in (None, []):
-            continue
-        if key == "suites":
-            args.suites = [name for entry in value for name in listed_suites(path, entry)]
-        else:
-            setattr(args, key, value)
+    _, table = find_defaults(Path.cwd())
+    for key in table.keys() - _OF_SUITES:
+        if getattr(args, key, "") is None:
+            setattr(args, key, table[key])
     return args
 
 
@@ -66,17 +64,3 @@ def _validate(table: Any, path: Path) -> None:
         has_bad_entry = isinstance(value, list) and not all(isinstance(part, str) for part in value)
         if not has_type or has_bad_entry:
             raise UsageError(f"{path}: [tool.conclave] {key} = {value!r}; it is {expected}")
-
-
-def listed_suites(project: Path, entry: str) -> list[str]:
-    """Return the suites of an entry, relative to the working directory. Shipped names are unchanged."""
-    if not entry.endswith(".toml"):
-        return [entry]
-    if os.path.exists(project.parent / entry):
-        return [os.path.relpath(project.parent / entry)]
-    from conclave.regression.suites.discovery import is_pattern, suites_matching
-
-    files = suites_matching(project.parent, entry) if is_pattern(entry) else []
-    if not files:
-        raise UsageError(f"{project}: there is no suite file {entry}; correct suites in [tool.conclave]")
-    return [os.path.relpath(file) for file in files]

@@ -18,12 +18,11 @@ from conclave.base.errors import UsageError
 from conclave.base.outputs import FileKind, check_output
 from conclave.base.version import VERSION
 from conclave.command.common import (
-    EXIT_FAILED,
-    EXIT_OK,
     EXIT_USAGE,
     Subcommands,
     add_configuration,
     add_verbose,
+    exit_status,
     parse_seconds,
 )
 from conclave.command.write_reports import announce_report, check_targets, write_file
@@ -120,7 +119,7 @@ def run(args: argparse.Namespace) -> int:
 
     if any(row.outcome is Outcome.MODEL_ERROR and not row.violations for row in table.rows):
         return EXIT_USAGE
-    return EXIT_OK if table.holds and not (args.require_proof and table.bounded) else EXIT_FAILED
+    return exit_status(table.statuses(args.require_proof))
 
 
 def _renderers(args: argparse.Namespace) -> dict[str, Renderer]:

@@ -1,8 +1,8 @@
 """A pytest plugin: ``pytest my_suite.toml`` runs one test per configuration.
 
-A suite may take minutes, so only files named on the command line or in ``testpaths`` are collected, and in a directory
-those that a pattern in ``[tool.conclave]`` matches. The report names the suites that are passed over. pytest loads this
-plugin in every project, so it imports Conclave only once it meets a suite or that table.
+pytest collects the suites in the folders that it enters, except those that ``skipped`` in ``[tool.conclave]`` names.
+The report names the project's suites that lie outside ``testpaths``. pytest loads this plugin in every project, so it
+imports Conclave only once it meets a file that may be a suite, or that table.
 """
 
 from __future__ import annotations
@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 if TYPE_CHECKING:
+    from conclave.command.project_suites import Project
     from conclave.regression.suites.result import SuiteResult
     from conclave.regression.suites.suite import Configuration
 
@@ -35,7 +36,7 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 class _Collection:
-    """Collects the named suites. pytest itself forgets that a file was named if a folder above it is named, too."""
+    """Collects the suites. pytest itself forgets that a file was named if a folder above it is named, too."""
 
     def __init__(self, config: pytest.Config) -> None:
         self._config = config
@@ -57,44 +58,48 @@ class _Collection:
         }
 
     @cached_property
-    def _matched(self) -> set[Path]:
-        """The suites that the patterns in ``[tool.conclave]`` match."""
-        if (project := _project(self._config.rootpath)) is None:
-            return set()
-        from conclave.regression.suites.discovery import is_pattern, suites_matching
+    def _project(self) -> Project | None:
+        """None without a ``[tool.conclave]``."""
+        root = self._config.rootpath
+        if not any(_contains(folder / "pyproject.toml", rb"tool\.conclave") for folder in (root, *root.parents)):
+            return None
+        from conclave.base.errors import UsageError
+        from conclave.command.project_suites import Project
 
-        folder, entries = project
-        patterns = filter(is_pattern, entries)
-        return {Path(os.path.abspath(file)) for pattern in patterns for file in suites_matching(folder, pattern)}
+        try:
+            project = Project(root)
+        except UsageError as mistake:
+            raise pytest.UsageError(str(mistake)) from None
+        return project if project.has_table else None
 
     def pytest_collect_file(self, file_path: Path, parent: pytest.Collector) -> pytest.Collector | None:
         """Other TOML files are left to other plugins."""
         if file_path.suffix.lower() != ".toml":
             return None
         self._seen.add(file_path)
-        if any(file_path in paths for paths in (self._arguments, *self._testpaths.values())):
-            return SuiteFile.from_parent(parent, path=file_path) if _looks_like_suite(file_path) else None
-        if not any(folder in file_path.parents for folder in self._arguments) or not _is_unnamed_suite(file_path):
+        is_named = any(file_path in paths for paths in (self._arguments, *self._testpaths.values()))
+        if not is_named and not self._is_wanted(file_path):
             return None
-        if file_path in self._matched:
-            return SuiteFile.from_parent(parent, path=file_path)
-        self._pass_over(file_path)
-        return None
+        from conclave.regression.suites.suite import is_suite
 
-    def _pass_over(self, suite: Path) -> None:
-        self._remarks[f"{os.path.relpath(suite)} is not checked; name it, for example in testpaths"] = None
+        return SuiteFile.from_parent(parent, path=file_path) if is_suite(file_path) else None
 
-    def _pass_over_uncollected(self, collected: set[Path]) -> None:
+    def _is_wanted(self, file: Path) -> bool:
+        """A project that does not mention Conclave may have broken TOML files of its own."""
+        if not any(folder in file.parents for folder in self._arguments):
+            return False
+        if self._project is not None:
+            return not self._project.skips(file)
+        return _contains(file, rb"configuration")
+
+    def _name_uncollected(self, collected: set[Path]) -> None:
         """Without arguments, name the project's suites that lie outside ``testpaths``."""
-        if self._config.getoption("file_or_dir", None) or self._config.invocation_params.dir != self._config.rootpath:
+        is_bare = not self._config.getoption("file_or_dir", None)
+        if not is_bare or self._config.invocation_params.dir != self._config.rootpath or self._project is None:
             return
-        if (project := _project(self._config.rootpath)) is None:
-            return
-        from conclave.regression.suites.discovery import ALL_SUITES, suites_matching
-
-        for suite in suites_matching(project[0], ALL_SUITES):
-            if suite not in collected:
-                self._pass_over(suite)
+        for suite in self._project.own_suites():
+            if Path(os.path.abspath(suite)) not in collected and not self._project.skips(suite):
+                self._remarks[f"{suite} is not checked; name it, for example in testpaths"] = None
 
     @pytest.hookimpl(tryfirst=True)  # before -k and the like select
     def pytest_collection_modifyitems(self, session: pytest.Session, items: list[pytest.Item]) -> None:
@@ -103,9 +108,9 @@ class _Collection:
             if path not in self._seen and path.is_file() and (suite := self.pytest_collect_file(path, session)):
                 items.extend(session.genitems(suite))
         for entry, paths in self._testpaths.items():
-            if entry.lower().endswith(".toml") and not paths:
-                self._remarks[f"testpaths names {entry}, but there is no such file"] = None
-        self._pass_over_uncollected({item.path for item in items})
+            if entry.lower().endswith(".toml") and not paths and not self._config.getoption("file_or_dir", None):
+                items.append(MissingSuite.from_parent(session, name=entry))
+        self._name_uncollected({item.path for item in items})
         getattr(self._config, "workeroutput", {})[__name__] = list(self._remarks)
 
     @pytest.hookimpl(optionalhook=True)
@@ -118,43 +123,20 @@ class _Collection:
             terminalreporter.write_line(f"conclave: {remark}", yellow=True)
 
 
-def _project(root: Path) -> tuple[Path, list[str]] | None:
-    """Return the folder of the ``[tool.conclave]`` that applies, and its ``suites``; None without a valid table."""
-    if not any(_contains(folder / "pyproject.toml", rb"tool\.conclave") for folder in (root, *root.parents)):
-        return None
-    from conclave.base.errors import UsageError
-    from conclave.command.defaults import find_defaults
-
-    with suppress(UsageError):
-        file, table = find_defaults(root)
-        return (file.parent, table.get("suites", [])) if file.name else None
-    return None
-
-
-def _is_unnamed_suite(path: Path) -> bool:
-    if not _contains(path, rb"(?m)^[\s\[\"']*(configuration|model)\b"):
-        return False
-    from conclave.regression.suites.discovery import is_own_suite
-
-    return is_own_suite(path)
-
-
 def _contains(path: Path, pattern: bytes) -> bool:
     with suppress(OSError):
         return re.search(pattern, path.read_bytes()) is not None
     return False
 
 
-def _looks_like_suite(path: Path) -> bool:
-    """Return whether a file has the keys of a suite. An unreadable file counts, so that its error is reported."""
-    from conclave.base.errors import UsageError
-    from conclave.regression.suites.suite import is_suite
-    from conclave.regression.suites.toml_values import read_toml
+class MissingSuite(pytest.Item):
+    """An entry of ``testpaths`` without a file, which pytest itself ignores."""
 
-    try:
-        return not {"model", "configuration"}.isdisjoint(read_toml(path)) or is_suite(path)
-    except UsageError:
-        return True
+    def runtest(self) -> None:
+        pytest.fail(f"testpaths names {self.name}, but there is no such file: correct or remove it", pytrace=False)
+
+    def reportinfo(self) -> tuple[Path, None, str]:
+        return self.path, None, self.name
 
 
 class SuiteFile(pytest.File):

@@ -22,7 +22,7 @@ from conclave.base.text import brief_of
 from conclave.checking.faults.untried import untried_in
 from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.command.as_json import cutoffs_as_list, run_as_dict
-from conclave.command.common import EXIT_FAILED, EXIT_OK, options_to_repeat
+from conclave.command.common import exit_status, options_to_repeat
 from conclave.command.progress import ProgressCounter, load_kernels
 from conclave.command.reports.output import output_formats
 from conclave.command.show_scope import phrases_by_subject, run_together
@@ -76,8 +76,7 @@ def run_grid(args: argparse.Namespace, model: type[Model], grid: Grid, options: 
         else:
             print("\n".join([grid.title, "", *_table(grid), "", *map(wrap_text, _remarks(args, grid, args.verbose))]))
     announce_report(args)
-    lacks_proof = args.require_proof and any(cell.bounded_by for cell in cells)
-    return EXIT_OK if all(cell.holds for cell in cells) and not lacks_proof else EXIT_FAILED
+    return exit_status(status for cell in cells for status in cell.statuses(args.require_proof))
 
 
 def _check(args: argparse.Namespace, model: type[Model], grid: Grid, options: dict[str, Any]) -> None:

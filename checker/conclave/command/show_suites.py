@@ -2,7 +2,7 @@
 
 ``SuiteTable.print_row`` prints each ``SuiteResult`` as it arrives, and ``print_summary`` the totals, with a command
 that repeats each failure. Nothing is judged here: whether a result is as expected comes from its ledger
-(``regression/suites/ledger.py``). The outcome is followed by all that was skipped or excused (``describe_unchecked``),
+(``regression/suites/ledger.py``). The outcome is followed by all that was skipped (``describe_unchecked``),
 so that "all as expected" claims no more than was checked. ``result_as_dict`` has the same for ``--json``.
 """
 
@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 
 from conclave.base.numerals import format_count, plural
 from conclave.base.text import join_clauses
+from conclave.checking.empty_proofs import is_unrefuted
 from conclave.checking.saved.saved_run import has_counterexample
 from conclave.checking.shrinking.simplification import simplify_traces, sliced
 from conclave.command.as_json import run_as_dict, verdict_as_dict
@@ -26,7 +27,6 @@ from conclave.language.diagnostics.warnings import ModelWarning, sorted_warnings
 from conclave.language.parameter_text import title_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.regression.suites.comparison_files import ComparisonResult
-from conclave.regression.suites.evidence import is_unrefuted
 from conclave.regression.suites.ledger import LedgerEntry, Status, Topic
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import NO_VIOLATION_FOUND, Configuration, suite_files
@@ -39,14 +39,10 @@ _SIGNS = {"less": "<", "equal": "=", "more": ">", "unknown": "?"}
 
 
 class LeftOut(NamedTuple):
-    """The numbers of configurations that are not checked: large ones, and those that the options do not choose.
-
-    unlisted: a clause about the suites that the project does not list, if there are any.
-    """
+    """The numbers of configurations that are not checked: large ones, and those that the options do not choose."""
 
     large: int
     unchosen: int
-    unlisted: str = ""
 
 
 class SuiteTable:
@@ -81,7 +77,8 @@ class SuiteTable:
             for difference in _difference_lines(checked):
                 print(wrap_text(difference, f"       {colorize('differs', Outcome.VIOLATED)}: ", 9))
             _show_new_counterexample(checked)
-        for note in checked.remarks:
+        stronger = () if self._is_recording else checked.ledger.having(Status.STRONGER)
+        for note in (*(f"{entry}; that is stronger, and --record guards it" for entry in stronger), *checked.remarks):
             print(wrap_text(note, "       note: ", 9))
 
         for warning in checked.warnings:
@@ -110,7 +107,6 @@ class SuiteTable:
         _show_engine_totals(results)
         failed = [result for result in results if self._fails(result) and not result.is_stopped]
         _show_totals(results, seconds)
-        _show_unrecorded(results, self._is_recording)
         self._print_warnings(results)
 
         rest = describe_unchecked(results, left_out)
@@ -145,9 +141,11 @@ class SuiteTable:
 
         # Recording is suggested only for the user's own suites, not for the shipped ones.
         recordable = {r.configuration.suite for r in failed if _can_be_recorded(r)}
-        paths = [shlex.quote(str(suite)) for suite in sorted(recordable - {*suite_files()})]
+        paths = [str(suite) for suite in sorted(recordable - {*suite_files()})]
         if paths and not self._is_recording:
-            print(f"If the new results are right, record them: conclave check {' '.join(paths)} --record")
+            large = ["--large"] * any(r.configuration.large for r in failed)
+            command = shlex.join(["conclave", "check", *paths, "--record", *large])
+            print(f"If the new results are right, record them: {command}")
 
 
 def _difference_lines(checked: SuiteResult) -> list[str]:
@@ -175,17 +173,14 @@ def _counts_steps(checked: SuiteResult, size: LedgerEntry) -> bool:
 
 
 def _show_new_counterexample(checked: SuiteResult) -> None:
-    """Show the first one, unless the explorer has found it: ``conclave run`` repeats that.
-
-    An older suite always gets it, since it may be the recorded verdict that is wrong.
-    """
+    """Show the first one, unless the explorer has found it: ``conclave run`` repeats that."""
     config = checked.configuration
     result = checked.run
     if result is None:
         return
     outcomes = {entry.about for entry in checked.differences if entry.topic is Topic.OUTCOME}
     for verdict in filter(has_counterexample, result.verdicts):
-        is_repeated = config.engine == EXPLORER and verdict.engine != REPLAY and not config.is_of_earlier_version
+        is_repeated = config.engine == EXPLORER and verdict.engine != REPLAY
         if verdict.property in outcomes and not is_repeated:
             assert verdict.trace is not None
             model = result.model if verdict.beyond else verdict.trace.model
@@ -239,7 +234,7 @@ def _counted_verdicts(result: Run) -> Sequence[Verdict]:
 
 
 def describe_unchecked(results: Sequence[SuiteResult], left_out: LeftOut) -> str:
-    """Count all that the outcome is not about: "skipped: 2 large configurations (add --large); excused: ..."."""
+    """Count all that the outcome is not about: "skipped: 2 large configurations (add --large); stronger: ..."."""
     entries = [entry for result in results for entry in result.ledger]
     statuses = Counter(entry.status for entry in entries)
     runs = sum(entry.topic is Topic.REPLAY for entry in entries)
@@ -254,27 +249,16 @@ def describe_unchecked(results: Sequence[SuiteResult], left_out: LeftOut) -> str
     parts = [f"interrupted: {plural(stopped, 'configuration')}"] if stopped else []
     if texts := [text for count, text in skipped if count]:
         parts.append(f"skipped: {', '.join(texts)}")
-    if statuses[Status.EXCUSED]:
-        parts.append(f"excused: {plural(statuses[Status.EXCUSED], 'difference')}")
-    unrecorded = [entry for entry in entries if entry.status is Status.UNRECORDED]
-    if verdicts := sum(entry.topic is not Topic.LIMITS for entry in unrecorded):
-        parts.append(f"not covered by the suite: {plural(verdicts, 'verdict')}")
-    if assumptions := {entry.actual for entry in unrecorded if entry.topic is Topic.LIMITS}:
+    if statuses[Status.STRONGER]:
+        parts.append(f"stronger than recorded: {plural(statuses[Status.STRONGER], 'result')}")
+    if assumptions := {entry.actual for entry in entries if entry.status is Status.UNRECORDED and not entry.guess}:
         parts.append(f"not recorded: {plural(len(assumptions), 'assumption')}")
-    return join_clauses(*parts, left_out.unlisted)
-
-
-def _show_unrecorded(results: Sequence[SuiteResult], is_recording: bool) -> None:
-    """Name the properties that are newer than a suite, with the command that records them."""
-    new = [(e, r.configuration) for r in results for e in r.ledger.having(Status.UNRECORDED) if e.excuse]
-    counts = Counter((entry.subject, config.record_command) for entry, config in new if not is_recording)
-    for (name, command), count in counts.items():
-        print(f"{name} is not recorded in {plural(count, 'configuration')}: {command}")
+    return join_clauses(*parts)
 
 
 def _can_be_recorded(checked: SuiteResult) -> bool:
     """Return whether ``--record`` would change an expectation. It cannot supply the reason for a violation."""
-    is_new = any(difference.topic is not Topic.REASON for difference in checked.differences)
+    is_new = any(one.topic is not Topic.REASON and not one.is_permanent for one in checked.differences)
     if checked.run is not None and checked.run.figures is None:
         return is_new and not any(difference.is_permanent for difference in checked.differences)
     return is_new and checked.run is not None
@@ -436,7 +420,7 @@ def _entry_as_dict(entry: LedgerEntry) -> dict[str, str]:
     return {"subject": entry.subject, "expected": entry.expected, "found": entry.actual, "status": entry.status.value}
 
 
-def result_as_dict(checked: SuiteResult, unlisted: Sequence[str]) -> dict[str, Any]:
+def result_as_dict(checked: SuiteResult) -> dict[str, Any]:
     data: dict[str, Any] = {
         "suite": checked.configuration.suite.stem,
         "configuration": checked.configuration.name,
@@ -451,8 +435,6 @@ def result_as_dict(checked: SuiteResult, unlisted: Sequence[str]) -> dict[str, A
         data["remarks"] = list(checked.remarks)
     if checked.mistake:
         data["mistake"] = checked.mistake
-    if unlisted:  # in each result, since an entry of another kind would break the scripts that read the list
-        data["unlisted_suites"] = list(unlisted)
     if checked.cross_checks:
         data["opinions"] = [_cross_check_as_dict(verdict) for verdict in checked.cross_checks]
     if checked.run is not None:

@@ -98,9 +98,9 @@ def _snapshot(roots: Sequence[Path]) -> _Snapshot:
 
 
 def _suites(args: argparse.Namespace) -> list[Path]:
-    from conclave.regression.suites.suite import select_suites
+    from conclave.command.project_suites import Project
 
-    return [] if hasattr(args, "model") else select_suites(args.suites)
+    return [] if hasattr(args, "model") else Project(Path.cwd()).select(args.suites)
 
 
 def _roots(args: argparse.Namespace, suites: Sequence[Path]) -> Iterator[Path]:

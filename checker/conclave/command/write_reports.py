@@ -96,14 +96,10 @@ def write_run(args: argparse.Namespace, result: Run) -> None:
             _write(output, args, output.of_run(result))
 
 
-def write_suites(
-    args: argparse.Namespace, results: Sequence[SuiteResult], unchecked: str, unlisted: Sequence[str]
-) -> None:
+def write_suites(args: argparse.Namespace, results: Sequence[SuiteResult], unchecked: str) -> None:
     rows = [row_of(checked) for checked in results]
     for output in output_formats():
         if output.of_suites is not None and getattr(args, output.name):
-            if output.of_unlisted is not None and unlisted:
-                _write(output, args, output.of_unlisted(unlisted))
             _write(output, args, output.of_suites(rows, unchecked))
 
 

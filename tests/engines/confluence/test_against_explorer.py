@@ -48,9 +48,8 @@ def compare_protocol(made: RandomModel) -> Counter[str]:
     for verdict in reduced.verdicts:
         real = truth.verdict(verdict.property)
         if Outcome.UNKNOWN not in (verdict.outcome, real.outcome):
-            # A reduction may skip the states with a leader, so it cannot tell that there is none.
             assert verdict.outcome is real.outcome
-            assert (verdict.vacuous is None) == (real.vacuous is None or real.is_leaderless)
+            assert (verdict.vacuous is None) == (real.vacuous is None)
             assert verdict.horizon or not real.horizon
             shown[f"{'runs' if verdict.property.startswith('claim') else 'states'} {real.outcome.value}"] += 1
     if truth.figures is not None and truth.figures.complete and reduced.figures.complete:

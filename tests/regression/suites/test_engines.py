@@ -219,7 +219,8 @@ def test_a_new_property_that_the_engine_skips_is_a_difference(check):
     recorded()
     prop = "    @temporal\n    def idle(self): return eventually(atom(lambda m: m.beats > 2, 'late'))\n"
     edit_model("    def is_leader", f"{prop}    def is_leader")
-    assert "idle: expected to be checked, found that pdr cannot decide it" in check(1)
+    assert "idle: expected to be checked, found that the engine pdr cannot decide it" in check(1)
+    write_suite("pdr", 'skipped = ["idle"]')
     assert recorded()["skipped"] == ["idle"]
     check(0)
 

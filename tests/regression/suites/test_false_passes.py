@@ -113,10 +113,8 @@ class Regression(RuleBasedStateMachine):
         self.check()
 
     @precondition(lambda self: self.is_recorded)
-    @rule(line=st.sampled_from(['never = ["take"]', 'vacuous = ["uniqueness"]', "counterexamples.uniqueness = 2"]))
+    @rule(line=st.sampled_from(['never = ["take"]', "counterexamples.uniqueness = 2"]))
     def expect_what_is_false(self, line: str) -> None:
-        if line.startswith("vacuous") and self.engine in ("bmc", "simulate"):
-            return
         before = self.suite.read_text()
         self.suite.write_text(before.replace('name = "guarded"\n', f'name = "guarded"\n{line}\n'))
         self.recorded.write(self.model)

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import os
 import re
 import subprocess
 import sys
-import time
 import tomllib
 from dataclasses import replace
 from pathlib import Path
@@ -88,34 +86,80 @@ def test_a_saved_run_of_a_dropped_claim_does_not_end_the_check(engine: str) -> N
     assert "differs: uniqueness" in output and "differs: termination" in output
 
 
-def test_recovery_is_reported_beside_a_suite_that_never_covered_it() -> None:
-    write(Seat(claims=("uniqueness", "recovery"), is_fair=False), 'properties = ["uniqueness"]')
-    output = check(0)
-    assert "recovery: violated; the suite does not cover it" in output and "check seat.toml --record" in output
-    check(1, "--property", "recovery")
-    SUITE.write_text(SUITE.read_text() + 'recorded_with = "0.8.0"\n')
-    check(1)
+@pytest.mark.parametrize("keys", ["", 'properties = ["uniqueness"]', "states = 12", 'recorded_with = "0.7.0"'])
+def test_a_violation_fails_however_old_the_suite_looks(keys: str) -> None:
+    write(Seat(claims=("uniqueness", "recovery"), is_fair=False), keys)
+    output = check(1)
+    assert "recovery: expected holds, found violated" in output and "check seat.toml --record" in output
+
+
+def test_a_violation_of_a_property_that_only_the_command_names_fails() -> None:
+    write(replace(SAFE, is_fair=False))
+    check(0)
+    assert "termination: expected holds, found violated" in check(1, "--property", "termination")
 
 
 @pytest.mark.parametrize(
-    ("engine", "seat", "status"),
+    ("keys", "seat", "status"),
     [
-        ("explorer", replace(SAFE, can_lead=False), 0),
-        middle("explorer", replace(SAFE, guard="late terms", bound="literal"), 1),
-        middle("explorer", replace(SAFE, guard="any time", bound="literal"), 1),
-        middle("every-n", replace(SAFE, can_lead=False), 1),
-        middle("every-n", replace(SAFE, has_error=True), 1),
+        ('expect = { uniqueness = "unknown" }', SAFE, 0),
+        ('expect = { uniqueness = "no violation found" }', SAFE, 0),
+        ('vacuous = ["uniqueness"]', SAFE, 0),
+        ('expect = { uniqueness = "violated" }', SAFE, 1),
+        ('expect = { uniqueness = "unknown" }', replace(SAFE, guard="any time"), 1),
+        ('expect = { uniqueness = "unknown" }', replace(SAFE, can_lead=False), 1),
     ],
 )
-def test_the_times_of_files_do_not_decide_what_is_excused(engine: str, seat: Seat, status: int) -> None:
+def test_only_a_stronger_verdict_passes(keys: str, seat: Seat, status: int) -> None:
+    write(seat, keys)
+    assert ("all as expected; stronger than recorded: 1 result" in check(status)) == (status == 0)
+
+
+@pytest.mark.parametrize(
+    ("recorded", "status"),
+    [("651", 0), ("unbounded", 0), ("at most 700", 0), ("649.5", 1), ("at least 700", 1), ("at least 600", 1)],
+)
+def test_a_shorter_time_without_a_leader_is_stronger(recorded: str, status: int) -> None:
+    """The suite of a new project records 650."""
+    assert conclave("new", "seat")[0] == 0
+    SUITE.write_text(SUITE.read_text().replace('without_leader = "650"', f'without_leader = "{recorded}"'))
+    assert "found 650" in " ".join(check(status, "--only", "three nodes").split())
+
+
+def test_a_property_that_the_engine_skips_fails_until_the_user_waives_it() -> None:
+    write(Seat(is_fair=False), 'engine = "pdr"')
+    assert 'write skipped = ["termination"] here' in " ".join(check(1).split())
+    check(1, "--record")
+    check(1)
+    SUITE.write_text(SUITE.read_text() + 'skipped = ["termination"]\n')
+    assert "skipped: 1 verdict" in check(0)
+
+
+@pytest.mark.parametrize("engine", ["induction", *map(middle, ["pdr", "bmc", "bdd", "por", "every-n"])])
+def test_no_engine_passes_a_model_without_a_leader(engine: str) -> None:
+    for can_lead in (True, False):
+        replace(SAFE, can_lead=can_lead).write(MODEL)
+        status, output = conclave("run", "seat.py", "--property", "uniqueness", "--engine", engine)
+        assert (status, "○ uniqueness" in output) == (int(not can_lead), not can_lead), output
+
+
+@pytest.mark.parametrize(
+    ("engine", "seat"),
+    [
+        ("explorer", replace(SAFE, can_lead=False)),
+        middle("explorer", replace(SAFE, guard="late terms", bound="literal")),
+        middle("explorer", replace(SAFE, guard="any time", bound="literal")),
+        middle("every-n", replace(SAFE, can_lead=False)),
+        middle("every-n", replace(SAFE, has_error=True)),
+    ],
+)
+def test_a_change_fails_an_old_suite_too(engine: str, seat: Seat) -> None:
     write(replace(SAFE, bound=seat.bound), f'engine = "{engine}"')
     check(0, "--record")
     seat.write(MODEL)
     check(1)
     make_old()
-    for seconds in (-1000, 1000):
-        os.utime(MODEL, (time.time() + seconds,) * 2)
-        assert check(status).endswith("; excused: 1 difference; not recorded: 1 assumption\n") == (status == 0)
+    check(1)
 
 
 @pytest.mark.parametrize("bound", BOUNDS)
@@ -241,7 +285,8 @@ def test_a_leader_is_looked_for_if_the_states_are_too_many(monkeypatch: pytest.M
     [
         ('model = "bully"\n[[configurations]]', True),
         ('modle = "bully"\n[[configuration]]', True),
-        ('Model = "bully"\n[Configuration]', True),
+        ('model = "bully"\n[configuration]', True),
+        ("model = bully", True),
         ('model = "a.py"', True),
         ('model = "bully"\n[[case]]\nparameters = { n = 2 }', True),
         ('[[configuration]]\nname = "two"\nstates = 3', True),
@@ -250,9 +295,11 @@ def test_a_leader_is_looked_for_if_the_states_are_too_many(monkeypatch: pytest.M
     ],
 )
 def test_a_file_that_is_meant_as_a_suite_is_not_passed_over(text: str, is_meant: bool) -> None:
-    for encoding in ("utf-8", "utf-16"):
-        SUITE.write_text(text, encoding)
-        assert is_suite(SUITE) == is_meant
+    SUITE.write_text(text, "utf-8-sig", newline="\r\n")
+    assert is_suite(SUITE) == is_meant
+    SUITE.write_text(text, "utf-16")
+    status, output = conclave("check", ".")
+    assert status == 2 and "seat.toml is not text in UTF-8" in output
 
 
 def test_recording_keeps_every_comment() -> None:

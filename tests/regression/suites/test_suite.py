@@ -18,6 +18,7 @@ from conclave.regression.suites.record import describe_changes, record, unexplai
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import Configuration, find_suite, read_suite, suite_files
 from conclave.semantics.results.outage import Failover
+from conclave.semantics.results.passing import Status
 from conclave.semantics.results.verdict import Outcome
 
 PLAN = SuiteOptions(memory=256 << 20)
@@ -458,7 +459,7 @@ def test_a_configuration_may_extend_the_suites_expectations(tmp_path: Path) -> N
     checked = check(path)
     record(checked[:2])
     one, two, three = check(path)
-    assert one.as_expected and two.as_expected and not three.as_expected
+    assert [bool(found.ledger.having(Status.STRONGER)) for found in (one, two, three)] == [False, False, True]
     assert {"agreement", "validity"} <= {*three.configuration.vacuous}
     record([three])
-    assert all(found.as_expected for found in check(path))
+    assert all(found.as_expected and not found.ledger.having(Status.STRONGER) for found in check(path))

@@ -10,6 +10,7 @@ from conclave.base.errors import UsageError
 from conclave.regression.suites.record import describe_changes, record
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import read_suite
+from conclave.semantics.results.passing import Status
 from tests.regression.suites.test_suite import check, write
 
 RUNS = Path(__file__).parents[2] / "examples" / "runs.py"
@@ -44,9 +45,8 @@ def test_vacuity_fails_unless_it_is_expected(tmp_path: Path) -> None:
     (checked,) = check(write(tmp_path, text + 'vacuous = ["answered", "fills"]\n'))
     assert checked.as_expected
     (checked,) = check(write(tmp_path, text + 'vacuous = ["answered", "fills", "stays_full"]\n'))
-    assert differences(checked) == [
-        "stays full: expected holds vacuously, found that it is not vacuous; remove it from vacuous"
-    ]
+    stronger = checked.ledger.having(Status.STRONGER)
+    assert checked.as_expected and [entry.subject for entry in stronger] == ["stays full"]
 
 
 def test_an_unchecked_property_cannot_be_expected(tmp_path: Path) -> None:

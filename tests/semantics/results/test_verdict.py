@@ -17,13 +17,13 @@ pytestmark = [pytest.mark.soundness, pytest.mark.quick]
 PACKAGE = Path(conclave.__file__).parent
 STOP = Stop(Cause.TIME, "out of time", Safeguard.STARVATION)
 
-OF_THE_STOP = {"outcome", "cause", "reason", "safeguards", "was_violated"}
+OF_THE_STOP = {"outcome", "cause", "reason", "safeguards"}
 OF_THE_QUESTION = {"property", "doc", "is_almost_sure"}
 OF_THE_WORK = {"engine", "is_beside_explorer", "is_shortest", "scope", "extent", "depth", "seconds"}
 OF_THE_WORK |= {"skips_near_ties", "widening", "needs_wider_limits", "keeps_order"}
 OF_AN_UNKNOWN = {"exceeded", "failed_proof", "weaker", "tried"}
 OF_THE_TRACE = {"trace", "position", "beyond", "is_hint"}
-LOST = {"preamble", "vacuous", "is_met_initially", "is_leaderless", "certificate", "why", "false_parts", "overflow"}
+LOST = {"preamble", "vacuous", "is_met_initially", "certificate", "why", "false_parts", "overflow"}
 LOST |= {"assumptions", "failover", "is_proved_beyond", "bounded_by", "narrower", "deciding_lines", "brief_why"}
 LOST |= {"statements", "next_question"}
 LOST |= {"may_be_vacuous", "counterexamples", "unused_rules"}
@@ -53,7 +53,6 @@ def test_an_unknown_loses_the_answer_and_keeps_the_rest(outcome: Outcome, keeps_
         safeguards={Safeguard.STARVATION},
         **defaults,
     )
-    expected = replace(expected, was_violated=outcome is Outcome.VIOLATED)
     unknown = verdict.as_unknown(STOP, keeps_trace=keeps_trace)
     assert vars(unknown) == vars(expected)
     assert unknown.qualifier == ""

@@ -234,11 +234,11 @@ def test_a_report_does_not_offer_the_explorer(tmp_path):
     assert "conclave explore" not in page.read_text()
 
 
-def test_a_suite_that_searches_skips_leader_within(tmp_path, capsys):
+def test_a_suite_that_searches_must_waive_leader_within(tmp_path, capsys):
     suite = tmp_path / "voter.toml"
     suite.write_text(f'model = "{CLASSES}:PunctualVoter"\n[[configuration]]\nparameters = {{ n = 1 }}\n')
-    assert main(["check", str(suite), "--record"]) == 0
-    assert 'skipped = ["leader within"]' in suite.read_text()
+    assert main(["check", str(suite), "--record"]) == main(["check", str(suite)]) == 1
+    suite.write_text(suite.read_text() + 'skipped = ["leader within"]\n')
     capsys.readouterr()
     assert main(["check", str(suite)]) == 0
     assert "leader within" in capsys.readouterr().out

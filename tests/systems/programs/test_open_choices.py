@@ -84,7 +84,7 @@ def test_a_clock_may_be_behind_that_of_a_server_or_ahead_within_the_skew(tmp_pat
     for condition, is_possible in (("== -1", True), ("== 1", True), ("not in (-1, 0, 1)", False)):
         body = f"time.sleep(3); time.sleep(1)\n{reading}\nif round(now - time.time()) {condition}: self.leader = 0"
         verdict = uniqueness(written(tmp_path, member, body), n=1, skew=1)
-        assert (verdict.outcome.value, verdict.is_leaderless) == ("holds", not is_possible)
+        assert (verdict.outcome.value, "no node leads" in (verdict.vacuous or "")) == ("holds", not is_possible)
 
 
 @pytest.mark.middle

@@ -21,7 +21,6 @@ from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.limits import ANY_SIZE, LimitKind, chosen_among, describe_bounds
 from conclave.semantics.results.reasons import with_remedies
-from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import SEE_RUN, Outcome, Stop, Verdict
 from conclave.semantics.traces.replay import ReplayError, replay, replay_in
 from conclave.semantics.traces.trace_text import describe_round, join_with_and
@@ -109,15 +108,13 @@ class FindingsBeyond:
         revised = self._revised(found, bound)
         if names := rules_that_choose_collections(lifted, disabled):
             doubt = f"{join_with_and(names)} may be disabled there"
-            safeguard = Safeguard.LACK_OF_CHOICES
         elif is_in_doubt(lifted, self._verdict.property, walk, start):
             doubt = "perhaps"
-            safeguard = Safeguard.END_OF_RANGE
         else:
             return revised
         problem = f"a run beyond the bound {bound} violates it, but {doubt} only because the model's numbers end"
         reason = with_remedies(problem, SEE_RUN, "widen the bound")
-        return revised.as_unknown(Stop(Cause.HORIZON, reason, safeguard))
+        return revised.as_unknown(Stop(Cause.HORIZON, reason))
 
     def _confirmed(self, walk: Walk, loop_start: int | None, is_trapped: bool = False) -> Verdict | None:
         name = self._verdict.property

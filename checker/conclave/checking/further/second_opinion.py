@@ -12,7 +12,7 @@ from conclave.base.errors import ModelFault, ModelMistake
 from conclave.base.text import Text
 from conclave.checking import budgets
 from conclave.checking.asking.search import Check
-from conclave.checking.evidence import Carries, Doubt, Evidence, Guarded, RelatedAnswer, Vacuous, if_cut_short
+from conclave.checking.evidence import Carries, Doubt, Evidence, RelatedAnswer, Vacuous, if_cut_short
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.language.rules import RuleKind
@@ -20,7 +20,6 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict
 
 _RECOVERY = "recovery"
@@ -46,7 +45,7 @@ def second_opinion(check: Check) -> Iterator[Evidence]:
                 explored = found.verdict(proof.property)
                 if has_ties and explored.cause is not None and not explored.is_final:
                     reason = Text("it holds if ties stop, which only all states show: ", explored.reason)
-                    yield Doubt([proof.property], Stop(explored.cause, reason, Safeguard.LASTING_TIES))
+                    yield Doubt([proof.property], Stop(explored.cause, reason))
                 yield from _opinion(proof, explored)
 
 
@@ -55,7 +54,6 @@ def _opinion(proof: Verdict, explored: Verdict) -> Iterator[Evidence]:
     if proof.horizon and explored.cause is Cause.HORIZON:
         yield Doubt([name], Stop(Cause.HORIZON, explored.reason))
         yield RelatedAnswer(explored, Carries.DOUBTS)
-        yield Guarded(name, [Safeguard.SECOND_OPINION])
     elif explored.cause is Cause.INCONCLUSIVE or explored.outcome is Outcome.VIOLATED:
         yield RelatedAnswer(explored, Carries.RUNS | Carries.DOUBTS)
     elif name == _RECOVERY and explored.vacuous:

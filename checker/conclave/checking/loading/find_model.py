@@ -24,7 +24,7 @@ from conclave.base.errors import ConclaveError, InternalError, ModelMistake, Pos
 from conclave.language.classes.declarations import MODEL_BUILDERS
 from conclave.language.classes.marks import describe_mark
 from conclave.language.diagnostics.mistakes import did_you_mean
-from conclave.language.diagnostics.remedies import PUBLIC_NAMES, encoding_mistake, known_name_remedy
+from conclave.language.diagnostics.remedies import PUBLIC_NAMES, known_name_remedy
 from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.election import Election
 from conclave.language.model import Model
@@ -255,12 +255,12 @@ def explain_load_error(path: Path, problem: BaseException) -> ConclaveError:
     if isinstance(problem, RuntimeError) and problem.__cause__:
         cause = problem.__cause__
 
+    if isinstance(cause, ValueError) and "null bytes" in str(cause):  # a SyntaxError after Python 3.11.3
+        cause = SyntaxError(str(cause))
     if isinstance(cause, SyntaxError):
         from conclave.checking.loading.syntax_errors import syntax_mistake
 
         return syntax_mistake(cause, str(path))
-    if "null bytes" in str(cause) and (mistake := encoding_mistake(str(path))):  # a ValueError in Python 3.11
-        return mistake
 
     # The innermost frame in the user's file is the place to show.
     place: Position | None = None

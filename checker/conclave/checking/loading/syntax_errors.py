@@ -4,7 +4,6 @@ import linecache
 import re
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.language.diagnostics.remedies import encoding_mistake
 
 _INDENT = 4
 
@@ -23,6 +22,7 @@ _BY_LINE = {
 
 _BY_MESSAGE = {
     "Maybe you meant '=='|perhaps you meant \"==\"": "write == to compare",
+    "null bytes|can't decode|Non-UTF-8": "save the file as UTF-8",
     "tabs and spaces": f"replace each tab by spaces, {_INDENT} for each level",
     r"U\+00A0": "replace each no-break space by a plain space",
     r"U\+201[89CD]": 'write straight quotes: "',
@@ -33,9 +33,6 @@ _BY_MESSAGE = {
 def syntax_mistake(error: SyntaxError, file: str) -> ModelMistake:
     """Return the mistake for an error in loading ``file``, which may be in a file that it imports."""
     file = error.filename or file
-    if mistake := encoding_mistake(file):
-        return mistake
-
     number = error.lineno or 1
     linecache.checkcache(file)
     lines = linecache.getlines(file)[:number]

@@ -64,7 +64,6 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.election_properties import describe_standard_goal
 from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.reasons import detail, with_remedies
-from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
 from conclave.semantics.results.verdict import SEE_RUN, Stop, Verdict, horizon_of
 from conclave.semantics.traces.replay import replay
@@ -110,11 +109,7 @@ def downgrade_without_progress(runs: RunGraph, formula: Formula, valuation: Valu
         room = detail(f", although there is room for {cut_rules}")
         problem = Text(f"{when}, no run reaches {goals} before ", horizon_of(verdict.limits), room)
         reason = with_remedies(problem, _SEE_OR_WIDEN)
-
-        is_constant = probe.wide.is_lifted and all(number.owner is not None for number in probe.wide.numbers)
-        is_weak = not candidates.by_attempts().every_rule[state]
-        safeguard = Safeguard.NO_PROGRESS_AT_CONSTANT if is_constant and is_weak else Safeguard.NO_PROGRESS
-        return _unknown(verdict, reason, trace, safeguard)
+        return _unknown(verdict, reason, trace)
     return verdict
 
 
@@ -138,7 +133,7 @@ def downgrade_without_evidence(runs: RunGraph, formula: Formula, valuation: Valu
     initial, steps, _ = runs.lasso(lasso)
     faultless = " without faults" if describe_faults(runs.exploration.model) != NO_FAULTS else ""
     reason = with_remedies(_all_end_at_horizon(verdict, faultless), SEE_RUN)
-    return _unknown(verdict, reason, replay(runs.exploration.model, initial, steps), Safeguard.NO_FAIR_RUN)
+    return _unknown(verdict, reason, replay(runs.exploration.model, initial, steps))
 
 
 def downgrade_if_flapping(runs: RunGraph, formula: Formula, valuation: Valuation, verdict: Verdict) -> Verdict:
@@ -160,7 +155,7 @@ def downgrade_if_flapping(runs: RunGraph, formula: Formula, valuation: Valuation
             losses = " is lost again and again without a further fault, up to "
             problem = Text(_lasting_goal(verdict), losses, detail("the last tick", "the end of the search"))
             trace = replay(runs.exploration.model, initial, steps)
-            return _unknown(verdict, with_remedies(problem, SEE_RUN), trace, Safeguard.FLAPPING)
+            return _unknown(verdict, with_remedies(problem, SEE_RUN), trace)
     return verdict
 
 
@@ -192,7 +187,7 @@ def downgrade_if_unsteady(runs: RunGraph, formula: Formula, valuation: Valuation
         _lasting_goal(verdict),
         " can be lost at any time without a fault, until a bound stops time",
     )
-    return _unknown(verdict, reason, runs.exploration.trace(int(np.argmax(is_unsteady))), Safeguard.UNSTEADY)
+    return _unknown(verdict, reason, runs.exploration.trace(int(np.argmax(is_unsteady))))
 
 
 def downgrade_if_rounds_fail(runs: RunGraph, formula: Formula, valuation: Valuation, verdict: Verdict) -> Verdict:
@@ -212,7 +207,7 @@ def downgrade_if_rounds_fail(runs: RunGraph, formula: Formula, valuation: Valuat
     reason = with_remedies(
         "rounds fail without a fault or a tie until a bound cuts them off, and may fail forever", SEE_RUN
     )
-    return _unknown(verdict, reason, trace, Safeguard.FAILED_ROUNDS)
+    return _unknown(verdict, reason, trace)
 
 
 def downgrade_if_doomed(
@@ -240,7 +235,7 @@ def downgrade_if_doomed(
     length = next(k for k, state in enumerate(lasso.states) if in_doubt[state])
     problem = Text(f"after {plural(length, 'step')}, ", _all_end_at_horizon(verdict, " without a further fault"))
     reason = with_remedies(problem, _SEE_OR_WIDEN)
-    return _unknown(verdict, reason, trace, Safeguard.DOOMED)
+    return _unknown(verdict, reason, trace)
 
 
 def downgrade_for_cut_trap(runs: RunGraph, lasso: Lasso, verdict: Verdict) -> Verdict:
@@ -250,7 +245,7 @@ def downgrade_for_cut_trap(runs: RunGraph, lasso: Lasso, verdict: Verdict) -> Ve
     ends = detail(f"{loop} can go on to ", "whatever the random outcomes, some order of steps loops or reaches ")
     problem = Text(ends, horizon_of(verdict.limits), ", so the probability may be below 1")
     reason = with_remedies(problem, "leave out the numbers that only a bound reads")
-    return _unknown(verdict, reason, replay(runs.exploration.model, initial, steps), Safeguard.CUT_TRAP)
+    return _unknown(verdict, reason, replay(runs.exploration.model, initial, steps))
 
 
 def _all_end_at_horizon(verdict: Verdict, which: str) -> str:
@@ -281,9 +276,9 @@ def _with_faults(runs: RunGraph, formula: Formula, valuation: Valuation) -> tupl
     return fault, runs.extend_valuation(formula, valuation)
 
 
-def _unknown(verdict: Verdict, reason: str, trace: Trace, safeguard: Safeguard) -> Verdict:
+def _unknown(verdict: Verdict, reason: str, trace: Trace) -> Verdict:
     position = trace.steps[-1].position if trace.steps else None
-    unknown = verdict.as_unknown(Stop(Cause.HORIZON, reason, safeguard))
+    unknown = verdict.as_unknown(Stop(Cause.HORIZON, reason))
     return replace(unknown, trace=trace, position=position)
 
 

@@ -143,7 +143,7 @@ def _decide_with_lasting_ties(runs: RunGraph, prop: TemporalProperty, verdict: V
     if (prop.is_almost_sure and random_rules_in_loop(trace)) or not timing_of(model).has_durations:
         contest = Text("the race in ", detail("this", "a"), " loop returns whichever durations are drawn")
         reason = Text(contest, ", so its ties may never stop")
-        return replace(verdict.as_unknown(Stop(Cause.INCONCLUSIVE, reason, Safeguard.LASTING_TIES)), trace=trace)
+        return replace(verdict.as_unknown(Stop(Cause.INCONCLUSIVE, reason)), trace=trace)
     return confirm_violation(
         replace(verdict, vacuous=None), trace, prop, resolve_atoms(model, unexcused), is_trapped=True
     )
@@ -275,7 +275,7 @@ def as_unlucky(violation: Verdict) -> Verdict:
         "only loops that repeat random durations were found, and these may have probability 0",
         detail("; Conclave proves no claim with probability 1 that depends on such durations"),
     )
-    return violation.as_unknown(Stop(Cause.INCONCLUSIVE, reason, Safeguard.UNLUCKY_DURATIONS))
+    return violation.as_unknown(Stop(Cause.INCONCLUSIVE, reason))
 
 
 def with_vacuity(runs: LabeledGraph, prop: TemporalProperty, formula: Formula, verdict: Verdict) -> Verdict:

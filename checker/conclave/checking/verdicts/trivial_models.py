@@ -69,7 +69,7 @@ def mark_empty_uniqueness(
         if warns:  # harmless beside the vacuous uniqueness below, which fails the check
             warn(model, ModelWarning(EMPTY_MODEL, reason, remedy, class_position(type(model))))
     verdicts = (
-        replace(verdict, vacuous=reason, is_leaderless=reason != _NO_EQUAL_TERMS)
+        replace(verdict, vacuous=reason)
         if reason and is_asked and verdict.property == "uniqueness" and verdict.outcome is Outcome.HOLDS
         else verdict
         for verdict in result.verdicts

@@ -122,7 +122,6 @@ class OutputFormat:
     metavar: the file's placeholder in the help text; empty if the output is printed.
     of_run: renders one result; None if unsupported. It returns None if there is nothing to write.
     of_suites: likewise for suites, given one row per configuration, and a suffix such as "; skipped: 1 verdict".
-    of_unlisted: for a printed output that has no place for that suffix, renders the files of the unlisted suites.
     kind: the kind of its file; None if the output is printed. A picture is rendered as SVG.
     """
 
@@ -131,7 +130,6 @@ class OutputFormat:
     metavar: str = ""
     of_run: Callable[[Run], str | None] | None = None
     of_suites: Callable[[Sequence[SuiteRow], str], str | None] | None = None
-    of_unlisted: Callable[[Sequence[str]], str] | None = None
     kind: FileKind | None = None
 
 

@@ -1,9 +1,6 @@
 """Remedies that several diagnostics share. Each is spelled so that the author can copy it into the model."""
 
-from codecs import BOM_UTF16_BE, BOM_UTF16_LE
 from collections.abc import Iterable
-from importlib.util import decode_source
-from pathlib import Path
 
 from conclave.base.errors import ModelMistake, Position
 
@@ -48,23 +45,3 @@ def node_type_in(cls: type) -> str:
 def typed_parameters(cls: type, names: Iterable[str]) -> list[str]:
     """Return the arguments of a rule's decorator, with dots for each type that the name does not reveal."""
     return [f"{name}={node_type_in(cls) if name in _NODE_PARAMETERS else '...'}" for name in names]
-
-
-def encoding_mistake(file: str) -> ModelMistake | None:
-    """Return the mistake of a source file that is neither in UTF-8 nor in the encoding that it declares."""
-    try:
-        source = Path(file).read_bytes()
-    except OSError:
-        return None
-
-    remedy = "save the file as UTF-8"
-    if source.startswith((BOM_UTF16_LE, BOM_UTF16_BE)) or b"\0" in source[:2]:
-        return ModelMistake("this text is in UTF-16", remedy, Position(file, 1, 1))
-    try:
-        decode_source(source)
-    except (SyntaxError, UnicodeDecodeError):
-        before, is_invalid, _ = source.decode(errors="replace").partition("\N{REPLACEMENT CHARACTER}")
-        if is_invalid:
-            lines = before.split("\n")
-            return ModelMistake("this is not text in UTF-8", remedy, Position(file, len(lines), len(lines[-1]) + 1))
-    return None

@@ -24,6 +24,7 @@ from conclave.semantics.results.cutoffs import Cutoff
 from conclave.semantics.results.election_properties import election_property_names
 from conclave.semantics.results.limits import Limit
 from conclave.semantics.results.outage import Failover, IsolatedFailover, Outage
+from conclave.semantics.results.passing import Status, passes
 from conclave.semantics.results.verdict import BOUNDED_SIGN, UNIQUENESS, VACUOUS_SIGN, Outcome, Verdict
 
 _WORST_FIRST = (Outcome.MODEL_ERROR, Outcome.VIOLATED, Outcome.UNKNOWN, Outcome.HOLDS)
@@ -170,7 +171,12 @@ class FaultRow:
     @property
     def holds(self) -> bool:
         """Whether every property holds, and uniqueness not only vacuously."""
-        return self.outcome is Outcome.HOLDS and UNIQUENESS not in self.vacuous
+        return passes([self.status()])
+
+    def status(self, requires_proof: bool = False) -> Status:
+        if self.outcome is Outcome.UNKNOWN or UNIQUENESS in self.vacuous or (requires_proof and self.bounded_by):
+            return Status.UNCHECKED
+        return Status.of(self.outcome is Outcome.HOLDS)
 
     @property
     def sign(self) -> str:
@@ -254,7 +260,10 @@ class FaultTable:
     @property
     def holds(self) -> bool:
         """Whether every property holds in every row."""
-        return not self.interrupted and all(row.holds for row in self.rows)
+        return passes(self.statuses())
+
+    def statuses(self, requires_proof: bool = False) -> list[Status]:
+        return [*(row.status(requires_proof) for row in self.rows), *[Status.UNCHECKED] * self.interrupted]
 
     @property
     def survived(self) -> list[str]:

@@ -14,6 +14,7 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.text import Text
 from conclave.checking.cutoffs import with_cutoffs
 from conclave.checking.decision import revise_limits
+from conclave.checking.empty_proofs import is_unrefuted, with_empty_proofs_marked
 from conclave.checking.engine import engines
 from conclave.checking.evidence import Widened
 from conclave.checking.run_engine import run_engine
@@ -21,8 +22,7 @@ from conclave.engines.smt.effort import INDUCTION
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.regression.suites.empty_proofs import with_empty_proofs_marked
-from conclave.regression.suites.evidence import NOT_SEARCHED, is_unrefuted, simulation_options
+from conclave.regression.suites.evidence import NOT_SEARCHED, simulation_options
 from conclave.regression.suites.missed_violations import FAILURES, missed_violations, with_longer_widening
 from conclave.regression.suites.saved_runs import replay_listed
 from conclave.regression.suites.suite import Configuration
@@ -105,14 +105,14 @@ class _Decision:
         return self._without_time_limit(replace(result, verdicts=tuple(verdicts)))
 
     def _without_time_limit(self, result: Run) -> Run:
-        """A search of executable nodes decides all but *leader within*. That fails a suite only if it is named."""
+        """A search of executable nodes decides all but *leader within*. A suite may list that as ``skipped``."""
         config = self._configuration
         open_verdicts = [verdict for verdict in result.verdicts if not verdict.is_final]
         is_named = TIME_LIMIT in (*config.expect, *config.properties, *config.only) or self._request.properties
         if is_named or [(v.property, v.cause) for v in open_verdicts] != [(TIME_LIMIT, Cause.UNSUPPORTED)]:
             return result
 
-        self.remarks.append(f'{TIME_LIMIT} is not checked: add a configuration with engine = "{SIMULATE}"')
+        self.remarks.append(f'{TIME_LIMIT} is not checked here: only engine = "{SIMULATE}" checks it')
         decided = tuple(verdict for verdict in result.verdicts if verdict.is_final)
         return replace(result, verdicts=decided, left_out={**result.left_out, TIME_LIMIT: open_verdicts[0].reason})
 

@@ -2,8 +2,6 @@
 
 from typing import Any
 
-from conclave.base.deadline import Cause
-from conclave.engines.smt.effort import BOUNDED
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.sizes import INT_SIZE, Size, open_sizes
 from conclave.language.model import Model
@@ -14,21 +12,13 @@ from conclave.regression.suites.suite import Configuration
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.simulation_options import DEFAULT_RUNS, RUNS, SEED
-from conclave.semantics.results.engine_names import AUTO, BDD, EVERY_N, EXPLORER
-from conclave.semantics.results.outage import TIME_LIMIT
-from conclave.semantics.results.scope_text import Method, belongs_to_environment
-from conclave.semantics.results.verdict import Run, Verdict
+from conclave.semantics.results.engine_names import EVERY_N
+from conclave.semantics.results.scope_text import belongs_to_environment
+from conclave.semantics.results.verdict import Run
 from conclave.semantics.traces.author_code import AuthorCode
 
 NOT_SEARCHED = "a saved run has failed first"
 """Why the other properties of a configuration are left out."""
-
-
-def is_unrefuted(verdict: Verdict) -> bool:
-    """Return whether random runs or a bounded search have ended without a violation."""
-    is_bounded_search = verdict.engine == BOUNDED and verdict.depth is not None
-    is_partial = verdict.extent.method is Method.RANDOM_RUNS or is_bounded_search
-    return is_partial and verdict.cause is Cause.INCONCLUSIVE and verdict.trace is None
 
 
 def simulation_options(configuration: Configuration, model: Model) -> dict[str, Any]:
@@ -65,8 +55,5 @@ def uses_int(model: Model) -> bool:
 
 
 def skipped_properties(configuration: Configuration, result: Run) -> list[str]:
-    """Return the properties that the named engine has left out, although the configuration asks for all."""
-    if configuration.only or configuration.engine in (AUTO, BDD):
-        return []
-    left_out = result.left_out.keys() & ({TIME_LIMIT} if configuration.engine == EXPLORER else result.left_out.keys())
-    return sorted(left_out & select_properties(result.model).names) if left_out else []
+    """Return the properties that the engine has left out, although the configuration asks for all."""
+    return [] if configuration.only or not result.left_out else select_properties(result.model).undecided(result)

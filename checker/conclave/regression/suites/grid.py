@@ -20,6 +20,7 @@ from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.results.covering import shared_cutoffs
 from conclave.semantics.results.cutoffs import Cutoff
+from conclave.semantics.results.passing import Status, passes
 from conclave.semantics.results.verdict import BOUNDED_SIGN, VACUOUS_SIGN, Outcome, Run, Verdict
 
 MAX_CELLS = 1000
@@ -111,9 +112,12 @@ class Cell:
         """The limits within which the cell holds."""
         return shared_cutoffs(self.run.verdicts) if self.run is not None and self.outcome is Outcome.HOLDS else ()
 
+    def statuses(self, requires_proof: bool = False) -> list[Status]:
+        return [Status.UNCHECKED] if self.run is None or self.obstacle else self.run.statuses(requires_proof)
+
     @property
     def holds(self) -> bool:
-        return self.outcome is Outcome.HOLDS and not (self.run is not None and self.run.empty_uniqueness)
+        return passes(self.statuses())
 
     @property
     def sign(self) -> str:

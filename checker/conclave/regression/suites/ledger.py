@@ -6,6 +6,7 @@ from enum import Enum, auto
 
 from conclave.base.exact import with_rounded_times
 from conclave.semantics.results.outage import AFTER_LAST_FAULT
+from conclave.semantics.results.passing import Status, passes
 from conclave.semantics.results.verdict import Outcome
 
 WITHOUT_LEADER = "longest time without a leader"
@@ -27,28 +28,13 @@ class Topic(Enum):
     REPLAY = auto()
 
 
-class Status(Enum):
-    """What became of an expectation. The values are those of ``--json``."""
-
-    MET = "met"
-    DIFFERS = "differs"
-    UNCHECKED = "unchecked"
-    """No result covers it."""
-    SKIPPED = "skipped"
-    """The suite or the command line says that it is not to be checked."""
-    EXCUSED = "excused"
-    """It differs because Conclave was corrected after the suite was recorded."""
-    UNRECORDED = "unrecorded"
-    """There is a verdict, of which the suite expects nothing."""
-
-
 @dataclass(frozen=True)
 class LedgerEntry:
     """One expectation, and what was found.
 
     about: the property that it belongs to, if any.
     is_permanent: whether recording would not resolve a difference.
-    excuse: the correction that explains an excused difference.
+    guess: the renaming for which an unrecorded difference is taken.
     """
 
     topic: Topic
@@ -58,7 +44,7 @@ class LedgerEntry:
     status: Status
     about: str = ""
     is_permanent: bool = False
-    excuse: str = ""
+    guess: str = ""
 
     @property
     def is_new_violation(self) -> bool:
@@ -99,13 +85,11 @@ class Ledger:
 
     @property
     def passes(self) -> bool:
-        """The one rule for a pass. An empty ledger has checked nothing."""
-        return bool(self.entries) and not self.failures
+        return passes(entry.status for entry in self.entries)
 
 
 def compared(topic: Topic, subject: str, expected: str, actual: str, about: str = "") -> LedgerEntry:
-    status = Status.MET if actual == expected else Status.DIFFERS
-    return LedgerEntry(topic, subject, expected, actual, status, about)
+    return LedgerEntry(topic, subject, expected, actual, Status.of(actual == expected), about)
 
 
 def unchecked(topic: Topic, subject: str, expected: str, reason: str, about: str = "") -> LedgerEntry:

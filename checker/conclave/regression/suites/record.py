@@ -22,6 +22,7 @@ from conclave.base.errors import UsageError
 from conclave.base.exact import with_rounded_times
 from conclave.base.outputs import defer, deferring_failures
 from conclave.base.replace_file import replace_file
+from conclave.checking.empty_proofs import is_unrefuted
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION
 from conclave.regression.suites.compare import (
@@ -32,7 +33,7 @@ from conclave.regression.suites.compare import (
     sizes_entry,
 )
 from conclave.regression.suites.dead_rules import dead_rules
-from conclave.regression.suites.evidence import defaults_of, is_unrefuted, simulation_options, skipped_properties
+from conclave.regression.suites.evidence import defaults_of, simulation_options
 from conclave.regression.suites.limits import count_zones
 from conclave.regression.suites.renaming import names_entry
 from conclave.regression.suites.result import SuiteResult
@@ -44,7 +45,7 @@ from conclave.semantics.results.election_properties import normalize_property_na
 from conclave.semantics.results.engine_names import AUTO, BDD, EXPLORER, REPLAY, SIMULATE
 from conclave.semantics.results.verdict import Outcome, Run
 
-_FINDINGS = ("expect", "never", "vacuous", "skipped", "replay", "without_leader", "durations", "bounds", "chances")
+_FINDINGS = ("expect", "never", "vacuous", "replay", "without_leader", "durations", "bounds", "chances")
 """The keys that tell the user something about the model. The others only serve to notice a change."""
 
 
@@ -286,7 +287,7 @@ def _with_results(configuration: Configuration, result: Run) -> Configuration:
         expect=outcomes,
         because=because,
         properties=tuple(checked_properties(result)),
-        skipped=tuple(skipped_properties(configuration, result)),
+        skipped=tuple(name for name in configuration.skipped if name not in outcomes),
         never=tuple(dead_rules(configuration, result) or ()),
         vacuous=tuple(_vacuous(configuration, result)),
         sizes=sizes_entry(result),

@@ -27,7 +27,7 @@ A suite is a TOML file::
     races = 3                             # settles for the runs with up to so many races
     require_proof = true                  # a ◐ is a difference
     properties = ["uniqueness"]           # the checked properties; dropping one is a difference
-    skipped = ["no dead end"]             # those that the engine cannot decide; a further one is a difference
+    skipped = ["no dead end"]             # may stay unchecked, if the engine cannot decide them
     states = 150                          # --record writes this and the other results
     recorded_with = "0.14.0"              # the version under whose rules the results were recorded
     machine = 2                           # for programs, the version of the virtual machine that gave the sizes
@@ -44,7 +44,6 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
-from difflib import get_close_matches
 from functools import lru_cache, partial
 from pathlib import Path
 from typing import Any
@@ -145,11 +144,6 @@ class Configuration:
     def is_shipped(self) -> bool:
         return self.suite.resolve().parent == _shipped_folder().resolve()
 
-    @property
-    def is_of_earlier_version(self) -> bool:
-        """The shipped suites are always held to the present questions."""
-        return self.may_predate(RULES_VERSION) and not self.is_shipped
-
     def may_predate(self, version: str) -> bool:
         """Return whether the file leaves it possible that a version before ``version`` has recorded the results."""
         has_keys_of_0_7 = self.bounded is not None or self.limits is not None or self.only or self.replay
@@ -234,20 +228,17 @@ def suites_in(folder: Path) -> list[Path]:
 
 
 def is_suite(file: Path) -> bool:
-    """Return whether a TOML file is meant as a suite. One with a typo counts, so that reading it reports that."""
-    text = file.read_bytes().replace(b"\0", b"").decode("ascii", "ignore").lower()  # also reads UTF-16
-    top = re.split(r"(?m)^\s*\[", text)[0]
-    keys = _KEY.findall(text)
-    signs = [
-        get_close_matches("model", _KEY.findall(top), cutoff=0.75),
-        get_close_matches("configuration", keys, cutoff=0.8),
-        re.search(r"""(?m)^[^#]*=\s*["'].*\.py(:[\w-]+)?["']""", top),
-        re.search(r"(?m)^\s*\[\[[^.]*\]\]", text) and not _KEYS.isdisjoint({*keys} - {"name"}),
-    ]
-    return sum(map(bool, signs)) >= 2
-
-
-_KEY = re.compile(r"""(?m)^[ \t\["']*([\w-]+)["']?[ \t]*[=\]]""")
+    """Return whether a TOML file is meant as a suite. One that does not parse counts, so that reading reports it."""
+    try:
+        values = read_toml(file)
+    except UsageError:
+        return True
+    has_model = isinstance(values.get("model"), str)
+    if has_model and ("configuration" in values or values.keys() <= _TOP_KEYS):
+        return True
+    candidates = values.values() if has_model else [values.get("configuration")]
+    entries = [entry for value in candidates if isinstance(value, list) for entry in value]
+    return any(isinstance(entry, dict) and (not entry or entry.keys() & _KEYS) for entry in entries)
 
 
 def find_suite(name: str) -> Path:
@@ -270,20 +261,6 @@ def find_suite(name: str) -> Path:
         remedy = f"shipped are {', '.join(by_name)}; a suite of your own is a .toml file"
         raise UsageError(f"there is no suite {name or repr(name)}; {remedy}")
     return by_name[name]
-
-
-def select_suites(names: Sequence[str]) -> list[Path]:
-    """Resolve paths, folders and shipped names to suite files. Without names, return all shipped suites."""
-    files = []
-    for name in names:
-        if Path(name).is_dir():
-            suites = suites_in(Path(name))
-        else:
-            suites = [find_suite(name)]
-        if not suites:
-            raise UsageError(f"there is no suite in {name}: conclave new NAME writes an election with one")
-        files += suites
-    return list(dict.fromkeys(files)) or suite_files()
 
 
 def read_suite(path: Path) -> Suite:

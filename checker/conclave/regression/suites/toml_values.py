@@ -1,8 +1,6 @@
 """Typed access to TOML values. A value of the wrong type raises ``UsageError`` with its location."""
 
-import re
 import tomllib
-import unicodedata
 from pathlib import Path
 from typing import Any
 
@@ -12,28 +10,15 @@ from conclave.base.errors import UsageError
 def read_toml(path: Path) -> dict[str, Any]:
     """Parse a TOML file. Raise ``UsageError`` if it is unreadable or malformed."""
     try:
-        text = path.read_text("utf-8-sig")  # some editors write a byte order mark
-        return tomllib.loads(text)
+        return tomllib.loads(path.read_text("utf-8-sig"))  # some editors write a byte order mark
     except OSError as problem:
         raise UsageError(f"{path} cannot be read: {problem.strerror}") from None
     except UnicodeDecodeError:
         raise UsageError(f"{path} is not text in UTF-8: save it as such") from None
     except tomllib.TOMLDecodeError as problem:
-        raise UsageError(f"{path}: {problem}; {_remedy(text, problem)}") from None
+        raise UsageError(f"{path}: {problem}; TOML has key = value, with quotes around a text") from None
     except RecursionError:
         raise UsageError(f"{path}: arrays or tables are nested hundreds of levels deep; nest them less") from None
-
-
-def _remedy(text: str, problem: tomllib.TOMLDecodeError) -> str:
-    """Name a character that cannot be seen, since its line looks correct."""
-    place = re.search(r"at line (\d+), column (\d+)", str(problem))
-    if place:
-        line, column = map(int, place.groups())
-        found = text.split("\n")[line - 1][column - 1 : column]
-        if not found.isascii() and not found.isprintable():
-            name = unicodedata.name(found, "control character").lower()
-            return f"replace the {name} (U+{ord(found):04X}) there with a plain space"
-    return 'TOML has key = value, with quotes around a text: name = "..."'
 
 
 def as_text(value: Any, key: str, place: str) -> str:

@@ -1,16 +1,18 @@
 """Holds the assumptions of a proof against those that its suite has recorded under ``limits``."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from itertools import zip_longest
 
+from conclave.checking.empty_proofs import is_unrefuted
 from conclave.checking.loading.corrections import corrections_of
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.regression.suites.earlier_limits import in_present_form, was_compared
-from conclave.regression.suites.evidence import is_unrefuted, uses_int
-from conclave.regression.suites.ledger import Ledger, LedgerEntry, Status, Topic, compared
+from conclave.regression.suites.evidence import uses_int
+from conclave.regression.suites.ledger import LedgerEntry, Status, Topic, compared
 from conclave.regression.suites.limits import assumptions_of, count_zones
 from conclave.regression.suites.renaming import Renaming
 from conclave.regression.suites.suite import Configuration
@@ -82,10 +84,9 @@ def assumption_entries(configuration: Configuration, result: Run, verdict: Verdi
         new = [other for other in new if other != one]
         for old, present in changes.items():
             if not renaming.is_recorded(old) and present in result.model.variables:
-                excuse = f"{present} is taken for {old}, renamed"
-                yield LedgerEntry(
-                    Topic.LIMITS, "a variable in limits", old, present, Status.EXCUSED, name, excuse=excuse
-                )
+                guess = f"{present} is taken for {old}, renamed"
+                entry = compared(Topic.LIMITS, "a variable in limits", old, present, name)
+                yield replace(entry, status=Status.UNRECORDED, guess=guess)
     if weakening := [one for one in new if was_compared(one, configuration, recorded)]:
         actual = f"a weaker one, which is limited to: {'; '.join(sorted({*map(str, weakening)}))}"
         yield compared(Topic.LIMITS, name, "the recorded proof", actual, name)
@@ -113,10 +114,6 @@ def _renamed(
                 renamed[one] = dict(changes)
                 break
     return renamed
-
-
-def without_unrecorded_assumptions(ledger: Ledger) -> Ledger:
-    return Ledger(tuple(e for e in ledger if e.topic is not Topic.LIMITS or e.status is not Status.UNRECORDED))
 
 
 def _to_guard(configuration: Configuration, verdict: Verdict, model: Model, with_limits: bool) -> list[Assumption]:

@@ -19,6 +19,8 @@ class Status(Enum):
     """No result covers it: it is unknown, left out, interrupted or never run."""
     SKIPPED = "skipped"
     """The suite or the command line says that it is not to be checked."""
+    UNRECORDED = "unrecorded"
+    """A detail beside a verdict, of which the suite has recorded too little to compare it."""
 
     @classmethod
     def of(cls, is_met: bool) -> "Status":
@@ -27,5 +29,5 @@ class Status(Enum):
 
 def passes(statuses: Iterable[Status]) -> bool:
     """Return whether something was checked, and nothing differs or is unchecked."""
-    found = {*statuses} - {Status.SKIPPED}
+    found = {*statuses} - {Status.SKIPPED, Status.UNRECORDED}
     return bool(found) and found <= {Status.MET, Status.STRONGER}

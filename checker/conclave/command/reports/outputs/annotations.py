@@ -32,18 +32,6 @@ def annotation_lines(rows: Sequence[SuiteRow]) -> list[str]:
     return [*errors, *warnings]
 
 
-def unlisted_warnings(files: Sequence[str]) -> str:
-    """Return a ``::warning`` command for each suite that a check without arguments does not run."""
-    remedy = "add it to suites in [tool.conclave] of pyproject.toml"
-    lines = []
-    for file in files:
-        position = Position(os.path.abspath(file), 1, 1)
-        lines.append(
-            _annotation(position, "unlisted suite", f"conclave check does not run {file}: {remedy}", "warning")
-        )
-    return "\n".join(lines)
-
-
 def _row_errors(row: SuiteRow) -> Iterator[str]:
     if row.mistake:
         yield _annotation(_visible_position(row.mistake_at, row), row.title, row.mistake)
@@ -100,5 +88,4 @@ OUTPUT = OutputFormat(
     "annotations",
     "print annotations that point at the lines of the rules",
     of_suites=lambda rows, _: "\n".join(annotation_lines(rows)),
-    of_unlisted=unlisted_warnings,
 )
