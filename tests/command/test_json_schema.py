@@ -20,9 +20,9 @@ from conclave.command.main import build_parser, main
 from conclave.command.manual.json_keys import key_text, keys_text
 from conclave.command.manual.pages import anchor, sections_of
 from conclave.regression.suites.comparison_files import ComparisonSide
-from conclave.regression.suites.ledger import Status
 from conclave.semantics.results.cutoffs import CutoffKind
 from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.passing import Status
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Others, Outcome
 from conclave.semantics.results.weaker import TrialKind, WeakerAnswer

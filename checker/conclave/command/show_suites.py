@@ -27,12 +27,13 @@ from conclave.language.diagnostics.warnings import ModelWarning, sorted_warnings
 from conclave.language.parameter_text import title_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.regression.suites.comparison_files import ComparisonResult
-from conclave.regression.suites.ledger import LedgerEntry, Status, Topic
+from conclave.regression.suites.ledger import LedgerEntry, Topic
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import NO_VIOLATION_FOUND, Configuration, suite_files
 from conclave.semantics.results.covering import shared_cutoffs
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, REPLAY
+from conclave.semantics.results.passing import Status
 from conclave.semantics.results.verdict import BOUNDED_SIGN, VACUOUS_SIGN, Outcome, Run, Verdict
 
 _SIGNS = {"less": "<", "equal": "=", "more": ">", "unknown": "?"}

@@ -12,7 +12,7 @@ from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.regression.suites.earlier_limits import in_present_form, was_compared
 from conclave.regression.suites.evidence import uses_int
-from conclave.regression.suites.ledger import LedgerEntry, Status, Topic, compared
+from conclave.regression.suites.ledger import LedgerEntry, Topic, compared
 from conclave.regression.suites.limits import assumptions_of, count_zones
 from conclave.regression.suites.renaming import Renaming
 from conclave.regression.suites.suite import Configuration
@@ -20,6 +20,7 @@ from conclave.semantics.results.assumptions import UNSTORED_KINDS, Assumption, A
 from conclave.semantics.results.cutoffs import HORIZON_KINDS, Cutoff, describe_cutoffs
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.passing import Status
 from conclave.semantics.results.verdict import Run, Verdict
 
 _ALL_PROOFS = "*"
