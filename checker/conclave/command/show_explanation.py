@@ -31,6 +31,8 @@ MAX_LINE_LENGTH = 200
 MAX_ROWS = 30
 """Longer tables show only their first and last rows."""
 
+MAX_FINDINGS = 10
+
 MAX_BREACHES = 3
 """Number of protocol violations shown. Later ones are often consequences of the first."""
 
@@ -67,7 +69,7 @@ def explanation_result(report: Explanation, name: str) -> Run:
     parameters = {key: value for key, value in shown_parameters(report.trace.model).items() if value != "unlimited"}
     if report.logs.complete:
         parameters = {key: value for key, value in parameters.items() if key not in FIXED_PARAMETERS}
-    return Run(report.trace.model, name, parameters, (verdict,), notes=tuple(_guess_notes(report.logs)))
+    return Run(report.trace.model, name, parameters, (verdict,), notes=(*report.findings, *_guess_notes(report.logs)))
 
 
 def show_explanation(report: Explanation, result: Run, diagram: bool) -> None:
@@ -78,6 +80,7 @@ def show_explanation(report: Explanation, result: Run, diagram: bool) -> None:
         print("  no line names a leader\n")
     if report.failures and report.logs.evidence is not None:
         _show_failures(report.failures, report.logs.evidence.term)
+    _show_findings(report.findings)
 
     _show_verdict(report, result.verdicts[0])
     _show_remarks(report)
@@ -92,6 +95,15 @@ def show_explanation(report: Explanation, result: Run, diagram: bool) -> None:
 
         names = (f"{node_name(report.trace.model, node)} is {name}" for name, node in report.names.nodes.items())
         print(f"\n{', '.join(names)}\n\n{diagram_text(report.trace, terminal_width())}")
+
+
+def _show_findings(findings: Sequence[str]) -> None:
+    for finding in findings[:MAX_FINDINGS]:
+        print(wrap_text(printable(finding), "  ! ", 4))
+    if len(findings) > MAX_FINDINGS:
+        print(f"    and {len(findings) - MAX_FINDINGS} more; --json lists all")
+    if findings:
+        print()
 
 
 def _show_verdict(report: Explanation, verdict: Verdict) -> None:
@@ -149,13 +161,16 @@ def _late_start_text(logs: Logs) -> str:
 
 
 def _lead_rows(leads: Sequence[LeaderPeriod], term: str) -> list[tuple[str, ...]]:
-    rows: list[tuple[str, ...]] = [("leader", term, "from", "for", "nobody led for", "why the election began")]
+    rows: list[tuple[str, ...]] = [
+        ("leader", term, "from", "for", "nobody led for", "why the election began", "how it ended")
+    ]
     for lead in leads:
         since = lead.line.when
         if lead.is_late:
             since = f"before {since}"
         gap = _bounds_text(lead.vacancy)
-        rows.append((str(lead.leader), str(lead.term or ""), since, _length_text(lead), gap, lead.why))
+        leader = f"{lead.leader}, says a follower" if lead.is_hearsay else str(lead.leader)
+        rows.append((leader, str(lead.term or ""), since, _length_text(lead), gap, lead.why, lead.how_it_ended))
     return rows
 
 
@@ -291,6 +306,7 @@ def explanation_as_dict(report: Explanation, result: Run) -> dict[str, Any]:
         "lines": {"about elections": report.logs.relevant, "all": report.logs.total},
         "leaders": [_lead_as_dict(lead) for lead in report.leads],
         "failed elections": [_failure_as_dict(failure) for failure in report.failures],
+        "findings": report.findings,
         "broken rules": [
             {"rule": b.rule, "reason": b.text, "lines": _lines_as_dicts(b.lines)} for b in report.breaches
         ],
@@ -315,6 +331,7 @@ def _lead_as_dict(lead: LeaderPeriod) -> dict[str, Any]:
         "seconds": lead.seconds,
         "nobody before": lead.gap,
         "why": lead.why,
+        "how it ended": lead.how_it_ended,
         "elected earlier": lead.is_late,
         "bounds": {"seconds": list(lead.length), "nobody before": list(lead.vacancy)},
     }

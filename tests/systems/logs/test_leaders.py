@@ -21,10 +21,11 @@ def test_leadership_transfers(tmp_path: Path) -> None:
 
 def test_a_leader_that_is_killed(tmp_path: Path) -> None:
     found = explained_lines("etcd", lines_of("etcd"), tmp_path)
-    assert [(one.leader, one.term, one.why) for one in found.leads] == [
-        ("c", 2, "start"),
-        ("b", 3, "c was down, until 07:04:10"),
+    assert [(one.leader, one.term, one.why, one.how_it_ended) for one in found.leads] == [
+        ("c", 2, "start", "it was restarted at 07:04:10.274"),
+        ("b", 3, "", ""),
     ]
+    assert not found.findings
 
 
 def test_leaders_of_a_run(tmp_path: Path) -> None:

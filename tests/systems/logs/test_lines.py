@@ -22,8 +22,6 @@ WANTED = [(1, "one word"), (3, "green word"), (4, "the last wörd, a word")]
         TEXT.removesuffix("\n").encode(),
         TEXT.replace("\n", "\r\n").encode(),
         TEXT.encode("utf-8-sig"),
-        TEXT.encode("utf-16"),
-        TEXT.encode("utf-16-be"),
         gzip.compress(TEXT.encode()),
         TEXT.replace(" ", "\u00a0").encode(),
         TEXT.replace("\n", "\r").encode(),
@@ -33,8 +31,6 @@ WANTED = [(1, "one word"), (3, "green word"), (4, "the last wörd, a word")]
         "no last newline",
         "Windows",
         "BOM",
-        "UTF-16",
-        "UTF-16 big-endian",
         "gzip",
         "copied from a page",
         "old Mac",
@@ -49,6 +45,28 @@ def test_lines_of_any_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, save
     reader = LineReader(str(file))
     assert list(reader.lines(["word", "last"])) == WANTED
     assert reader.total == 4
+
+
+@pytest.mark.parametrize(
+    ("encoding", "text", "line"),
+    [
+        ("utf-16", TEXT, 1),
+        ("utf-16-be", "a word\n", 1),
+        ("utf-16-le", "a word\n", 1),
+        ("utf-32-le", "a word\n", 1),
+        ("latin-1", TEXT, 4),
+    ],
+)
+@pytest.mark.parametrize("block", [16, 1 << 20])
+def test_another_encoding_is_refused(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, encoding: str, text: str, line: int, block: int
+) -> None:
+    monkeypatch.setattr(lines, "FIRST_BLOCK", block)
+    monkeypatch.setattr(lines, "BLOCK", block)
+    file = tmp_path / "a.log"
+    file.write_text(text, encoding)
+    with pytest.raises(UsageError, match=rf"a\.log:{line}: the byte 0x.. is not UTF-8 .* save it as UTF-8"):
+        list(LineReader(str(file)).lines(["word"]))
 
 
 def test_a_growing_file_is_read_incrementally(tmp_path: Path) -> None:

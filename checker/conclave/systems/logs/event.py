@@ -73,6 +73,7 @@ MAYBE_RESTART = "perhaps again"
 
 class FactKind(Enum):
     STARTS = "starts"
+    TIMES_OUT = "says that it has waited for a leader in vain"
     SEEKS = "begins an election"
     GIVES_UP = "follows again"
     LOSES = "is no longer known to be a candidate"
@@ -86,7 +87,7 @@ class Fact:
     """A fact for the table of leaders. ``term`` is 0 if the system has no terms.
 
     ``why`` is the logged reason: for ``ENDS`` a predicate such as "lost its majority"; for ``SEEKS`` a sentence such as
-    "c handed over", or empty for a timeout.
+    "c handed over", or empty if no line gives one.
     """
 
     kind: FactKind
@@ -98,6 +99,8 @@ class Fact:
     """Whether the line only implies a leader that was elected at an unknown time before it."""
     is_late: bool = False
     """Whether the line shows only the result of a change, which happened at an unknown time before it."""
+    is_hearsay: bool = False
+    """Whether only a follower names this leader."""
 
 
 @dataclass(frozen=True)
@@ -111,6 +114,7 @@ class Logs:
         it is, if any.
     relevant: the number of lines that concern elections, out of ``total``.
     hint: why the logs are insufficient, and the remedy.
+    findings: what an operator should know although it breaks no rule, each with the lines that say it.
     """
 
     nodes: Mapping[Any, list[Event]]
@@ -122,6 +126,7 @@ class Logs:
     relevant: int = 0
     total: int = 0
     hint: str = ""
+    findings: tuple[str, ...] = ()
     format: str = ""
     ends: Mapping[Any, float] = field(default_factory=dict)
     """Time of the last line of each node's log."""

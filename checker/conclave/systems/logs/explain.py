@@ -119,6 +119,11 @@ class Explanation:
             return leader_periods(list(facts_from_trace(self.trace, self.events, self.names)), self.logs)
         return leader_periods(facts_from_lines(self.logs.stated), self.logs.stated)
 
+    @property
+    def findings(self) -> list[str]:
+        """What the lines say that an operator should know, whether or not it breaks a rule."""
+        return [*(lead.overlap for lead in self.leads if lead.overlap), *self.logs.findings]
+
     @cached_property
     def failures(self) -> list[FailedElection]:
         evidence = self.logs.stated.evidence

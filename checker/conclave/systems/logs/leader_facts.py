@@ -10,8 +10,6 @@ from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.event import Event, Fact, FactKind, Logs
 from conclave.systems.logs.value_matching import NodeNames
 
-HEARSAY = "only a follower names this leader"
-
 CLOCK_SKEW_SECONDS = 2.0
 """How far a line that names a leader may precede that leader's own line."""
 
@@ -42,7 +40,8 @@ def _leaders_named_by_followers(evidence: Evidence, facts: Sequence[Fact]) -> li
     first: dict[int, Fact] = {}
     for act in sorted(named, key=lambda act: act.line.time):
         if act.term is not None and act.term not in known:
-            first.setdefault(act.term, Fact(FactKind.LEADS, act.other, act.line, act.term, HEARSAY, is_late=True))
+            fact = Fact(FactKind.LEADS, act.other, act.line, act.term, is_late=True, is_hearsay=True)
+            first.setdefault(act.term, fact)
     return list(first.values())
 
 

@@ -1,4 +1,4 @@
-"""The table of leaders: who led when, how long there was no leader, and why each election began.
+"""The table of leaders: who led when, how long there was no leader, why each election began, and who led at once.
 
 The input is a list of facts, such as that a node seeks the leadership, leads, or stops leading. ``leader_periods``
 sorts them by time, and makes a period of each election. A leadership ends when the leader steps down or fails, or when
@@ -6,7 +6,7 @@ a majority turns away from it. A leader that crashes logs nothing, and a followe
 duration is a pair of bounds. The table trusts the clocks of all members, and no verdict uses it.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from math import inf
 from typing import Any, NamedTuple
@@ -15,15 +15,16 @@ from conclave.systems.logs.event import RESTARTED, Fact, FactKind, Logs
 from conclave.systems.logs.leader_facts import CLOCK_SKEW_SECONDS
 from conclave.systems.logs.log_line import Line
 
-IMPLIED = "no line shows its election"
-
 _OWN_DECISIONS = (
     "handed over", "was stopped", "was deleted", "was reset", "left the cluster", "could not renew its lock",
-    "did not reach the DCS",
+    "did not reach the DCS", "released the lock", "went to await_condition",
 )  # fmt: skip
 """With any other reason for stepping down, a leader may only be noticing that it was replaced long ago."""
 
-_FAILOVER_RESULTS = ("done", "found no replica", "promoted a replica")
+_CAUSES = (*_OWN_DECISIONS, "lost its majority", RESTARTED)
+"""The ends of a leadership that explain a later election. The others may be its effects."""
+
+_FAILOVER_RESULTS = ("finished the failover", "found no replica", "promoted a replica")
 """A sentinel leads until its failover has a result, even if another one is elected meanwhile."""
 
 
@@ -45,7 +46,10 @@ class LeaderPeriod:
     end: the line at which it no longer leads; unless ``is_end_exact``, it may have stopped earlier.
     is_lasting: whether it leads to the end of its own log, unchallenged.
     vacancy: the preceding time without a leader.
-    why: the cause of the election.
+    why: the cause of the election, if a line gives one.
+    how_it_ended: what the leader's own log says of the end.
+    is_hearsay: whether only a follower names this leader.
+    overlap: a sentence about a later leader that is elected while this one still calls itself leader.
     """
 
     leader: Any
@@ -59,6 +63,9 @@ class LeaderPeriod:
     length: Bounds
     vacancy: Bounds
     why: str
+    how_it_ended: str
+    is_hearsay: bool
+    overlap: str
 
     @property
     def seconds(self) -> float | None:
@@ -71,11 +78,15 @@ class LeaderPeriod:
 
 @dataclass
 class _Leadership:
-    """An election, the facts up to the next one, and the leader's next ``ENDS``, which may come after these."""
+    """An election, the facts up to the next one, and the leader's next ``ENDS``, which may come after these.
+
+    signs: the leader's own lines that show it leading, in order. They may go on after the next election.
+    """
 
     election: Fact
     facts: list[Fact] = field(default_factory=list)
     stop: Fact | None = None
+    signs: list[Line] = field(default_factory=list)
 
     @property
     def is_late(self) -> bool:
@@ -90,24 +101,28 @@ class _End(NamedTuple):
 
 
 def leader_periods(facts: Sequence[Fact], logs: Logs) -> list[LeaderPeriod]:
-    prelude, leaderships = _split_at_elections(sorted(facts, key=lambda fact: fact.line.time))
+    prelude, leaderships = _split_at_elections(sorted(facts, key=lambda fact: fact.line.time), logs)
     if not leaderships:
         return []
 
     periods = []
     vacancy, cause = _first_election(prelude, leaderships[0], logs)
-    for current, successor in zip(leaderships, [*leaderships[1:], None], strict=True):
+    for k, (current, successor) in enumerate(zip(leaderships, [*leaderships[1:], None], strict=True)):
+        rival = next(_rivals(current, leaderships, k + 1, logs), None)
         is_direct = _is_direct(current, successor, logs)
         end = _end_of(current, successor, is_direct, logs)
+        is_beside = rival is not None and not _deposes(rival, current, logs)
+        if is_beside:
+            end = _End(current.signs[-1], current.stop.line if current.stop else None)
         is_lasting = successor is None and end.latest is None and _is_unchallenged(current, logs)
-        periods.append(_period(current, end, is_lasting, vacancy, cause))
+        periods.append(_period(current, end, is_lasting, vacancy, cause, rival))
         if successor is not None:
-            vacancy = _vacancy(end, successor.election, is_direct)
-            cause = _cause(current, successor.election, is_direct, logs)
+            vacancy = Bounds() if is_beside else _vacancy(end, successor.election, is_direct)
+            cause = "" if successor.is_late else _cause(current, successor.election, is_direct, logs)
     return periods
 
 
-def _split_at_elections(ordered: Sequence[Fact]) -> tuple[list[Fact], list[_Leadership]]:
+def _split_at_elections(ordered: Sequence[Fact], logs: Logs) -> tuple[list[Fact], list[_Leadership]]:
     """Return the facts before the first election, and the leaderships."""
     prelude: list[Fact] = []
     leaderships: list[_Leadership] = []
@@ -122,9 +137,25 @@ def _split_at_elections(ordered: Sequence[Fact]) -> tuple[list[Fact], list[_Lead
             latest[fact.node] = _Leadership(fact)
             leaderships.append(latest[fact.node])
 
+        if fact.node in latest and _shows_leading(fact):
+            latest[fact.node].signs.append(fact.line)
         if fact.kind is FactKind.ENDS and fact.node in latest:
             latest.pop(fact.node).stop = fact
+        elif fact.kind is FactKind.STARTS and fact.node in latest:
+            latest.pop(fact.node).stop = replace(fact, kind=FactKind.ENDS, why=RESTARTED)
+
+    # A voter logs when it stops leading, so until then it has written each line as a leader.
+    if logs.evidence is not None and logs.evidence.has_votes:
+        for node, leadership in latest.items():
+            if leadership.signs and (acts := logs.evidence.acts.get(node)):
+                leadership.signs.append(acts[-1].line)
     return prelude, leaderships
+
+
+def _shows_leading(fact: Fact) -> bool:
+    if fact.kind is FactKind.ENDS:
+        return not fact.is_late and fact.why != RESTARTED
+    return fact.kind is FactKind.HOLDS or (fact.kind is FactKind.LEADS and not (fact.is_late or fact.is_implied))
 
 
 def _is_confirmed_by(current: _Leadership, fact: Fact) -> bool:
@@ -133,13 +164,56 @@ def _is_confirmed_by(current: _Leadership, fact: Fact) -> bool:
     return is_open and fact.node == current.election.node and fact.is_late and not fact.term
 
 
-def _period(current: _Leadership, end: _End, is_lasting: bool, vacancy: Bounds, cause: str) -> LeaderPeriod:
+def _rivals(current: _Leadership, leaderships: Sequence[_Leadership], start: int, logs: Logs) -> Iterator[_Leadership]:
+    """Yield the later leaders that lead while ``current`` still does, or that come out of the same election."""
+    if not current.signs or not current.signs[0].time:
+        return
+    first, last = current.signs[0].time, current.signs[-1].time
+    seeking = set()
+    for k in range(start, len(leaderships)):
+        later = leaderships[k]
+        if later.election.line.time > last + CLOCK_SKEW_SECONDS:
+            return
+        seeking |= {fact.node for fact in leaderships[k - 1].facts if fact.kind is FactKind.SEEKS}
+        if later.signs and later.election.node != current.election.node:
+            since = later.signs[0].time
+            has_stopped = current.stop is not None and current.stop.line.time <= since
+            is_same_election = since - first <= CLOCK_SKEW_SECONDS and later.election.node not in seeking
+            if since < last or (is_same_election and not has_stopped and not _deposes(later, current, logs)):
+                yield later
+
+
+def _deposes(later: _Leadership, current: _Leadership, logs: Logs) -> bool:
+    """Return whether an election ends the earlier leadership, even if that leader has not noticed."""
+    is_by_lock = logs.evidence is not None and not logs.evidence.has_votes
+    return is_by_lock or later.election.term > current.election.term
+
+
+def _describe_overlap(current: _Leadership, rival: _Leadership) -> str:
+    old, new = current.election.node, rival.election.node
+    last, since = current.signs[-1], rival.signs[0]
+    text = (
+        f"{old} and {new} lead at once, by their own lines and clocks: {new} leads at {since.when} ({since.location})"
+    )
+    if last.time > since.time:
+        terms = current.election.term, rival.election.term
+        suffix = f"; their terms are {terms[0]} and {terms[1]}" if all(terms) else ""
+        return f"{text}, and {old} still at {last.when} ({last.location}){suffix}"
+    first = current.signs[0]
+    return f"{text}, and no line before that ends the lead of {old} from {first.when} ({first.location})"
+
+
+def _how_it_ended(stop: Fact | None) -> str:
+    if stop is None or not stop.why:
+        return ""
+    return f"it {stop.why}" + (f" at {stop.line.when}" if stop.why == RESTARTED and stop.line.clock else "")
+
+
+def _period(
+    current: _Leadership, end: _End, is_lasting: bool, vacancy: Bounds, cause: str, rival: _Leadership | None
+) -> LeaderPeriod:
     election = current.election
     is_end_exact = end.latest is not None and end.earliest is end.latest
-    if current.is_late:
-        reason = current.stop.why if current.stop and (election.is_implied or is_end_exact) else ""
-        cause = f"{IMPLIED}; it {reason}" if reason not in ("", RESTARTED) else IMPLIED
-
     least = _seconds_between(election.line, end.earliest) or 0
     most = None if current.is_late else _seconds_between(election.line, end.latest)
     return LeaderPeriod(
@@ -153,7 +227,10 @@ def _period(current: _Leadership, end: _End, is_lasting: bool, vacancy: Bounds, 
         is_lasting=is_lasting,
         length=Bounds(least, most),
         vacancy=vacancy,
-        why=election.why or cause,
+        why=cause,
+        how_it_ended=_how_it_ended(current.stop),
+        is_hearsay=election.is_hearsay,
+        overlap=_describe_overlap(current, rival) if rival else "",
     )
 
 
@@ -263,28 +340,26 @@ def _first_election(prelude: Sequence[Fact], first: _Leadership, logs: Logs) -> 
     seconds = _seconds_between(start, first.election.line)
     if start and (_has_all_logs(logs) or first.election.term == 1):
         return Bounds(seconds or 0, seconds), cause or "start"
-    if candidacy:
-        cause = cause or f"{candidacy.node} had no leader"
-    return Bounds(0, seconds), cause
+    return Bounds(0, seconds), cause or _timeout(prelude, candidacy)
 
 
 def _cause(previous: _Leadership, election: Fact, is_direct: bool, logs: Logs) -> str:
-    """Return why an election began, or "" if the lines do not show it."""
+    """Return why an election began, or "" if no line says it."""
     candidacy = _candidacy(previous.facts, election)
     if candidacy and candidacy.why:
         return candidacy.why
-    if not (is_direct or _has_all_logs(logs)):
-        return ""
 
-    old = previous.election.node
     stop = previous.stop
-    if stop and stop.why == RESTARTED and stop.line.time > election.line.time:
-        return f"{old} was down, until {stop.line.clock[:8]}"
-    if stop and stop.why and (stop.is_late or stop.line.time <= election.line.time):
-        return f"{old} {stop.why}"
+    began = (candidacy or election).line.time
+    if (is_direct or _has_all_logs(logs)) and stop and stop.why in _CAUSES and stop.line.time <= began:
+        return f"{stop.node} {stop.why}"
+    return _timeout(previous.facts, candidacy)
 
-    has_timed_out = candidacy is not None and candidacy.line != election.line
-    rules_out_handover = logs.ends.get(old, 0) >= election.line.time
-    if election.node != old and (has_timed_out or rules_out_handover):
-        return f"{election.node} heard nothing from {old}"
-    return ""
+
+def _timeout(facts: Sequence[Fact], candidacy: Fact | None) -> str:
+    """Say that the winner has timed out, if its line before the candidacy does."""
+    if candidacy is None:
+        return ""
+    kinds = FactKind.TIMES_OUT, FactKind.SEEKS, FactKind.GIVES_UP, FactKind.STARTS
+    earlier = [fact for fact in facts[: facts.index(candidacy)] if fact.node == candidacy.node and fact.kind in kinds]
+    return f"{candidacy.node} timed out" if earlier and earlier[-1].kind is FactKind.TIMES_OUT else ""

@@ -1,15 +1,15 @@
-"""Reads the lines of log files: plain or gzipped, UTF-8 or UTF-16, with or without color codes.
+"""Reads the lines of log files in UTF-8: plain or gzipped, with or without color codes.
 
-Most lines do not concern elections, so files are read in blocks, and only lines with a keyword are decoded.
+Most lines do not concern elections, so files are read in blocks, and only lines with a keyword are cut out.
 """
 
 import gzip
 import re
-from codecs import BOM_UTF8, BOM_UTF16_BE, BOM_UTF16_LE, getincrementaldecoder
+from codecs import getincrementaldecoder
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from io import IncrementalNewlineDecoder
 from pathlib import Path
-from typing import Any
 
 from conclave.base.errors import UsageError
 
@@ -17,12 +17,15 @@ BLOCK = 1 << 22
 FIRST_BLOCK = 1 << 16
 """The first block usually determines the format, after which fewer keywords are needed."""
 
-NO_BREAK_SPACE = "\u00a0".encode()
+NO_BREAK_SPACE = "\u00a0"
 """Occurs in logs copied from web pages."""
 
-COLORS = re.compile(rb"\x1b\[[0-9;]*[A-Za-z]")
+COLORS = re.compile(r"\x1b\[[0-9;]*[A-Za-z]")
 
 GZIP_MAGIC = b"\x1f\x8b"
+
+WIDE_TEXT = re.compile(r"(?:[^\0]\0{1,3}){4}")
+"""UTF-16 without a byte order mark is valid UTF-8, in which no keyword would be found."""
 
 
 @dataclass
@@ -35,7 +38,10 @@ class LineReader:
     first: str = ""
     last: str = ""
     _offset: int = 0
-    _partial: bytes = b""
+    _partial: str = ""
+    _decoder: IncrementalNewlineDecoder = field(
+        default_factory=lambda: IncrementalNewlineDecoder(getincrementaldecoder("utf-8-sig")(), translate=True)
+    )
 
     def lines(self, keywords: Sequence[str], to_end: bool = True) -> Iterator[tuple[int, str]]:
         """Yield the number and text of each new line that contains a keyword.
@@ -43,78 +49,65 @@ class LineReader:
         The caller may change ``keywords`` between lines. If ``to_end``, an unterminated last line counts too.
         """
         for block in self._blocks():
-            complete, end, self._partial = (self._partial + block).rpartition(b"\n")
+            complete, end, self._partial = (self._partial + block).rpartition("\n")
             if end:
                 yield from self._matching_lines(complete + end, keywords)
 
         if to_end and self._partial:
             rest = self._partial
-            self._partial = b""
+            self._partial = ""
             yield from self._matching_lines(rest, keywords)
 
-    def _matching_lines(self, text: bytes, keywords: Sequence[str]) -> Iterator[tuple[int, str]]:
-        offsets = (offset for word in keywords for offset in _occurrences(text, word.encode()))
-        starts = sorted({text.rfind(b"\n", 0, offset) + 1 for offset in offsets})
+    def _matching_lines(self, text: str, keywords: Sequence[str]) -> Iterator[tuple[int, str]]:
+        offsets = (offset for word in keywords for offset in _occurrences(text, word))
+        starts = sorted({text.rfind("\n", 0, offset) + 1 for offset in offsets})
 
         counted = 0
         number = self.total + 1
         for start in starts:
-            number += text.count(b"\n", counted, start)
+            number += text.count("\n", counted, start)
             counted = start
-            end = text.find(b"\n", start)
-            line = text[start : len(text) if end < 0 else end].rstrip(b"\r")
-            yield number, COLORS.sub(b"", line).decode(errors="replace")
+            end = text.find("\n", start)
+            line = text[start : len(text) if end < 0 else end]
+            yield number, COLORS.sub("", line)
 
-        self.total += text.count(b"\n") + (not text.endswith(b"\n"))
-        self.first = self.first or text[: text.find(b"\n")].decode(errors="replace")
-        self.last = text[text.rfind(b"\n", 0, -1) + 1 :].decode(errors="replace")
+        self.total += text.count("\n") + (not text.endswith("\n"))
+        self.first = self.first or text[: text.find("\n")]
+        self.last = text[text.rfind("\n", 0, -1) + 1 :]
 
-    def _blocks(self) -> Iterator[bytes]:
+    def _blocks(self) -> Iterator[str]:
         try:
             with open(self.file, "rb") as raw:
                 is_compressed = raw.read(len(GZIP_MAGIC)) == GZIP_MAGIC
             with gzip.open(self.file) if is_compressed else open(self.file, "rb") as file:
-                yield from self._decoded(file)
+                file.seek(self._offset)
+                while block := file.read(BLOCK if self._offset else FIRST_BLOCK):
+                    self._offset = file.tell()
+                    text = self._decoder.decode(block)
+                    if not self.total and WIDE_TEXT.match(text.lstrip("\0")):
+                        raise self._not_utf8(1, 0)
+                    yield text.replace(NO_BREAK_SPACE, " ")
+        except UnicodeDecodeError as error:
+            number = self.total + 1 + error.object[: error.start].count(b"\n")
+            raise self._not_utf8(number, error.object[error.start]) from None
         except (EOFError, gzip.BadGzipFile) as error:
             raise UsageError(f"{self.file} is damaged: {error}; compress it again") from None
         except OSError as error:
             raise UsageError(f"{self.file} cannot be read: {error.strerror}") from None
 
-    def _decoded(self, file: Any) -> Iterator[bytes]:
-        encoding = _utf16_encoding(file.read(4))
-        file.seek(self._offset)
-        decoder = getincrementaldecoder(encoding)(errors="replace") if encoding else None
-
-        while block := file.read(BLOCK if self._offset else FIRST_BLOCK):
-            if self._offset == 0:
-                block = block.removeprefix(BOM_UTF8)
-            self._offset = file.tell()
-
-            if decoder:  # keywords are searched for in UTF-8
-                block = decoder.decode(block).lstrip("\ufeff").encode()
-            if b"\r" in block and b"\n" not in block:
-                block = block.replace(b"\r", b"\n")  # old line endings
-            if NO_BREAK_SPACE in block:
-                block = block.replace(NO_BREAK_SPACE, b" ")
-            yield block
+    def _not_utf8(self, number: int, byte: int) -> UsageError:
+        return UsageError(
+            f"{self.file}:{number}: the byte {byte:#04x} is not UTF-8 text. If the log is in UTF-16 or another "
+            "encoding, save it as UTF-8, for example with iconv -f UTF-16 -t UTF-8; if it is no log, leave it out"
+        )
 
 
-def _utf16_encoding(start: bytes) -> str | None:
-    """Detect UTF-16, which is common on Windows, from the first four bytes."""
-    # Without a byte order mark, the zero bytes of two ASCII characters show the order.
-    if start.startswith(BOM_UTF16_LE) or (len(start) == 4 and start[1] == start[3] == 0 < start[0]):
-        return "utf-16-le"
-    if start.startswith(BOM_UTF16_BE) or (len(start) == 4 and start[0] == start[2] == 0 < start[1]):
-        return "utf-16-be"
-    return None
-
-
-def _occurrences(text: bytes, word: bytes) -> Iterator[int]:
+def _occurrences(text: str, word: str) -> Iterator[int]:
     """Yield the offset of the first occurrence in each line."""
     offset = text.find(word)
     while offset >= 0:
         yield offset
-        end = text.find(b"\n", offset)
+        end = text.find("\n", offset)
         offset = text.find(word, end) if end >= 0 else -1
 
 

@@ -82,4 +82,4 @@ def test_a_leader_without_a_log_does_not_miss_itself(tmp_path: Path) -> None:
         (name,) = [name for name in archive.getnames() if name.endswith("patroni-3-leader-paused/pg1.log")]
         (tmp_path / "pg1.log").write_bytes(archive.extractfile(name).read())
     last = explained(tmp_path).leads[-1]
-    assert (last.vacancy.least, last.why) == (0, "no line shows its election")
+    assert (last.vacancy.least, last.is_late, last.why) == (0, True, "")

@@ -123,6 +123,10 @@ SLACK_SECONDS = 1.0
 """Allowance for message delay and clock skew at the beginning of a log."""
 
 
+TRANSFER_SECONDS = 2.0
+"""A leader silently abandons a transfer after an election timeout, by default 1 s."""
+
+
 class _EtcdParser(RaftParser):
     def __init__(self, name: str, cluster: _Cluster) -> None:
         super().__init__(name, cluster.names)
@@ -135,6 +139,7 @@ class _EtcdParser(RaftParser):
         self.role_is_logged = False
         """Whether the log contains the line in which the member took its current role."""
         self.step_down_reason = ""
+        self.transfer_time = 0.0
         self.starts_as = "FOLLOWER"
         self.setup_line: Line | None = None
         """The role line that a member writes during initialization, before the start line."""
@@ -207,6 +212,7 @@ class _EtcdParser(RaftParser):
 
     def on_hand_over(self, fields: Fields) -> None:
         self.step_down_reason = "handed over"
+        self.transfer_time = self.entry.line.time
 
     def on_lose_quorum(self, fields: Fields) -> None:
         self.time_out()
@@ -224,7 +230,7 @@ class _EtcdParser(RaftParser):
         if self.first_term is None:
             self.first_term = _term(fields["old"])
         self.will_follow = True
-        if self.step_down_reason != "handed over":
+        if self.step_down_reason != "handed over" or self.entry.line.time > self.transfer_time + TRANSFER_SECONDS:
             self.step_down_reason = f"heard of a later term from {sender}"
 
     def on_lower(self, fields: Fields) -> None:

@@ -160,13 +160,13 @@ class _HashicorpParser(RaftParser):
         self.leader = None
 
     def on_follow(self, fields: Fields) -> None:
-        """Handle stepping down. Unless an earlier line gave a reason, the member saw a higher term."""
+        """Handle stepping down."""
         if self.role == "LEADER":
             self.time_out(had={"role": "LEADER"}, has={"role": "FOLLOWER"})
         else:
             self.observe()
 
-        self.end_lead(self.step_down_reason or "heard of a later term")
+        self.end_lead(self.step_down_reason or "stepped down")
         self.role = "FOLLOWER"
         self.leader = None
         self.step_down_reason = ""
@@ -177,15 +177,14 @@ class _HashicorpParser(RaftParser):
 
     def on_time_out(self, fields: Fields) -> None:
         self.last_leader = fields.get("leader", "") if self.entry.name == "time_out" else ""
+        self.add_fact(FactKind.TIMES_OUT)
 
     on_try_again = on_time_out
 
     def on_stand(self, fields: Fields) -> None:
         """Handle a candidacy, which starts with a pre-vote if enabled, except after a leadership transfer."""
         term = int(fields["term"])
-        line = self.entry.line
-        why = f"{self.cluster.leader_at(line.time)} handed over" if line in self.cluster.transfers else ""
-        self.add_fact(FactKind.SEEKS, term, why)
+        self.add_fact(FactKind.SEEKS, term)
         if self.last_leader not in ("", self.name):
             self.leader = None  # it may have won again since
             self.follow_leader(self.last_leader)
@@ -283,8 +282,7 @@ class _Cluster:
         self.size = len(self.names)
 
         is_new = all(log[0].name == "start" and log[0].fields["index"] == "0" for log in by_member.values())
-        self.has_all_logs = self.size == len(by_member)
-        self.is_complete = is_new and self.has_all_logs
+        self.is_complete = is_new and self.size == len(by_member)
         """Whether every member has a log that begins when the cluster is created."""
         self.candidacy_terms = {int(entry.fields["term"]) for entry in entries if entry.name == "stand"}
         self.sizes = sorted((e.line.time, len(e.fields["voters"].split())) for e in entries if e.fields.get("voters"))
@@ -292,7 +290,6 @@ class _Cluster:
             name: [(entry.line.time, term) for entry in log if (term := _term_before(entry, inf)) < inf]
             for name, log in by_member.items()
         }
-        self.led = sorted((e.line.time, name) for name, log in by_member.items() for e in log if e.name == "lead")
 
         self.candidacies = {
             (name, int(e.fields["term"])) for name, log in by_member.items() for e in log if self.is_self_vote(e)
@@ -333,10 +330,6 @@ class _Cluster:
         if index == first and not self.is_complete and min_term < wins[first].term - 1:
             return None  # it may have led before the logs begin
         return wins[max(index - 1, first)].term
-
-    def leader_at(self, time: float) -> str:
-        index = bisect_left(self.led, (time, ""))
-        return self.led[index - 1][1] if index and self.has_all_logs else "the leader"
 
     def voters_at(self, win: _Win) -> int:
         """Return the number of voters at ``win``. Only leaders log configuration changes."""

@@ -126,6 +126,8 @@ class _MongoParser(RaftParser):
         self.overwrite(role="PRE_CANDIDATE", leader=None)
         self.leader = None
         self.role = "PRE_CANDIDATE"
+        if self.entry.name == "time_out":
+            self.add_fact(FactKind.TIMES_OUT)
         self.add_fact(FactKind.SEEKS, self.term + 1, self.reason)
         self.reason = ""
 
@@ -227,7 +229,7 @@ class _MongoParser(RaftParser):
         self.join(role="LEADER", leader=self.name)
         if fields["term"] > self.term:
             self.follow_in_term(fields["term"])
-        self.end_lead("a later term began")
+        self.end_lead("heard of a later term")
 
     def on_lose_quorum(self, fields: Fields) -> None:
         if self.is_leader or not self.steps:
@@ -246,7 +248,7 @@ class _MongoParser(RaftParser):
     def on_state(self, fields: Fields) -> None:
         """Handle a state transition, which is a step of its own only if a primary was asked to step down."""
         if fields["old_state"] == "PRIMARY" and self.is_leader:
-            self.step_down("was asked to step down")
+            self.step_down("stepped down")
         elif fields["new"] == "PRIMARY" and not self.is_leader and self.steps:
             self.observe().had["role"] = "LEADER"
 

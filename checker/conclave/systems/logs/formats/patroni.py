@@ -16,6 +16,7 @@ from conclave.systems.logs.event import MAYBE_RESTART, RESTARTED, Fact, FactKind
 from conclave.systems.logs.event_parser import EventParser, build_logs
 from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry, LogFormat, MemberLogs, finder, mention_finder
 from conclave.systems.logs.formats.patroni_acts import HANG_SECONDS, REASONS, STEPS_DOWN, evidence
+from conclave.systems.logs.formats.patroni_demotions import with_slow_demotions
 from conclave.systems.logs.log_line import Line
 
 I_AM = r"no action\. +[Ii] am (?:a secondary )?(?:\((?P<me>[^)]+)\),? )?"
@@ -28,11 +29,15 @@ DEMOTION = (
 )
 """The words in which a member says why it demotes itself."""
 
+DEMOTING = r"demoting self|(?:failover|switchover): demote|(?:manual|scheduled) \w+: demote"
+"""The actions that demote a primary while its loop goes on."""
+
 PATTERNS = {
     "lead": rf"{I_AM}the (?:standby )?leader with the lock",
     "follow": rf"{I_AM}(?:a secondary, )?and following a (?:standby )?leader \((?P<leader>[^)]+)\)",
     "follow_owner": rf"{I_AM}and i am following a (?:standby )?leader",
     "owner": r"Lock owner: (?P<owner>\S+); I am (?P<me>\S+)",
+    "demoting": rf"(?P<renews>updated leader lock during )(?:{DEMOTING})|(?:{DEMOTING}).* in progress\s*$",
     "start": r"Using default value thread_stack_size|Patroni global thread_pool_size",
     "take": rf"{PROMOTED} by acquiring session lock|initialized a new cluster|acquired session lock as a leader",
     "resume": rf"{PROMOTED} because [Ii] had the session lock",
@@ -52,8 +57,8 @@ PATTERNS = {
     r"|Leader key is not deleted|no action\. I am \([^)]+\)\s*$",
 }
 KEYWORDS = (
-    "no action", "Lock owner", "thread_", "promoted self", "initialized a new", "session lock", "emoting", "eader key",
-    "ost lock", "ost leader", "leader lock", "DCS is not", "obtain lock", "health", "not allowed to",
+    "no action", "Lock owner", "thread_", "promoted self", "initialized a new", "session lock", "emoting", ": demote",
+    "eader key", "ost lock", "ost leader", "leader lock", "DCS is not", "obtain lock", "health", "not allowed to",
     "Got response from", "Request failed to", "Wal position of",
 )  # fmt: skip
 RELEVANT = re.compile(r"promoted self|no action\b|Demoting|Leader key|Lock owner")
@@ -69,7 +74,7 @@ MIN_TAKEOVER_SECONDS = 1.0
 
 
 class _PatroniParser(EventParser):
-    ignored = (*REASONS, "lose", "owner", "follow_owner", "renewal_fails", "reason")
+    ignored = (*REASONS, "lose", "owner", "follow_owner", "renewal_fails", "reason", "demoting")
 
     def __init__(self, name: str, own_id: str) -> None:
         super().__init__(name)
@@ -117,7 +122,7 @@ class _PatroniParser(EventParser):
         """Handle taking the lock. If its own lock expired and nobody else took it, the model sees a resumption."""
         if self.is_leader:
             self.stop("hang", "go_on")
-            self.end_lead("had lost the lock")
+            self.end_lead("took the lock anew")
         self.recover()
         self.begin(None if self.may_own else "take", message=None, given={"writes": False})
         self.win()
@@ -144,9 +149,8 @@ class _PatroniParser(EventParser):
         if self.is_leader and self.last is not None:
             if self.saw_other or self.entry.line.time - self.last.time > HANG_SECONDS:
                 self.stop("hang", "go_on")
-            self.facts.append(
-                Fact(FactKind.ENDS, self.name, self.entry.line, why="stopped renewing its lock", is_late=True)
-            )
+            why = f"followed {fields['leader']}"
+            self.facts.append(Fact(FactKind.ENDS, self.name, self.entry.line, why=why, is_late=True))
 
         if self.recovery_step is not None or fields["leader"] != self.sees:
             self.recover()
@@ -187,7 +191,7 @@ class _PatroniParser(EventParser):
             self.after(writes=False)
             self.may_own = False
             self.sees = None
-        self.end_lead("handed over")
+        self.end_lead(STEPS_DOWN["release"])
 
 
 def _implied_takeovers(members: MemberLogs) -> dict[str, list[LogEntry]]:
@@ -278,7 +282,8 @@ def _read(members: MemberLogs) -> Logs:
     parameters = {"hangs": UNLIMITED, "party_cuts": UNLIMITED, "hand_overs": UNLIMITED}
     logs = build_logs(parsers, members.missing, parameters, evidence(members))
     notes = (*logs.notes, *_describe_demotions(members))
-    return replace(logs, notes=notes, needs_order=True, hint=_describe_contention(members))
+    logs = replace(logs, notes=notes, needs_order=True, hint=_describe_contention(members))
+    return with_slow_demotions(logs, members)
 
 
 def _with_leaders(entries: Sequence[LogEntry]) -> Iterator[LogEntry]:

@@ -20,7 +20,7 @@ STEPS_DOWN = {
     **dict.fromkeys(("offline", "DCS is not"), "did not reach the DCS"),
     **dict.fromkeys(("demote", "failed to update"), "could not renew its lock"),
     "do not have": "had lost the lock",
-    "release": "handed over",
+    "release": "released the lock",
 }
 """Reasons for stepping down, by pattern name or by the logged cause."""
 
@@ -56,7 +56,7 @@ def _acts(entries: Sequence[LogEntry]) -> Iterator[Act]:
             case "renewal_fails":
                 yield Act(ActKind.IMPLY, line)
                 continue  # this line is only the first half of a loop
-            case "reason":
+            case "reason" | "demoting":
                 continue  # other lines show the demotion itself
             case "owner" if entry.fields["owner"] != "None":
                 yield Act(ActKind.IMPLY, line, other=entry.fields["owner"])

@@ -8,7 +8,7 @@ from conclave.systems.logs.format import LogEntry, MemberLogs
 CORRECTION_SECONDS = 2.0
 """A node that pairs the previous leader with a new term logs its next line about the queue within this time."""
 
-STEPS_DOWN = {"hand_over": "handed over", "abdicate": "heard of a later term", "end": "stepped down"}
+STEPS_DOWN = {"hand_over": "went to await_condition", "abdicate": "heard of a later term", "end": "stepped down"}
 
 
 def evidence(members: MemberLogs) -> Evidence:

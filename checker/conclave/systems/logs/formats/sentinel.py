@@ -266,7 +266,7 @@ class _SentinelParser(EventParser):
         self.granted = set()
         self.has_other_votes = self.epoch is None
         why = "an operator asked for it" if self.is_manual else "the primary is down"
-        self.add_fact(FactKind.SEEKS, self.term, why)
+        self.add_fact(FactKind.SEEKS, self.term, "" if fields["is_manual"] is None else why)
 
     def on_vote(self, fields: Fields) -> None:
         epoch = int(fields["epoch"])
@@ -321,11 +321,11 @@ class _SentinelParser(EventParser):
         if self.has_other_votes:
             event.given["primary"] = (server + 1) % self.cluster.size
         self.after(primary=server)
-        self.end_lead("done")
+        self.end_lead("finished the failover")
 
     def on_update(self, fields: Fields) -> None:
         """Handle a configuration update; the next line names the new primary."""
-        self.end_lead("heard of another one")
+        self.end_lead("heard of another failover")
         self.has_update = True
 
     def on_switch(self, fields: Fields) -> None:

@@ -135,7 +135,7 @@ class _ZooKeeperParser(EventParser):
         if state == "LEADING" and self.is_leader is False:
             self.add_fact(FactKind.LEADS, self.round)
         elif state != "LEADING" and self.is_leader:
-            self.add_fact(FactKind.ENDS, self.round, "lost its majority" if state else RESTARTED)
+            self.add_fact(FactKind.ENDS, self.round, f"became {state}" if state else RESTARTED)
         self.is_leader = state == "LEADING"
 
     def take_proposal(self) -> dict[str, Any]:

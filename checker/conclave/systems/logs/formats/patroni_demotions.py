@@ -1,0 +1,104 @@
+"""Finds the primaries of Patroni that are slow to demote themselves, or never finish.
+
+In the model a demotion is one step, at its first line. A real one lasts until PostgreSQL has stopped.
+"""
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+
+from conclave.base.numerals import plural
+from conclave.systems.logs.event import Fact, FactKind, Logs
+from conclave.systems.logs.format import LogEntry, MemberLogs
+from conclave.systems.logs.formats.patroni_acts import HANG_SECONDS
+from conclave.systems.logs.log_line import Line
+
+_SAYS_DEMOTION = re.compile(r"[Dd]emot(?:ing|ed) (?:self|myself|primary)|lost leader lock")
+_OVER = ("follow", "follow_owner", "release", "unreachable", "start", "take", "resume", "lead")
+
+_LEFT_OUT = "{node} may have stayed primary after {place}, where the model demotes it at once: check PostgreSQL's log"
+
+
+@dataclass
+class _Demotion:
+    """The lines in which a member says that it demotes itself, and the next one that shows it in another state."""
+
+    node: str
+    entries: list[LogEntry]
+    after: Line | None = None
+
+    @property
+    def first(self) -> Line:
+        return self.entries[0].line
+
+    @property
+    def last(self) -> Line:
+        return self.entries[-1].line
+
+    @property
+    def renewals(self) -> list[Line]:
+        return [entry.line for entry in self.entries if entry.fields.get("renews")]
+
+    @property
+    def is_finished(self) -> bool:
+        """Patroni says "demoted" in each loop in which it has found a primary, so only a single such line counts."""
+        return self.after is not None or sum("demoted self" in entry.line.message for entry in self.entries) == 1
+
+
+def _demotions(node: str, entries: Sequence[LogEntry]) -> Iterator[_Demotion]:
+    current: _Demotion | None = None
+    for entry in entries:
+        is_demoting = entry.fields.get("renews") or _SAYS_DEMOTION.search(entry.line.message)
+        if current is None:
+            if is_demoting:
+                current = _Demotion(node, [entry])
+        elif entry.name in _OVER:
+            yield replace(current, after=entry.line)
+            current = None
+        elif is_demoting or entry.name == "demoting":
+            current.entries.append(entry)
+    if current is not None:
+        yield current
+
+
+def with_slow_demotions(logs: Logs, members: MemberLogs) -> Logs:
+    """Report each demotion that outlasts a loop, or during which another member takes the lock."""
+    takes = [(node, entry.line) for node, log in members.entries.items() for entry in log if entry.name == "take"]
+    for node, entries in members.entries.items():
+        for demotion in _demotions(node, entries):
+            first, last = demotion.first, demotion.last
+            rivals = [(other, line) for other, line in takes if other != node and first.time < line.time < last.time]
+            if rivals or len(demotion.renewals) > 1 or last.time - first.time > HANG_SECONDS:
+                is_doubtful = rivals or not demotion.is_finished
+                logs = replace(
+                    logs,
+                    facts=(*_corrected(logs.facts, demotion),),
+                    findings=(*logs.findings, _describe(demotion, rivals[:1])),
+                    hint=logs.hint or (_LEFT_OUT.format(node=node, place=first.location) if is_doubtful else ""),
+                )
+    return logs
+
+
+def _corrected(facts: Sequence[Fact], demotion: _Demotion) -> Iterator[Fact]:
+    """Move the end of the leadership from the beginning of a demotion to the line that shows it finished."""
+    lines = {entry.line for entry in demotion.entries}
+    for fact in facts:
+        if fact.kind is not FactKind.ENDS or fact.node != demotion.node or fact.line not in lines:
+            yield fact
+        elif demotion.is_finished:
+            yield replace(fact, line=demotion.after or demotion.last, is_late=True)
+    yield from (Fact(FactKind.HOLDS, demotion.node, line) for line in demotion.renewals)
+
+
+def _describe(demotion: _Demotion, rivals: Sequence[tuple[str, Line]]) -> str:
+    first, last = demotion.first, demotion.last
+    parts = [
+        f"{demotion.node} is demoting itself for {last.time - first.time:.1f} s, "
+        f"from {first.when} ({first.location}) to {last.when} ({last.location})"
+    ]
+    if demotion.renewals:
+        parts.append(f"it renews its lock {plural(len(demotion.renewals), 'time')} meanwhile")
+    parts += [f"{node} takes the lock at {line.when} ({line.location})" for node, line in rivals]
+    if not demotion.is_finished:
+        parts.append("no line shows that the demotion ends")
+    return "; ".join(parts)
