@@ -18,9 +18,11 @@ A key is a pair: a few plain words, which a result prints, and the explanation f
 
 If the source of a real system does not bound a delay, the delay is a parameter, and no text gives a value that covers
 it. Its entry in ``__assumes__`` has ``{parameter}`` in both texts, and a proof prints the value. If a longer delay can
-give two leaders, list it in ``__unsafe_delays__``, too: the verdict on uniqueness then names it. The
+give two leaders, list it in ``__unsafe_delays__``, too: the verdict on uniqueness then names it. If a test has measured
+it in the real system, make it an ``UnboundedDelay``, which has no default, and ask for it in ``check_parameters``. The
 parameter is the longest delay, so the model must also allow each shorter one. If that takes a rule, return its name
-from ``__switched_off__`` while the delay is 0: a rule that is never enabled would fail recorded suites.
+from ``__switched_off__`` while the delay is 0: a rule that is never enabled would fail recorded suites. Never switch
+off a timeout, whose timer would stop the time.
 
 Users derive from these models, so their names are public. If you add a name to one, list it in ``CHANGELOG.md``: a
 subclass that has that name already overrides it, or is refused.

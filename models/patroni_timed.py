@@ -1,6 +1,6 @@
 """Patroni's loop with its timeouts and its watchdog, in seconds.
 
-Source: Patroni 4.1.4 with etcd (``ha.py``, ``__main__.py``, ``config.py``, ``dcs/etcd.py``, ``watchdog/base.py``).
+Source: Patroni 4.1.4 with etcd (``ha.py``, ``__main__.py``, ``config.py``, ``dcs/``, ``watchdog/base.py``).
 
 Each member is an agent and a PostgreSQL database. The member that holds a lock in etcd is the primary, and a *watchdog*
 resets its host unless the agent feeds it in time. The primary's agent begins a loop every ``loop_wait``, or at once if
@@ -8,18 +8,19 @@ the last loop took longer. It reads the cluster, renews the lock for ``ttl``, fe
 key. The read and the renewal each keep trying for ``retry_timeout``. If one of them fails, the agent demotes its
 database. With ``party_cuts=1``, a member loses etcd.
 
-Patroni bounds neither ``overrun``, by which a call of etcd outlasts its time, nor ``demotion``. Its client tests the
-deadline only between passes over etcd's addresses, gives each address at least a second, and refreshes the list of
-members before, between and after these passes. A proof is therefore about the delays that you give, and both are 0 by
-default.
+No setting bounds ``overrun``, by which a call of etcd outlasts its time. Patroni's client tests the deadline only
+between passes over etcd's addresses, gives each address at least a second, and refreshes the list of members before,
+between and after these passes. So ``overrun`` has no default, and a check with ``party_cuts`` or a watchdog asks for
+it. With ``synchronous_mode``, a check also asks for ``sync_delay``. A proof is about the delays that you give.
 
 Properties, and the assumptions they need:
 
 * Two databases never accept writes at once. If the primary loses etcd and has no watchdog, that needs
   ``loop_wait + 2 * retry_timeout + 2 * overrun + demotion <= ttl``; without the delays, this is Patroni's rule. It also
-  needs ``3 * retry_timeout + 4 * overrun + demotion <= ttl``, since a loop may outlast ``loop_wait``. If the agent is
-  killed, only a watchdog helps. A watchdog counts from its keepalive, which an overrun or a hang delays. Every setting
-  gives two primaries if the delays are long enough.
+  needs ``3 * retry_timeout + 4 * overrun + sync_delay + demotion <= ttl``, since a loop may outlast ``loop_wait``. If
+  ``loop_wait <= retry_timeout / 3 + overrun + sync_delay``, the member key may need a renewal of its own, which adds
+  two thirds of ``retry_timeout``. If the agent is killed, only a watchdog helps. A watchdog counts from its keepalive,
+  which a slow etcd or a hang delays. Every setting gives two primaries if the delays are long enough.
 * After the loss of a host, another member leads within ``ttl + 2 * (retry_timeout + overrun) + promotion`` and
   ``takeover_delay``.
 """
@@ -31,6 +32,7 @@ from typing import Any
 
 from conclave import Bool, Election, Map, Optional, Param, Party, Var, fault, restart_timer, rule, timeout, when
 from conclave.errors import UsageError
+from conclave.language.unbounded_delay import UnboundedDelay, Unset
 
 _LEAST = {"ttl": 20, "loop_wait": 1, "retry_timeout": 3}
 
@@ -54,7 +56,7 @@ class Phase(Enum):
     KILLED = 7
 
 
-class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
+class PatroniTimed(Election, survives="crashes=1"):
     """The primary renews a lock in etcd in every loop, and demotes its database if that fails.
 
     Leaves out: ``failsafe_mode``, the paused mode, replication lag, and stores other than etcd. A real replica also
@@ -70,9 +72,14 @@ class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
         ): "acquire answer last_try",
         (
             "calls are at most {overrun} late",
-            "a call of etcd outlasts retry_timeout by at most {overrun}, and the keepalive follows a renewal within a"
-            " third of retry_timeout and that overrun; Patroni does not bound it, and a silent etcd has given two "
-            "primaries, even with the defaults",
+            "a call of etcd outlasts its share of retry_timeout by at most {overrun}, and the keepalive follows a "
+            "renewal within two thirds of retry_timeout and that overrun; Patroni does not bound it, and a "
+            "silent etcd has given two primaries, even with the defaults",
+        ): "",
+        (
+            "synchronous replication takes at most {sync_delay} of a loop",
+            "a loop spends at most {sync_delay} on synchronous replication; with synchronous_mode, Patroni does not "
+            "bound that",
         ): "",
         (
             "PostgreSQL stops within {demotion}",
@@ -116,7 +123,9 @@ class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
     demotion = Param(0, "longest time from the end of retry_timeout until the database takes no writes", least=0)
     promotion = Param(0.1, "shortest time from the expiry of the lock until a replica takes writes", least=0)
     kills = Param(0, "times in a run that the primary's agent is killed while its database goes on", least=0)
-    overrun = Param(0, "longest time by which a call of etcd outlasts its share of retry_timeout", least=0, time=True)
+    overrun: Any = UnboundedDelay("longest time by which a call of etcd outlasts its share of retry_timeout")
+    synchronous_mode = Param(False, "whether Patroni manages synchronous replication, which needs sync_delay")
+    sync_delay: Any = UnboundedDelay("longest time that a loop spends on synchronous replication")
     takeover_delay = Param(
         0, "longest further time that a takeover needs, such as to replay the log", least=0, time=True
     )
@@ -126,6 +135,7 @@ class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
 
     phase = Map(Election.Node, Phase)
     is_loop_due = Map(Election.Node, Bool)
+    has_late_call = Map(Election.Node, Bool)
 
     def check_parameters(self) -> None:
         """Refuse a setting that Patroni would not use as it is written, and say what Patroni does instead."""
@@ -141,6 +151,16 @@ class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
                 f"the watchdog would expire before loop_wait has passed, so Patroni {effect}: "
                 "raise ttl, or lower loop_wait or safety_margin"
             )
+        if isinstance(self.overrun, Unset) and (self.party_cuts or self.watchdog is not Watchdog.OFF):
+            raise UsageError(
+                "with party_cuts or a watchdog, the result depends on how long a call of etcd can outlast its share of "
+                "retry_timeout, which no setting of Patroni bounds: add overrun=SECONDS, the longest that you assume"
+            )
+        if isinstance(self.sync_delay, Unset) and self.synchronous_mode:
+            raise UsageError(
+                "with synchronous_mode, a loop may write to etcd several times and wait for a standby, which no "
+                "setting of Patroni bounds: add sync_delay=SECONDS, the longest time that you assume for that"
+            )
 
     def follows_rule(self) -> bool:
         has_minimums = all(getattr(self, name) >= least for name, least in _LEAST.items())
@@ -152,8 +172,24 @@ class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
     def _longest_call(self) -> Any:
         return self.retry_timeout + self.overrun
 
-    def _longest_requests(self, count: int) -> Any:
-        return count * self.retry_timeout / 3 + self.overrun
+    # A single request gets a third of retry_timeout, and a call that is retried gets all of it.
+    def time_to_feed(self) -> Any:
+        """Return the time from a renewal to the keepalive, without overrun: a late answer, and then the status."""
+        return 2 * self.retry_timeout / 3
+
+    def time_to_report(self) -> Any:
+        """Return the time from the keepalive to the end of the loop, without overrun.
+
+        Once loop_wait has passed since etcd's answer, the agent renews its lease before it writes the member key. If
+        that succeeds, the lock is renewed too, so only a failure takes up the time of the lock.
+        """
+        may_renew = self.loop_wait <= self.retry_timeout / 3 + self.overrun + self.sync_delay
+        return self.sync_delay + (self.retry_timeout if may_renew else self.retry_timeout / 3)
+
+    def _time_of_call(self, i: int) -> Any:
+        if self.phase[i] is Phase.FEEDING:
+            return self.time_to_feed()
+        return self.time_to_report() if self.phase[i] is Phase.REPORTING else self.retry_timeout
 
     def _longest_takeover(self) -> Any:
         return self.promotion + 2 * self._longest_call() + self.takeover_delay
@@ -190,7 +226,7 @@ class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
         """The agent begins to read the cluster."""
         when(self.phase[i] is Phase.SLEEPING and self.is_loop_due[i])
         self.is_loop_due[i] = False
-        self.phase[i] = Phase.READING
+        self._enter(i, Phase.READING)
 
     @rule(i=Election.Node, may_hang=True)
     def answer(self, i: int) -> None:
@@ -209,9 +245,9 @@ class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
 
     def end_call(self, i: int) -> None:
         if not self.reaches(i, self.etcd) or self.lock not in (None, i):
-            self.phase[i] = Phase.DEMOTING
+            self._enter(i, Phase.DEMOTING)
         elif self.phase[i] is Phase.READING:
-            self.phase[i] = Phase.RENEWING
+            self._enter(i, Phase.RENEWING)
             restart_timer(self.last_try, i)
         else:
             self.write_lock(i)
@@ -219,22 +255,32 @@ class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
     def write_lock(self, i: int) -> None:
         self.lock = i
         restart_timer(self.expire, self.etcd)
-        self.phase[i] = Phase.FEEDING
+        self._enter(i, Phase.FEEDING)
 
-    # With three members of etcd, a request gets a third of retry_timeout. The status and the member key take one each,
-    # and the last third is for a late answer to the renewal.
-    @timeout(i=Election.Node, after=lambda m, i: (0, m._longest_requests(1)), may_hang=True)
+    @timeout(i=Election.Node, after=lambda m, i: (0, m.time_to_feed() + m.overrun), may_hang=True)
     def feed_watchdog(self, i: int) -> None:
         """The agent has written its status to etcd, and feeds the watchdog."""
         when(self.phase[i] is Phase.FEEDING)
         restart_timer(self.reboot, i)
-        self.phase[i] = Phase.REPORTING
+        self._enter(i, Phase.REPORTING)
 
-    @timeout(i=Election.Node, after=lambda m, i: (0, m._longest_requests(2)), may_hang=True)
+    @timeout(i=Election.Node, after=lambda m, i: (0, m.time_to_report() + m.overrun), may_hang=True)
     def end_loop(self, i: int) -> None:
         """The agent has updated its member key, or has failed to."""
         when(self.phase[i] is Phase.REPORTING)
-        self.phase[i] = Phase.SLEEPING
+        self._enter(i, Phase.SLEEPING)
+
+    @timeout(i=Election.Node, after=lambda m, i: m._time_of_call(i), may_hang=True)
+    def call_is_late(self, i: int) -> None:
+        """A call of etcd has used up its share of retry_timeout, and the overrun begins."""
+        is_waiting = self.is_calling(i) or self.phase[i] in (Phase.FEEDING, Phase.REPORTING)
+        when(is_waiting and not self.has_late_call[i])
+        self.has_late_call[i] = True
+
+    def _enter(self, i: int, phase: Phase) -> None:
+        self.phase[i] = phase
+        self.has_late_call[i] = False
+        restart_timer(self.call_is_late, i)
 
     @timeout(i=Election.Node, after=(0, demotion))
     def demote(self, i: int) -> None:
@@ -252,11 +298,11 @@ class PatroniTimed(Election, survives="crashes=1 party_cuts=1"):
     def kill(self, i: int) -> None:
         """The primary's agent is killed, while its database goes on."""
         when(self.is_leader(i) and self.phase[i] is not Phase.KILLED)
-        self.phase[i] = Phase.KILLED
+        self._enter(i, Phase.KILLED)
 
     def forget(self, i: int) -> None:
         """Reset the member: its database comes back as a replica."""
-        self.phase[i] = Phase.FOLLOWING
+        self._enter(i, Phase.FOLLOWING)
         self.is_loop_due[i] = False
 
     def is_leader(self, i: int) -> bool:

@@ -15,7 +15,7 @@ class WatchdogDisabledEarly(PatroniTimed):
     """
 
     shows = "uniqueness"
-    where = {"n": 2, "party_cuts": 1, "watchdog": "required", "demotion": 60}
+    where = {"n": 2, "party_cuts": 1, "watchdog": "required", "demotion": 60, "overrun": 0}
     where |= {"loop_wait": 9, "retry_timeout": 9, "safety_margin": 6, "promotion": 3}  # few ticks, for every engine
 
     def reboot(self, i: int) -> None:

@@ -105,7 +105,7 @@ def test_a_clock_that_is_not_called(conclave, tmp_path):
 
 
 def test_advice_and_room_have_no_fractions(conclave, tmp_path, trials):
-    output = conclave("run patroni-timed n=2 party_cuts=1 demotion=1 --property uniqueness")[1]
+    output = conclave("run patroni-timed n=2 party_cuts=1 overrun=0 demotion=1 --property uniqueness")[1]
     assert "ttl=31," in output  # ttl + 0.1 > 31, in steps of 0.1
 
     (tmp_path / "handover.py").write_text(

@@ -10,26 +10,29 @@ from conclave.base.errors import UsageError
 from conclave.checking.loading.find_model import find_model
 from conclave.language.parameter_text import instantiate, parse_parameters
 from conclave.models.patroni_timed import PatroniTimed
-from tests.models.verdicts import refuted
+from tests.models.verdicts import refuted, run_of
 from tests.random_cases import large
 
 
 def patroni(words: str) -> Any:
-    return instantiate(PatroniTimed, parse_parameters(PatroniTimed, ["n=2", *words.split()]))
+    no_overrun = [] if "overrun" in words else ["overrun=0"]
+    return instantiate(PatroniTimed, parse_parameters(PatroniTimed, ["n=2", *words.split(), *no_overrun]))
 
 
 @pytest.mark.parametrize(
     ("words", "safe", "unsafe"),
     [
         ("party_cuts=1 enforces_rule=false loop_wait=12 retry_timeout=5", "ttl=22", "ttl=21"),
-        large("party_cuts=1 loop_wait=2 retry_timeout=9", "ttl=27", "ttl=26"),
+        ("party_cuts=1 loop_wait=3 retry_timeout=9", "ttl=33", "ttl=32"),
+        large("party_cuts=1 loop_wait=4 retry_timeout=9", "ttl=27", "ttl=26"),
+        large("party_cuts=1 ttl=33 synchronous_mode=true", "sync_delay=3", "sync_delay=4"),
         large("party_cuts=1 ttl=35", "demotion=5", "demotion=6"),
-        ("kills=1 watchdog=automatic", "safety_margin=4", "safety_margin=3"),
-        large("party_cuts=1 demotion=60 watchdog=required", "safety_margin=4", "safety_margin=3"),
+        ("kills=1 watchdog=automatic", "safety_margin=7", "safety_margin=6"),
+        large("party_cuts=1 demotion=60 watchdog=required", "safety_margin=7", "safety_margin=6"),
         large("hangs=1 watchdog=required", "safety_margin=15", "safety_margin=14"),
         large("party_cuts=1 ttl=38", "overrun=2", "overrun=3"),
-        large("kills=1 watchdog=required retry_timeout=9", "overrun=2", "overrun=3"),
-        large("kills=1 watchdog=required safety_margin=-1", "overrun=11", "overrun=12"),
+        large("kills=1 watchdog=required retry_timeout=9 safety_margin=8", "overrun=2", "overrun=3"),
+        large("kills=1 watchdog=required safety_margin=-1", "overrun=8", "overrun=9"),
         large("hangs=1 watchdog=required safety_margin=-1", "overrun=0", "overrun=1"),
     ],
 )
@@ -55,6 +58,25 @@ def test_a_refusal_names_the_setting_that_patroni_uses(words: str, adjusted: str
         patroni(words)
     patroni(adjusted)
     patroni(f"{words} enforces_rule=false")
+
+
+@pytest.mark.parametrize(
+    ("words", "delay"),
+    [
+        ("party_cuts=1 overrun=unset", "overrun"),
+        ("watchdog=automatic overrun=unset", "overrun"),
+        ("synchronous_mode=true", "sync_delay"),
+    ],
+)
+def test_a_check_asks_for_a_delay_that_it_needs(words: str, delay: str) -> None:
+    with pytest.raises(UsageError, match=f"add {delay}=SECONDS"):
+        patroni(words)
+
+
+def test_a_counterexample_shows_the_late_call() -> None:
+    trace = run_of(patroni("party_cuts=1 overrun=1"), "uniqueness").verdict("uniqueness").trace
+    assert trace is not None
+    assert any(name.startswith("call_is_late") for name in trace.names)
 
 
 @pytest.mark.parametrize(("mode", "effect"), [("automatic", "as with watchdog=off"), ("required", "no replica")])

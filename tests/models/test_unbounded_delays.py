@@ -19,7 +19,7 @@ from tests.random_cases import large
 
 SHIPPED: dict[str, Any] = shipped_models()
 SILENT_ETCD = "patroni-timed n=2 party_cuts=1 ttl=20 loop_wait=11 retry_timeout=3 demotion=3"
-WATCHDOG = "patroni-timed n=2 party_cuts=1 watchdog=required demotion=60"
+WATCHDOG = "patroni-timed n=2 party_cuts=1 watchdog=required safety_margin=7 demotion=60"
 
 
 def printed(command: str, capsys: pytest.CaptureFixture[str]) -> str:
@@ -32,21 +32,24 @@ def printed(command: str, capsys: pytest.CaptureFixture[str]) -> str:
     [
         # Real Patroni took writes until 26.2 s after its last renewal. Without an overrun, the model stops at 20 s.
         (SILENT_ETCD, "overrun=0 and demotion=3", "overrun=3.1"),
-        # The real client came to its keepalive 13.3 s after the renewal, and not within 3.3 s.
+        # The real client came to its keepalive 13.3 s after the renewal, and not within 6.7 s.
         (WATCHDOG, "overrun=0 and demotion=60", "overrun=10"),
         ("client-go n=2 party_cuts=1 lease=12000", "response=0 and demotion=0", "response=1"),
         large("client-go n=2 party_cuts=1 response=1s", "response=1000 and demotion=0", "demotion=2001"),
     ],
 )
 def test_a_proof_names_the_delays(setting: str, delays: str, longer: str, capsys: pytest.CaptureFixture[str]) -> None:
+    shortest = "overrun=0" if "overrun" in longer else ""
     proviso = f"holds: never two leaders, for delays up to {delays} (real ones can be longer)"
-    assert f"✓ uniqueness {proviso}" in printed(f"run {setting}", capsys)
+    assert f"✓ uniqueness {proviso}" in printed(f"run {setting} {shortest}", capsys)
     assert "✗ uniqueness violated" in printed(f"run {setting} {longer}", capsys)
 
 
 @pytest.mark.middle
 def test_a_grid_names_the_delays(capsys: pytest.CaptureFixture[str]) -> None:
-    assert "✓ holds for delays up to overrun=0 and demotion=60" in printed(f"run {WATCHDOG} ttl=30..31", capsys)
+    assert "✓ holds for delays up to overrun=0 and demotion=60" in printed(
+        f"run {WATCHDOG} overrun=0 ttl=30..31", capsys
+    )
 
 
 @pytest.mark.middle
@@ -66,12 +69,20 @@ def test_samples_name_the_delays(capsys: pytest.CaptureFixture[str]) -> None:
 @pytest.mark.middle
 def test_a_suite_names_the_delays(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     suite = tmp_path / "cluster.toml"
-    suite.write_text('model = "patroni-timed"\n[[configuration]]\nparameters = { n = 2, party_cuts = 1 }\n')
+    suite.write_text(
+        'model = "patroni-timed"\n[[configuration]]\nparameters = { n = 2, party_cuts = 1, overrun = 0 }\n'
+    )
     assert "for delays up to overrun=0 and demotion=0" in printed(f"check {suite} --processes 1", capsys)
 
 
+@pytest.mark.middle
+def test_a_row_of_faults_names_the_delays(capsys: pytest.CaptureFixture[str]) -> None:
+    table = printed("faults patroni-timed n=2 overrun=0", capsys)
+    assert "party_cuts=1 holds for delays up to overrun=0 and demotion=0 (real ones can be longer)" in table
+
+
 def test_reports_name_the_delays() -> None:
-    verdict = check("patroni-timed", properties="uniqueness", n=2, party_cuts=1).verdict("uniqueness")
+    verdict = check("patroni-timed", properties="uniqueness", n=2, party_cuts=1, overrun=0).verdict("uniqueness")
     assert "overrun=0 and demotion=0" in verdict.qualifier
 
 

@@ -38,7 +38,7 @@ class Correction:
         )
 
 
-_NEXT_VERSION = {"2360ba6": "0.2.0", "8c74324": "0.3.0", "380a40f": "0.4.0", "098c56d7": "0.13.0"}
+_NEXT_VERSION = {"2360ba6": "0.2.0", "8c74324": "0.3.0", "380a40f": "0.4.0", "098c56d7": "0.13.0", "f003f40": "0.15.0"}
 _NO_PROGRESS = "a temporal property is unknown if a bound ends the runs before they reach its goal"
 
 CORRECTIONS = (
@@ -73,6 +73,12 @@ CORRECTIONS = (
         assumptions=("prompt poll_at_once", "reads party_is_cut in poll_at_once"),
     ),
     Correction("ReadLease", "098c56d7", "a follower waits 9 to 19 s by default, as in TiKV, and not 10 to 20 s"),
+    Correction(
+        "PatroniTimed",
+        "f003f40",
+        "a late answer of etcd delays the watchdog's keepalive, the member key may need a renewal of its own, and "
+        "overrun has no default",
+    ),
 )
 
 

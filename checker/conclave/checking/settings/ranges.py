@@ -58,7 +58,7 @@ def split_keywords(model: type[Model], keywords: Mapping[str, Any]) -> tuple[dic
 
 
 def _is_number(model: type[Model], name: str) -> bool:
-    return type(getattr(model.declared_parameters.get(name), "default", None)) in (int, Fraction)
+    return name in model.declared_parameters and model.declared_parameters[name].is_number
 
 
 def _parse_range(model: type[Model], name: str, text: str) -> tuple[Fraction, Fraction]:

@@ -330,6 +330,7 @@ def _with_proofs(row: FaultRow, result: Run) -> FaultRow:
         row,
         holding=tuple(verdict.property for verdict in named),
         caveat=caveat,
+        proviso=next((proof.proviso for proof in proofs if proof.proviso), ""),
         bounded_by=shared_cutoffs(proofs),
         covered=tuple(dict.fromkeys(covered)),
         assumed=tuple(dict.fromkeys(one.phrase for proof in proofs for one in proof.assumptions)),

@@ -122,6 +122,7 @@ class FaultRow:
     command: the command line that checks this row, and shows its first violation.
     holding: the properties that hold. ``undecided`` has those that are unknown.
     caveat: what limits "holds", such as " up to term 12".
+    proviso: the delays of a real system that the proofs take as bounded.
     reason: why the outcome is unknown, or why the model cannot be checked with this fault.
     rendered: what the caller has asked for of the ``Run`` in the row's process, by name.
     vacuous: why a property holds only vacuously, by its name. ``limits`` has what its verdict leaves out.
@@ -145,6 +146,7 @@ class FaultRow:
     holding: tuple[str, ...] = ()
     undecided: tuple[str, ...] = ()
     caveat: str = ""
+    proviso: str = ""
     reason: str = ""
     warnings: tuple[ModelWarning, ...] = ()
     rendered: Mapping[str, Any] = field(default_factory=dict, repr=False, compare=False)
@@ -211,6 +213,8 @@ class FaultRow:
 
     def describe(self, caveat: str) -> str:
         """Return the result in words, with this ``caveat`` after "holds"."""
+        if self.proviso:
+            caveat = f" {self.proviso}{caveat and ';'}{caveat.removeprefix(';')}"
         if self.outcome is Outcome.HOLDS:
             unused = f"; never enabled: {', '.join(self.never_enabled)}" if self.never_enabled else ""
             idle = f"; no effect on the model: {self.why_idle}" if self.why_idle else ""
