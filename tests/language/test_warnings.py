@@ -5,7 +5,7 @@ from xml.etree import ElementTree
 
 import pytest
 
-from conclave import assert_holds, check, explore
+from conclave import Map, Model, Range, Set, assert_holds, check, explore, rule
 from conclave.command.main import main
 from conclave.errors import ConclaveWarning
 
@@ -81,3 +81,17 @@ def test_pytest_lists_it_for_a_suite(pytester, tmp_path):
     result = pytester.runpytest_inprocess(str(tmp_path / "doubtful.toml"), "-p", "no:cacheprovider")
     result.assert_outcomes(passed=2, warnings=2)
     result.stdout.fnmatch_lines(["*doubtful.py:7: ConclaveWarning: x is doubtful; think twice"])
+
+
+def test_a_set_that_is_updated_and_stored_again_is_accepted() -> None:
+    class Tally(Model):
+        votes = Map(Range(2), Set(Range(2)))
+
+        @rule(i=Range(2), j=Range(2))
+        def vote(self, i, j):
+            votes = self.votes[i]
+            votes |= {j}
+            self.votes[i] = votes
+
+    run = check(Tally)
+    assert (run.figures.states, run.warnings) == (4 * 4, ())
