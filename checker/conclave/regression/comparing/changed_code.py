@@ -1,13 +1,11 @@
 """The statements in which the author's code of two versions differs, so that ``diff`` can tell if any never ran.
 
 Statements are compared as text, with constants and defaults replaced by their values, wherever these are defined.
-Names that only one version has, and local names, are numbered, so that a renaming changes no statement.
+Names that only one version defines, and local names, are numbered, so that a renaming changes no statement.
 """
 
 import ast
-import builtins
 import copy
-import keyword
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
@@ -24,6 +22,7 @@ from conclave.language.params import Parameter
 from conclave.regression.comparing.coverage import Line
 from conclave.semantics.frontend.source import FunctionSource, source_of
 from conclave.semantics.traces.author_code import AuthorCode
+from conclave.systems.actors.actor import Actor
 
 _NAME = re.compile(r"[^\W\d]\w*")
 _BLOCKS = ("body", "orelse", "handlers", "finalbody", "cases")
@@ -51,13 +50,15 @@ def statements_of(model: Model) -> list[Statement]:
 
 
 def changed_statements(
-    old: Sequence[Statement], new: Sequence[Statement], model: type[Model]
+    old: Sequence[Statement], new: Sequence[Statement], models: tuple[type[Model], type[Model]]
 ) -> tuple[list[Statement], list[Statement]]:
     """Return those that only the old version has, and those that only the new one has."""
-    old_names, new_names = ({name for s in side for name in _NAME.findall(s.text)} for side in (old, new))
-    shared = {*(old_names & new_names), *keyword.kwlist, *vars(builtins)}
-    shared |= hook_names(base for base in model.__mro__ if not is_users(base))
-    before, after = _by_function(old, shared), _by_function(new, shared)
+    old_names, new_names = (
+        {*dir(model), *(statement.function for statement in side)}
+        for model, side in zip(models, (old, new), strict=True)
+    )
+    renamed = (old_names ^ new_names) - hook_names([Actor])
+    before, after = _by_function(old, renamed), _by_function(new, renamed)
 
     removed: list[Statement] = []
     added: list[Statement] = []
@@ -71,11 +72,11 @@ def changed_statements(
     return removed, added
 
 
-def _by_function(statements: Sequence[Statement], shared: set[str]) -> dict[str, list[Statement]]:
+def _by_function(statements: Sequence[Statement], renamed: set[str]) -> dict[str, list[Statement]]:
     numbers: dict[str, str] = {}
 
     def numbered(name: re.Match[str]) -> str:
-        return name[0] if name[0] in shared else numbers.setdefault(name[0], f"#{len(numbers)}")
+        return numbers.setdefault(name[0], f"#{len(numbers)}") if name[0] in renamed else name[0]
 
     functions: dict[str, list[Statement]] = {}
     for statement in statements:
@@ -126,7 +127,7 @@ class _Normalizer(ast.NodeTransformer):
         self._locals = {name: f"@{k}" for k, name in enumerate(source.parameters)}
 
     def text(self, node: ast.AST) -> str:
-        return ast.unparse(self.visit(copy.deepcopy(node)))
+        return ast.dump(self.visit(copy.deepcopy(node)), annotate_fields=False)
 
     def visit_arg(self, node: ast.arg) -> ast.AST:
         return ast.arg(self._locals.setdefault(node.arg, f"@{len(self._locals)}"))
@@ -168,7 +169,7 @@ class _Normalizer(ast.NodeTransformer):
 def _constant(value: object) -> str | None:
     """Return the text of plain data, and None for anything else."""
     if isinstance(value, Enum):
-        return f"{type(value).__name__}.{value.name}"
+        return f"member {[*type(value).__members__.values(), value].index(value)} {_constant(value.value)}"
     if value is None or isinstance(value, Number | range):
         return str(value)
     if isinstance(value, str):

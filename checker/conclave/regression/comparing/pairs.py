@@ -221,7 +221,7 @@ class VersionPair:
                 statements.append(statements_of(request.model))
         never = [{*one.case.configuration.never} if one.case.configuration else set() for one in compared]
         excused = set.intersection(*never)
-        changed = changed_statements(statements[0], statements[1], self._new.model)
+        changed = changed_statements(statements[0], statements[1], (self._old.model, self._new.model))
         return [[statement for statement in side if statement.function not in excused] for side in changed]
 
     def _still_unrun(
