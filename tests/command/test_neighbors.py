@@ -29,20 +29,27 @@ def _project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.parametrize(
     ("name", "redirection"),
-    [("/dev/stdout", ">>"), ("/dev/stderr", "2>>"), ("/dev/fd/7", "7>>"), ("link", "7>>"), ("log", ">>")],
+    [("/dev/stdout", ">>"), ("/dev/stderr", "2>>"), ("/dev/fd/2", "2>>"), ("link", "2>>"), ("log", ">>")],
 )
 def test_a_stream_is_written_into(name: str, redirection: str) -> None:
     Path("log").write_text("earlier\n")
-    Path("link").symlink_to("/dev/fd/7")
+    Path("link").symlink_to("/dev/fd/2")
     code = f"from conclave.base.replace_file import *; print(1); replace_file(Path({name!r}), 'report'); print(2)"
     subprocess.run(["sh", "-c", f'"$0" -c "$1" {redirection} log', sys.executable, code], check=True, timeout=60)
     assert Path("log").read_text() == ("earlier\n1\nreport2\n" if redirection == ">>" else "earlier\nreport")
 
 
+def test_the_file_of_another_descriptor_is_not_replaced() -> None:
+    Path("log").write_text("earlier\n")
+    with open("log", "a") as log:
+        assert main(["check", "counter.toml", "--summary", f"/dev/fd/{log.fileno()}"]) == 2
+    assert Path("log").read_text() == "earlier\n"
+
+
 def test_only_the_summary_of_a_step_is_appended_to(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("GITHUB_STEP_SUMMARY", str(Path("step.md").resolve()))
-    for name in ("step.md", "other.md"):
-        Path(name).write_text("earlier")
+    Path("step.md").write_text("earlier")
+    for name in ("step.md", "other.md", "other.md"):
         main(["check", "counter.toml", "--summary", name])
     assert Path("step.md").read_text() == "earlier\n\n" + Path("other.md").read_text()
 
