@@ -295,10 +295,10 @@ def test_a_new_access_fails_a_suite_unless_that_is_older(tmp_path, monkeypatch, 
     assert main(["check", "peeks.toml"]) == 0
 
 
-PEEKS = """
+BEGINS_WITH_FAULTS = """
 from conclave import *
 
-class Peeks(Election):
+class Begins(Election):
     claims = ("uniqueness",)
     leads = Map(Election.Node, bool)
     {declaration}
@@ -323,7 +323,7 @@ class Peeks(Election):
     ],
 )
 def test_a_fault_with_which_a_run_may_begin_is_no_constant(declaration, condition, briefs):
-    peeks = load_class(PEEKS.format(declaration=declaration, condition=condition))
-    assert [one.brief for one in assumed_knowledge(peeks())] == briefs
-    found = assumed_knowledge(peeks(links=Topology.ANY))
+    begins = load_class(BEGINS_WITH_FAULTS.format(declaration=declaration, condition=condition))
+    assert [one.brief for one in assumed_knowledge(begins())] == briefs
+    found = assumed_knowledge(begins(links=Topology.ANY))
     assert [one.brief for one in found] == (briefs or ["claim reads which links work"])

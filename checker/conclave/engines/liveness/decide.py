@@ -319,7 +319,7 @@ def _pattern(formula: Formula) -> Hashable:
             return getattr(function, "__code__", name)
         case StepAtom(name=name):
             return re.sub(r"\(.*?\)", "", name)
-    return type(formula), frozenset(map(_pattern, formula.parts))
+    return type(formula).__name__, frozenset(map(_pattern, formula.parts))
 
 
 def _stopping_steps(premise: Formula) -> str:
