@@ -60,7 +60,7 @@ def test_a_failure_suggests_a_remedy(
 def test_a_suite_recorded_before_vacuity_detection(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    """Earlier versions did not say that there is a leader from the start: their suites go on as they are."""
+    """Earlier versions did not say that there is a leader from the start: their suites fail like any other."""
     monkeypatch.chdir(tmp_path)
     parameters = 'parameters = { n = 2, beginning = "leader" }\n'
     (tmp_path / "mine.toml").write_text(f'model = "ring"\nvacuous = ["termination"]\n[[configuration]]\n{parameters}')
@@ -69,7 +69,7 @@ def test_a_suite_recorded_before_vacuity_detection(
     (tmp_path / "mine.toml").write_text(
         re.sub(r"recorded_with = .*|limits = .*|\[configuration.limits\]\n.*", "", recorded)
     )
-    assert main(["check", "mine.toml", "--processes", "1"]) == EXIT_OK
+    assert main(["check", "mine.toml", "--processes", "1"]) == EXIT_FAILED
     capsys.readouterr()
     (tmp_path / "mine.toml").write_text(recorded)
     assert main(["check", "mine.toml", "--processes", "1"]) == EXIT_FAILED

@@ -106,6 +106,6 @@ def test_pytest_collects_what_it_meets_and_names_the_rest(pytester: pytest.Pytes
     outside = collect("-o", "testpaths=listed.toml")
     assert [name for name in FILES if f"conclave: {name} is not checked" in outside] == UNLISTED
 
-    list_suites("listed.toml", skipped=["mine.toml", "other"])
+    (tmp_path / "pyproject.toml").write_text('[tool.conclave]\nskipped = ["mine.toml", "other"]\n')
     collected = collect()
     assert [name for name in FILES if f"{name}::" in collected] == ["listed.toml", "specs/deep/more.toml"]
