@@ -18,18 +18,27 @@ from conclave.checking.loading.corrections import CORRECTIONS, corrections_of
 from conclave.checking.loading.find_model import find_model
 from conclave.command.common import EXIT_FAILED, EXIT_OK
 from conclave.command.main import main
+from conclave.language.stored_parameters import stored_parameters
 from conclave.regression.suites.check_suites import SuiteOptions, check_one
 from conclave.regression.suites.ledger import Topic
-from conclave.regression.suites.suite import read_suite, suite_files
+from conclave.regression.suites.suite import Configuration, read_suite, suite_files
 
 HERE = Path(__file__).parent
 RELEASES = ("2360ba6", "8c74324")
+REDEFINED = {"recovery", "no dead end"}
+"""The properties that have another definition than in these releases."""
 QUICK = "LongDeadline"
 SUBCLASSES = [
     pytest.param(release, name, *case, id=f"{release}-{name}", marks=() if name.endswith(QUICK) else pytest.mark.full)
     for release in RELEASES
     for name, case in json.loads((HERE / release / "shipped" / "results.json").read_text()).items()
 ]
+
+
+def differing(configuration: Configuration) -> set[str]:
+    checked = check_one(configuration, SuiteOptions(1 << 30))
+    assert not checked.mistake
+    return {entry.about for entry in checked.differences}
 
 
 def is_corrected(model: str, release: str) -> bool:
@@ -41,6 +50,7 @@ def test_a_subclass_gives_what_it_gave(
     release: str, name: str, parameters: dict, properties: list[str], recorded: dict
 ) -> None:
     model = str(HERE / release / "shipped" / name)
+    parameters = stored_parameters(find_model(model), parameters)
     found = {
         verdict.property: verdict.outcome.value
         for verdict in check(model, properties=properties, **parameters).verdicts
@@ -65,14 +75,14 @@ def test_what_a_release_recorded_is_still_recorded(release: str) -> None:
             continue
         same = [one for one in present if (one.model, one.parameters) == (old.model, old.parameters) and one.sizes]
         if not same:
-            assert old.large or check_one(old, SuiteOptions(1 << 30)).differences == (), old
+            assert old.large or differing(old) <= REDEFINED, old
             continue
         new = next((one for one in same if one.suite.name == old.suite.name and one.name == old.name), same[0])
         kept = {what: getattr(old, what) for what in ("expect", "sizes", "counterexamples", "bounds", "chances")}
         if not old.parameters.get("crashes"):  # these releases did not check recovery then
             new = replace(new, expect={name: outcome for name, outcome in new.expect.items() if name != "recovery"})
-        if replace(new, **kept) != new:  # a correction has to excuse that
-            assert old.large or check_one(old, SuiteOptions(1 << 30)).differences == (), old
+        if replace(new, **kept) != new:
+            assert old.large or differing(old) <= REDEFINED, old
 
 
 @pytest.mark.parametrize(("release", "status"), [("2360ba6", EXIT_FAILED), ("8c74324", EXIT_OK)])
