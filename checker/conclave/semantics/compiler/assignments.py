@@ -8,11 +8,9 @@ accumulate (``set_order.py``).
 
 from __future__ import annotations
 
-import ast
 from collections import Counter
 from collections.abc import Callable
 from functools import partial
-from itertools import pairwise
 from typing import Any
 
 from conclave.base.numerals import plural
@@ -229,22 +227,6 @@ def _apply_operator(evaluator: Evaluator, node: core.Update, old: Any, value: An
     return evaluator.map_objects(old, combine, node)
 
 
-def _is_stored_back(function: ast.AST, name: str) -> bool:
-    """Return whether each ``name |= ...`` is followed by ``self.x = name``, where ``name = self.x`` is its only source.
-
-    No code can then tell whether the update has changed a copy or the variable.
-    """
-    nodes = list(ast.walk(function))
-    assignments = (node for node in nodes if isinstance(node, ast.Assign))
-    sources = {ast.unparse(node.value) for node in assignments if ast.unparse(node.targets[0]) == name}
-    blocks = (getattr(node, field, None) for node in nodes for field in ("body", "orelse"))
-    pairs = (pair for block in blocks if isinstance(block, list) for pair in pairwise([*block, ast.Pass()]))
-    after = (
-        second for first, second in pairs if isinstance(first, ast.AugAssign) and ast.unparse(first.target) == name
-    )
-    return len(sources) == 1 and {*map(ast.unparse, after)} == {f"{source} = {name}" for source in sources}
-
-
 def _update_in_place(evaluator: Evaluator, node: core.Update, old: Box | Alias, value: Any, is_list: bool) -> Any:
     terms = evaluator.terms
     symbol = node.operator
@@ -270,7 +252,7 @@ def _update_in_place(evaluator: Evaluator, node: core.Update, old: Box | Alias, 
     elif isinstance(old, Alias) and evaluator.aliases.is_live(old) is not terms.true:
         if evaluator.aliases.is_live(old) is not terms.false:
             raise node.refuse(f"{name} is a copy on some paths only", "use the methods of sets, such as update")
-        if _is_stored_back(evaluator.call_stack[-1].function.source.tree, name):
+        if evaluator.call_stack[-1].function.source.is_stored_back(name):
             return operators.binary(evaluator, symbol, old, value, node)
         remedy = f"to change the variable, write {name}.update(...) and the like; to keep it, take a .copy() first"
         raise node.refuse(f"{node.text} changes a copy; Python would change {old.place.text.partition('[')[0]}", remedy)
