@@ -483,14 +483,9 @@ def test_a_library_sees_at_import_what_its_process_has_set(jobs, tmp_path):
         """
         assert jobs.run(source) == really(source, tmp_path)
     assert not jobs.modules.impure & {"indifferent", "settings"}
-    assert not jobs.modules.notes
-
-    jobs.run("import os\nos.environ['OTHER'] = 'late'")
-    [note] = jobs.modules.notes
-    assert note.startswith("indifferent has used OTHER at import")
 
 
-def test_a_library_that_sets_or_copies_variables_at_import_is_noticed(jobs, tmp_path):
+def test_a_library_that_sets_or_copies_variables_at_import_does_so_in_each_process(jobs, tmp_path):
     libraries = tmp_path / "site-packages"
     libraries.mkdir()
     (libraries / "setter.py").write_text("import os\nos.environ['LEASE'] = '9'")
@@ -499,10 +494,71 @@ def test_a_library_that_sets_or_copies_variables_at_import_is_noticed(jobs, tmp_
 
     assert jobs.run(f"{head}os.environ['LEASE'] = '3'\nimport setter\nresult = os.environ['LEASE']") == "9"
 
-    jobs.run(f"{head}import copier")
-    jobs.run(f"{head}os.environ['LEASE'] = '3'\nimport copier")
-    [note] = jobs.modules.notes
-    assert note.startswith("copier has used LEASE at import")
+    copying = "import copier\nresult = copier.seen.get('LEASE')"
+    assert jobs.run(head + copying) is None
+    assert jobs.run(f"{head}os.environ['LEASE'] = '3'\n{copying}") == "3"
+
+
+_SETTINGS = """
+import types
+WAIT = 5
+PEERS = []
+options = types.SimpleNamespace(wait=5)
+class Defaults:
+    wait = 5
+def _accessors(wait=5):
+    def put(value):
+        nonlocal wait
+        wait = value
+    return put, lambda: wait
+put, get = _accessors()
+"""
+_SETTING_AND_READING = {
+    "global": ("settings.WAIT = 1", "import settings\nseen = settings.WAIT"),
+    "new global": ("settings.NEW = 1", "import settings\nseen = getattr(settings, 'NEW', 5)"),
+    "deleted global": ("del settings.WAIT", "import settings\nseen = hasattr(settings, 'WAIT')"),
+    "list": ("settings.PEERS.append(1)", "from settings import PEERS\nseen = len(PEERS)"),
+    "instance": ("settings.options.wait = 1", "from settings import options\nseen = options.wait"),
+    "class": ("settings.Defaults.wait = 1", "import settings\nseen = settings.Defaults().wait"),
+    "closure": ("settings.put(1)", "import settings\nseen = settings.get()"),
+    "third library": ("import middle; settings.options.wait = 1", "import middle\nseen = middle.wait()"),
+    "variable": ("os.environ['WAIT'] = '1'", "import os\nseen = os.getenv('WAIT')"),
+    "arguments": ("sys.argv.append('1')", "import sys\nseen = sys.argv[1:]"),
+    "standard library": ("import string; string.digits = '1'", "import string\nseen = string.digits"),
+    "built-in": ("import builtins; builtins.WAIT = 1", "try: seen = WAIT\nexcept NameError: seen = 5"),
+    "stub": ("sys.modules['extra'] = os", "try: import extra; seen = 1\nexcept ImportError: seen = 5"),
+}
+
+
+@pytest.mark.parametrize("first", [0, 1], ids=["set by the second process", "set by the first"])
+@pytest.mark.parametrize("kind", _SETTING_AND_READING)
+def test_each_process_imports_a_library_with_its_own_settings(jobs, tmp_path, kind, first):
+    setting, reading = _SETTING_AND_READING[kind]
+    libraries = tmp_path / "site-packages"
+    (libraries / "package").mkdir(parents=True)
+    files = {
+        "settings": _SETTINGS,
+        "middle": "from settings import options\ndef wait(): return options.wait",
+        "reader": reading,
+        "outer": "from reader import seen",
+        "package/__init__": "",
+        "package/part": reading,
+        "unrelated": "import json",
+    }
+    for name, text in files.items():
+        (libraries / f"{name}.py").write_text(text)
+
+    head = f"import os, sys\nsys.path.append({str(libraries)!r})\nimport settings\n"
+    imports = "import outer, unrelated\nfrom package import part\n"
+    sources = [f"{head}{middle}\nresult = [outer.seen, part.seen]" for middle in (imports, f"{setting}\n{imports}")]
+    sources.append(f"{head}{imports}{setting}\n{imports}result = [outer.seen, part.seen]")
+    expected = [really(source, tmp_path) for source in sources]
+    assert expected[0] == expected[2] != expected[1]
+    assert jobs.run(sources[first]) == expected[first]
+    assert ("package.part" in jobs.modules.impure) == bool(first)
+    for k in (1 - first, 2, first):
+        assert jobs.run(sources[k]) == expected[k]
+    assert not jobs.modules.impure & {"settings", "unrelated", "package"}
 
 
 # The journal

@@ -349,8 +349,8 @@ _READERS = " ".join(ANNOTATION_READERS)
 SHARED_IMPORTS = _named(
     "imports",
     "libraries are imported once",
-    "an installed library is imported once, and its import may miss what a process has assigned elsewhere "
-    "(pass settings in calls)",
+    "an installed library is imported once, and its import may miss what a process has set by calls of the standard "
+    "library, such as a level of logging (pass settings in calls)",
     "at import: billiard.process bson.objectid dateutil.parser._parser opentelemetry.context pysyncobj.monotonic rich "
     "rich.style; pydantic._internal._validate_call: ValidateCallWrapper._create_validators",
 )

@@ -261,6 +261,8 @@ class ProgramProcess(VirtualProcess):
         self.machine = Machine(self, self.world)
         self.network = Network(self.machine)
         self.changes: list[Change] = []
+        self.imported: set[str] = set()
+        """The shared modules that this life has imported."""
         self.globals: dict[str, Any] = {}
         self._ending: Ending | None = None
         self._requests_in_row = 0

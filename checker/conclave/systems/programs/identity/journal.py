@@ -140,6 +140,13 @@ class Journal:
         entries = [(key, value) for key, value in present.items() if key not in first or first[key] is not value]
         return Change(collection, [key for key in first if key not in present], entries)
 
+    def differing(self, change: Change) -> dict[Any, Any]:
+        """Return the entries of a change that have not merely moved. A key that is gone has the value None."""
+        first = self._first[id(change.collection)]
+        entries = dict(change.entries)
+        gone = dict.fromkeys(key for key in change.removed if key not in entries)
+        return gone | {key: value for key, value in change.entries if key not in first or first[key] is not value}
+
     def undo(self, changes: list[Change]) -> None:
         for change in changes:
             self._write(change.collection, self._first[id(change.collection)])

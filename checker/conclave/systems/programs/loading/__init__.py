@@ -4,7 +4,7 @@ Start with ``modules.py``, which decides whether processes share a module or eac
 private ``importlib`` that it uses, and ``code.py`` compiles the files, rewritten so that their state can be read.
 
 * The standard library: ``library.py`` says which modules are virtual, shared or adjusted; ``stand_ins.py`` makes them.
-* Shared imports: ``at_import.py`` and ``environment.py`` notice a library that each process has to import for itself.
+* Shared imports: ``at_import.py`` and ``footprints.py`` notice a library that each process has to import for itself.
 * Compiled packages: ``compiled.py`` withholds or admits them, and ``kernel.py`` keeps them from real input and output.
 * Adjustments of libraries: ``packages.py``, ``kazoo.py``, ``pydantic.py`` and ``logs.py``. ``versions.py`` lists the
   versions for which they are written, and each needs an entry in ``programs/departures.py``.

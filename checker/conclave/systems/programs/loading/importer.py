@@ -173,7 +173,7 @@ class Importer:
         parent, _, child = name.rpartition(".")
         package = self._modules.loaded.get(parent)
         stub = self._modules.loaded.get(name)
-        if stub is not None and type(package) is ModuleType:
+        if stub is not None and isinstance(package, ModuleType):
             vars(package).setdefault(child, stub)
 
 

@@ -251,8 +251,6 @@ def _change_variable(name: str | bytes, value: str | bytes | None = None) -> Non
     value = None if value is None else os.fsencode(value)
     if b"=" in name or b"\0" in name + (value or b""):
         raise ValueError("illegal environment variable name or value")
-    if (process := current().process) is not None:
-        process.modules.notes.update(process.modules.environment.notes_on_change(name, value))
 
 
 def _let_others_run(hook: Any) -> None:

@@ -2,6 +2,7 @@
 
 The user's modules are executed anew by each process. A library is imported once, outside of any process, and the
 journal keeps the changes of processes apart; but one that uses the machine at import is treated like the user's.
+So is one whose import may read what a process has set, in that process.
 """
 
 import builtins
@@ -10,7 +11,7 @@ import io
 import os
 import sys
 from collections.abc import Callable, Sequence
-from contextlib import nullcontext
+from contextlib import ExitStack
 from functools import partial
 from types import CodeType, ModuleType
 from typing import Any
@@ -25,7 +26,7 @@ from conclave.systems.programs.loading import kernel, library, stand_ins, versio
 from conclave.systems.programs.loading.at_import import ImportMachine, answering
 from conclave.systems.programs.loading.code import compile_file, is_installed
 from conclave.systems.programs.loading.compiled import Admitted, CompiledPackages, NotVirtual, is_dispensable
-from conclave.systems.programs.loading.environment import EnvironmentReads
+from conclave.systems.programs.loading.footprints import Footprints
 from conclave.systems.programs.loading.importer import Importer
 from conclave.systems.programs.machine import gaps
 from conclave.systems.programs.machine.console import CONSOLE
@@ -43,7 +44,6 @@ from conclave.systems.programs.machine.scheduler import (
 from conclave.systems.programs.servers.mentions import mentions_in
 
 _STREAMS = ("open", "FileIO", "IOBase", "RawIOBase", "BufferedIOBase", "TextIOBase", "TextIOWrapper")
-_SETTINGS = (int, float, str, bytes, tuple, list, dict, set, type(None))
 _BUFFERS = ("BufferedReader", "BufferedWriter", "BufferedRWPair", "BufferedRandom")
 
 
@@ -82,6 +82,7 @@ class Modules:
         vars(self.sys).update(modules=self.loaded, argv=[""], path=[*path, *sys.path])
         vars(self.sys).update(meta_path=[], path_hooks=[], path_importer_cache={})
         self.loaded["sys"] = self.sys
+        self._footprints = Footprints(self.loaded, self.journal)
 
         with without_collector(), using(ImportMachine(self.sys.path)):
             self._importer = Importer(self, path[0] if path else os.getcwd())
@@ -91,7 +92,7 @@ class Modules:
             self._connect_streams()
             self.import_module("collections.abc")
             self.threading = self.import_module("threading")
-            self.environment = EnvironmentReads(self.import_module("os"))
+            self.import_module("os")
         self._importer.forget_locks()
         self.journal.accept([self.loaded, self.builtins])
         self._is_sharing = False
@@ -132,12 +133,42 @@ class Modules:
     def _find_and_load(self, original: Any, name: str, *arguments: Any, **keywords: Any) -> Any:
         if (id(self.loaded), name) in self._replaced:
             raise Impure
-        return original(name, *arguments, **keywords)
+        if not self._is_sharing and self.owner and name in self._footprints and name not in self.owner.imported:
+            self._adopt(name)
+        try:
+            return original(name, *arguments, **keywords)
+        finally:
+            self._footprints.note_import(name)
+
+    def _adopt(self, name: str) -> None:
+        """At the owner's first import of a shared module, take that from it if it has missed the owner's settings."""
+        parent, _, child = name.rpartition(".")
+        if parent in self._footprints and parent in self.loaded:
+            self.import_module(parent)
+        module = self.loaded.get(name)
+        if name in self.owner.imported or id(module) not in self.journal.shared or self.is_checkers(name):
+            return
+
+        footprint = self._footprints.total(name)
+        if not footprint.reads or not self._footprints.sees(name, self.journal.changes(), self.owner.imported):
+            self.owner.imported |= footprint.modules
+            return
+
+        for part in [other for other in self.loaded if f"{other}.".startswith(f"{name}.")]:
+            if id(self.loaded[part]) in self.journal.shared:
+                self.impure.add(part)
+                del self.loaded[part]
+        if getattr(self.loaded.get(parent), "__dict__", {}).get(child) is module:
+            del vars(self.loaded[parent])[child]
 
     def note_use(self, module: Any, member: str) -> None:
         """Called for each name in ``from module import ...``."""
-        if self._replaced and (id(getattr(module, "__dict__", None)), member) in self._replaced:
+        members = getattr(module, "__dict__", {})
+        if (id(members), member) in self._replaced:
             raise Impure
+        name = f"{members.get('__name__')}.{member}"
+        if name in self._footprints and name in self.loaded and members.get(member) is self.loaded[name]:
+            self.import_module(name)  # Python skips the import of a submodule that its package has already
 
     def _load(self, original: Any, spec: Any) -> Any:
         """Load a module that the machinery has found: for all processes if possible."""
@@ -149,6 +180,8 @@ class Modules:
         if is_own and self._is_sharing:
             raise Impure  # a library that imports a module of one process cannot be shared
         if not is_own and not self._is_sharing and self._share(name, partial(self.import_module, name)):
+            if self.owner is not None:
+                self.owner.imported |= self._footprints.total(name).modules
             return self.loaded[name]
 
         if not is_own and self.is_checkers(name):
@@ -156,7 +189,10 @@ class Modules:
             return module
 
         try:
-            with answering(name, self.import_module) if self._is_sharing else nullcontext():
+            with ExitStack() as stack:
+                if self._is_sharing:
+                    stack.enter_context(answering(name, self.import_module))
+                    stack.enter_context(self._footprints.importing(name))
                 module = original(spec)
         except Impure:
             self.impure.add(name)
@@ -205,19 +241,21 @@ class Modules:
         """Load a part of a library into the first state, and return whether that was possible."""
         owner = self.owner
         path = self.sys.path[:]
-        variables = self.environment.variables()
         self.has_run = True
-        changes = [change for change in self.changes() if type(change.collection) is dict]
-        if self._is_configured(name, changes):
-            self.impure.add(name)
-            return False
-        self._replaced = {(id(one.collection), key) for one in changes for key, _ in one.entries if type(key) is str}
+        changes = self.changes()
+        # What a library has put off belongs to an import that the process has behind it.
+        imported = () if owner is None or name in self.loaded else owner.imported
+        is_stale = partial(self._footprints.sees, name, changes, imported)
+        dicts = [change for change in changes if type(change.collection) is dict]
+        self._replaced = {
+            (id(one.collection), key) for one in dicts for key in self.journal.differing(one) if type(key) is str
+        }
         self._is_sharing = True
         self.switch(None)
 
         search = [*self.sys.path, *self.sys.meta_path]
         try:
-            while not self._try_sharing(name, load, path, variables):
+            while not self._try_sharing(name, load, path, is_stale):
                 pass
             has_other_search = search != [*self.sys.path, *self.sys.meta_path]
         except Impure:
@@ -236,19 +274,8 @@ class Modules:
             owner.world.note_import()
         return True
 
-    def _is_configured(self, name: str, changes: list[Change]) -> bool:
-        """Return whether a process has assigned a setting in the package of a module, which its import may read."""
-        package = name.partition(".")[0]
-        if is_stdlib(name) or self.is_checkers(name):
-            return False
-        return any(
-            str(change.collection.get("__name__")).partition(".")[0] == package
-            and any(isinstance(value, _SETTINGS) for _, value in change.entries)
-            for change in changes
-        )
-
     def _try_sharing(
-        self, name: str, load: Callable[[], object], path: list[str], variables: dict[bytes, bytes]
+        self, name: str, load: Callable[[], object], path: list[str], is_stale: Callable[[], bool]
     ) -> bool:
         """Return False if the import has to begin again."""
         first_path = self.sys.path[:]
@@ -256,12 +283,12 @@ class Modules:
         machine = ImportMachine(path)
         try:
             with without_collector(), using(machine):
-                with self.environment.watching(name, variables):
+                with self._footprints.recording(name):
                     load()
                 current()  # raises if the kernel has refused a call, which the library may not have noticed
                 self.sys.path[:] = [*first_path, *(entry for entry in self.sys.path if entry not in path)]
                 self._importer.forget_locks()
-                if machine.descriptors or not self.journal.accept([], is_strict=not is_stdlib(name)):
+                if machine.descriptors or is_stale() or not self.journal.accept([], is_strict=not is_stdlib(name)):
                     raise Impure
         except BaseException as error:
             self.journal.undo(self.journal.changes())
@@ -271,6 +298,8 @@ class Modules:
                 raise Impure from None
             if isinstance(error, Exception | SystemExit) and not isinstance(error, ImportError):
                 raise Impure from None  # it may need what its process has prepared, such as Django's settings
+            if isinstance(error, ImportError) and is_stale():
+                raise Impure from None
             if not isinstance(error, Admitted):
                 raise
             return False
@@ -348,6 +377,7 @@ class Modules:
                 self._codes[key] = compile_file(*key)
                 self._mentions[file] = [] if is_installed(file) else mentions_in(file)
             restart_watchdog()
+        self._footprints.note_code(self._codes[key])
         if Machine.current is not None and Machine.current.process is not None:
             for feature in self._mentions[file]:
                 Machine.current.world.use(feature)

@@ -1,0 +1,216 @@
+"""Records what each shared import has read, to tell whether it would have seen what a process has set.
+
+Of the environment, ``sys.modules`` and the standard library, the single entries count. Of an installed library that the
+import uses, the whole state counts, since any of its functions may have read it.
+"""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field
+from types import CodeType, FunctionType, ModuleType
+from typing import Any
+
+from conclave.language.diagnostics.import_draws import is_stdlib
+from conclave.systems.actors.formatting import has_type
+from conclave.systems.actors.frames import UnreadableState
+from conclave.systems.programs.identity.fingerprint import reader_of
+from conclave.systems.programs.identity.journal import Change, Journal
+from conclave.systems.programs.identity.watch import Fields, dict_of
+
+_IMPORT_SYSTEM = ("modules", "path", "meta_path", "path_hooks", "path_importer_cache")
+"""Members of ``sys`` that every import reads."""
+_WITHOUT_SETTINGS = (
+    "_frozen_importlib",
+    "importlib._bootstrap",
+    "logging",
+    "os",
+    "threading",
+    "weakref",
+    "_weakrefset",
+)
+"""Modules whose instances change in any use of a library. The variables in ``os.environ`` count one by one."""
+_members = vars(ModuleType)["__dict__"].__get__
+
+
+@dataclass
+class Footprint:
+    """The modules that an import has used, and its reads: the ``id`` of a collection with a key, or None for all."""
+
+    modules: set[str] = field(default_factory=set)
+    reads: set[tuple[int, object]] = field(default_factory=set)
+
+
+class Footprints:
+    """The footprint of each shared module. ``loaded`` is the ``sys.modules`` of the programs."""
+
+    def __init__(self, loaded: dict[str, Any], journal: Journal) -> None:
+        self._loaded = loaded
+        self._journal = journal
+        self._direct = defaultdict[str, Footprint](Footprint)
+        self._importing: list[str] = []
+        self._watched: type[ModuleType] = ModuleType
+        """The class that modules have during an import."""
+        self._totals: dict[str, Footprint] = {}
+        self._states: dict[frozenset[str], set[int]] = {}
+
+    def __contains__(self, name: str) -> bool:
+        return name in self._direct
+
+    @contextmanager
+    def importing(self, name: str) -> Iterator[None]:
+        self._direct[name].modules.update(filter(None, [name, name.rpartition(".")[0]]))
+        self._importing.append(name)
+        try:
+            yield
+        finally:
+            self._importing.pop()
+
+    def note_import(self, name: str) -> None:
+        if self._importing:
+            _convert([self._loaded.get(name)], ModuleType, self._watched)
+            importer = self._importing[-1]
+            self._direct[importer].modules.add(name)
+            if not is_stdlib(importer):
+                self._direct[importer].reads.add((id(self._loaded), name))
+
+    def note_code(self, code: CodeType) -> None:
+        """Count the names in a module's code as reads of built-ins, which no attribute reveals."""
+        if self._importing and not is_stdlib(self._importing[-1]):
+            builtins = id(_members(self._loaded["builtins"]))
+            self._direct[self._importing[-1]].reads.update((builtins, name) for name in code.co_names)
+
+    def _note_attribute(self, members: dict[str, Any], name: str) -> None:
+        module = members.get("__name__")
+        if not self._importing or is_stdlib(self._importing[-1]) or (module == "sys" and name in _IMPORT_SYSTEM):
+            return
+        footprint = self._direct[self._importing[-1]]
+        if module in self._direct and not is_stdlib(module):
+            footprint.modules.add(module)
+        else:
+            footprint.reads.add((id(members), name))
+            if name in members:
+                footprint.reads.add((id(members[name]), None))
+
+    @contextmanager
+    def recording(self, library: str) -> Iterator[None]:
+        """Record the imports in the block."""
+        self._totals.clear()
+        self._states.clear()
+        with self.importing(library), self._watching_variables(), self._watching_attributes(library):
+            yield
+
+    @contextmanager
+    def _watching_attributes(self, library: str) -> Iterator[None]:
+        def get_attribute(module: ModuleType, name: str) -> Any:
+            self._note_attribute(_members(module), name)
+            return ModuleType.__getattribute__(module, name)
+
+        watched = type("module", (ModuleType,), {"__getattribute__": get_attribute, "__slots__": ()})
+        self._watched = ModuleType if is_stdlib(library) else watched
+        _convert(self._loaded.values(), ModuleType, self._watched)
+        try:
+            yield
+        finally:
+            _convert(self._loaded.values(), watched, ModuleType)
+            del watched.__getattribute__
+
+    @contextmanager
+    def _watching_variables(self) -> Iterator[None]:
+        cls = self._loaded["os"]._Environ
+        originals = {name: vars(cls)[name] for name in ("__getitem__", "__setitem__", "__delitem__", "__iter__")}
+
+        def watched(original: Any) -> Any:
+            def method(environ: Any, *arguments: Any) -> Any:
+                key = environ.encodekey(arguments[0]) if arguments else None
+                self._direct[self._importing[-1]].reads.add((id(environ._data), key))
+                return original(environ, *arguments)
+
+            return method
+
+        for name, original in originals.items():
+            setattr(cls, name, watched(original))
+        try:
+            yield
+        finally:
+            for name, original in originals.items():
+                setattr(cls, name, original)
+
+    def total(self, name: str) -> Footprint:
+        """Return the footprint of a module together with those of all that it uses."""
+        if name not in self._totals:
+            total = self._totals[name] = Footprint({name})
+            queue = [name]
+            for module in queue:  # the list grows during the loop
+                direct = self._direct.get(module, Footprint())
+                queue += direct.modules - total.modules
+                total.modules |= direct.modules
+                total.reads |= direct.reads
+        return self._totals[name]
+
+    def sees(self, name: str, changes: list[Change], imported: Collection[str]) -> bool:
+        """Return whether the import of a module may read the changes of a process that has ``imported`` others."""
+        footprint = self.total(name)
+        changed = set()
+        for change in changes:
+            collection = change.collection
+            identity = id(collection.owner if type(collection) is Fields else collection)
+            entries = self._journal.differing(change).items()
+            keys = [key for key, value in entries if not _is_bookkeeping(collection, key, value)]
+            if keys:
+                changed.add(identity)
+                names = [None, *(key for key in keys if type(key) in (str, bytes))]
+                if any((identity, key) in footprint.reads for key in names):
+                    return True
+
+        libraries = frozenset(one for one in footprint.modules if one in imported and not is_stdlib(one))
+        state = self._states.get(libraries) or self._state_of(libraries)
+        if not state.isdisjoint(changed):
+            return True
+        self._states[libraries] = state  # unchanged, and so the same for all processes
+        return False
+
+    def _state_of(self, libraries: Collection[str]) -> set[int]:
+        """Return the ``id`` of each shared object that these modules reach without going through another one."""
+        namespaces = {name: _members(one) for name, one in self._loaded.items() if has_type(one, ModuleType)}
+        others = {id(self._loaded), *(id(members) for name, members in namespaces.items() if name not in libraries)}
+        found = set()
+        queue = [namespaces[name] for name in libraries if name in namespaces]
+        for value in queue:  # the list grows during the loop
+            key = id(value)
+            if key in self._journal.shared and key not in found and key not in others and _may_hold_settings(value):
+                found.add(key)
+                with suppress(UnreadableState):
+                    queue += reader_of(type(value))(value)[1]
+        return found
+
+
+def _convert(modules: Iterable[Any], old: type, new: type) -> None:
+    for module in modules:
+        if type(module) is old:
+            module.__class__ = new
+
+
+def _may_hold_settings(value: Any) -> bool:
+    if type(value) is FunctionType:
+        return not is_stdlib(str(value.__globals__.get("__name__")))
+    if has_type(value, type):
+        return not is_stdlib(str(dict_of(value).get("__module__", "builtins")))
+    return dict_of(type(value)).get("__module__") not in _WITHOUT_SETTINGS
+
+
+def _is_bookkeeping(collection: Any, key: Any, value: Any) -> bool:
+    """Return whether an entry of a module is a part of its package under its own name, or the warnings shown so far.
+
+    Python adds such entries for submodules, and packages do for what they export lazily.
+    """
+    if type(collection) is not dict or "__spec__" not in collection:
+        return False
+    if type(value) is ModuleType:
+        name = value.__name__
+    elif type(value) is FunctionType or has_type(value, type):
+        name = f"{value.__module__}.{value.__name__}"
+    else:
+        return bool(key == "__warningregistry__")
+    parts = name.split(".")
+    return [parts[0], parts[-1]] == [str(collection.get("__name__")).partition(".")[0], key]
