@@ -175,7 +175,8 @@ def _select_model(path: Path, class_name: str) -> type[Model]:
     if not models:
         _check_bases(_load(local_path(path).resolve()))
         expected = "a subclass of conclave.Model with at least one @rule, or of conclave.Actor"
-        raise UsageError(f"{path} defines no model: {expected}")
+        remedy = "to check a program, name the file with its subclass of conclave.Program (conclave help programs)"
+        raise UsageError(f"{path} defines no model: {expected}; {remedy}")
     names = " or ".join(f"{path}:{model.__name__}" for model in models)
     raise UsageError(f"{path} defines {len(models)} models; say which: {names}")
 
@@ -190,6 +191,8 @@ def _check_bases(module: ModuleType) -> None:
 
 
 def _load(path: Path) -> ModuleType:
+    """A file that is no model may be a real program. It is not executed, and gives an empty module."""
+    from conclave.checking.loading.model_files import may_define_model
     from conclave.checking.loading.sibling_modules import (
         NoBytecodeLoader,
         package_of,
@@ -207,6 +210,8 @@ def _load(path: Path) -> ModuleType:
 
     if path.suffix != ".py":
         raise UsageError(f"{path} is not a Python file: a model stands in a file whose name ends in .py")
+    if _read_or_none(path) is not None and not may_define_model(path):
+        return ModuleType(name)
     spec = importlib.util.spec_from_file_location(name, path, loader=NoBytecodeLoader(name, str(path)))
     assert spec is not None and spec.loader is not None
     module = importlib.util.module_from_spec(spec)

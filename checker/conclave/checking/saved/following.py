@@ -4,13 +4,15 @@ Only enabled steps are taken, so the result is a run of the model, whatever the 
 """
 
 import linecache
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace
 from itertools import islice, product, repeat
+from operator import eq
 from typing import Any
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import Beyond, Disabled
+from conclave.base.masking import fits, masked
 from conclave.checking.saved.saved_run import TIME, SavedRun, SavedStep, value_text
 from conclave.checking.saved.times import saved_ticks
 from conclave.language.data.initial_values import InitialValues
@@ -78,7 +80,7 @@ def _name_of(model: Model, saved: SavedStep) -> str:
     for rule in model.rules:
         if rule.name == saved.rule and len(rule.parameters) == 1 and apart.isdecimal():
             return step_name(model, rule, Step(rule.name, (Argument("apart", rule.parameters[0].type, int(apart)),)))
-    return str(saved)
+    return masked(str(saved))
 
 
 def _initial_state(model: Model, saved: SavedRun) -> State | None:
@@ -148,7 +150,7 @@ class _Follower:
         if len(names) == len(arguments) and {*names} != {*arguments}:  # parameters were renamed
             arguments = dict(zip(names, arguments.values(), strict=True))
 
-        steps = list(self._matching(rule, arguments))
+        steps = list(self._matching(rule, arguments)) or list(self._matching(rule, arguments, fits))
         if rule is self._wait:
             ticks = saved_ticks(self._model, wanted)
             possible = possible_ticks(self._interpreter, self._state, ticks)
@@ -174,12 +176,14 @@ class _Follower:
             self.reason = self._why_disabled(rule, steps[0])
         return False
 
-    def _matching(self, rule: Rule, wanted: dict[str, str | int]) -> Iterator[Step]:
+    def _matching(
+        self, rule: Rule, wanted: dict[str, str | int], agree: Callable[[str, str], bool] = eq
+    ) -> Iterator[Step]:
         for step in self._interpreter.steps(self._state, [rule]):
             arguments = []
             for argument in step.arguments:
                 value = wanted.get(argument.name)
-                if isinstance(value, str) and argument.type.show(argument.value) != value:
+                if isinstance(value, str) and not agree(argument.type.show(argument.value), value):
                     break
                 # Seeds and counts are too many for the interpreter to list.
                 is_free = not argument.is_shown or rule.timing is Pace.TICK

@@ -5,6 +5,7 @@ from collections.abc import Iterable
 from itertools import groupby
 
 from conclave.base.errors import Position
+from conclave.base.masking import masked
 from conclave.command.reports.markup import Markup, element, join
 from conclave.command.reports.page import paragraph
 from conclave.semantics.traces.trace_text import format_position
@@ -35,7 +36,7 @@ def source_excerpts(places: Iterable[tuple[str, int]], style: str) -> Markup:
 def _excerpt(file: str, numbers: list[int], marked: set[int], style: str) -> Markup:
     rows = []
     for number in numbers:
-        code = linecache.getline(file, number).rstrip()
+        code = masked(linecache.getline(file, number)).rstrip()
         classes = f"code-line {style}" if number in marked else "code-line"
         indent = f"--indent: {len(code) - len(code.lstrip())}"
         rows.append(element("span", element("span", str(number), class_="number"), code, class_=classes, style=indent))

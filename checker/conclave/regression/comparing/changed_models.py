@@ -18,8 +18,8 @@ from conclave.base.errors import ConclaveError
 from conclave.base.sent_files import PACKAGE
 from conclave.checking.loading.dependencies import dependencies_of
 from conclave.checking.loading.find_model import models_in_file
+from conclave.checking.loading.model_files import model_files
 from conclave.language.model import Model
-from conclave.regression.comparing.model_files import model_files
 from conclave.regression.comparing.old_tree import (
     ModelVersion,
     OldTree,

@@ -8,6 +8,7 @@ from functools import partial
 from typing import Any
 
 from conclave.base.deadline import GaveUp
+from conclave.base.masking import masked, masked_under
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.systems.actors.actor import state_of
 from conclave.systems.actors.runtime import Reply, Request, Runtime
@@ -27,7 +28,7 @@ def format_message(message: Any) -> str:
     if isinstance(message, Request | Reply):
         number = f" #{message.number}" if message.number else ""
         return f"{type(message).__name__.lower()}{number} {format_message(message.body)}"
-    return message if type(message) is str and message else format_value(message)
+    return masked(message) if type(message) is str and message else format_value(message)
 
 
 def has_type(value: Any, kinds: Any) -> bool:
@@ -38,7 +39,7 @@ def has_type(value: Any, kinds: Any) -> bool:
 def format_value(value: Any, depth: int = _MAX_DEPTH, is_own: _Filter = _every) -> str:
     """Format a value. An object of a library, for which ``is_own`` is false, is shown by its class."""
     try:
-        return _format_value(value, depth, is_own)
+        return masked(_format_value(value, depth, is_own))
     except (KeyboardInterrupt, GaveUp):
         raise
     except BaseException:  # its methods may fail, or need the machine of a program
@@ -89,7 +90,8 @@ def format_state(runtime: Runtime, hides_private: bool = False) -> dict[str, str
         parts |= election_parts(actor)
         parts |= _suspended_frames(runtime)
     shown = [key for key in runtime.disk if not (hides_private and isinstance(key, str) and key.startswith("_"))]
-    return parts | {f"disk[{format_value(key)}]": format_value(runtime.disk[key]) for key in shown}
+    disk = {f"disk[{format_value(key)}]": format_value(runtime.disk[key]) for key in shown}
+    return parts | {name: masked_under(name, text) for name, text in disk.items()}
 
 
 def format_all_attributes(runtime: Runtime) -> dict[str, str]:
@@ -125,7 +127,7 @@ def flatten(
             entries = {f"[{format_value(key)}]": item for key, item in value.items()}
             yield from flatten(path, entries, depth, inner, is_own)
         else:
-            yield path, format_value(value, 3, is_own)
+            yield path, masked_under(path, format_value(value, 3, is_own))
 
 
 def _is_record(value: Any) -> bool:

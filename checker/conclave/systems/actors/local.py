@@ -20,6 +20,7 @@ from typing import Any, ClassVar, NamedTuple
 
 from conclave.base.deadline import check_interrupt
 from conclave.base.errors import ModelFault, ModelMistake, Position
+from conclave.base.masking import masked
 from conclave.base.text import Summarized
 from conclave.base.work import ACTOR_MOVE, SNAPSHOT_VALUE, spend
 from conclave.language.diagnostics.source_positions import class_position, is_checker_file, position_of
@@ -379,7 +380,7 @@ class Behavior:
             counts = tuple(len(options) for _, options in process.chosen)
             chosen = tuple(self._shown_choices(process))
         if output is not None and output.tell():
-            shown += [f"| {line}" for line in output.getvalue().splitlines()[:_MAX_OUTPUT_LINES]]
+            shown += [f"| {line}" for line in masked(output.getvalue()).splitlines()[:_MAX_OUTPUT_LINES]]
         shown += lines
 
         if failure is not None or not is_within:
@@ -595,7 +596,7 @@ class Behavior:
             frames = [frame for frame in frames if frame.filename != ast.__file__]
             frames.append(traceback.FrameSummary(error.filename, error.lineno, "<module>"))
         calls = traceback.format_list(frames[-_MAX_TRACEBACK_FRAMES:])
-        lines = "".join(["Traceback (most recent call last):\n", *calls, problem])
+        lines = "".join(["Traceback (most recent call last):\n", *map(masked, calls), problem])
         position = user_position(reversed(list(traceback.walk_tb(error.__traceback__))))
         return ModelFault(problem, position or self._position("", me)), lines.splitlines()
 
@@ -603,7 +604,7 @@ class Behavior:
 def _whole_message(error: BaseException) -> str:
     # A syntax error begins with its place, which is indented.
     message = "".join(dropwhile(lambda line: line[0] == " ", traceback.format_exception_only(error)))
-    text = " ".join(filter(None, map(str.strip, message.splitlines())))
+    text = " ".join(filter(None, map(str.strip, masked(message).splitlines())))
     text = re.sub(r"^[\w.]*model_[0-9a-f]{16}\.", "", text)  # the name under which the checked file is imported
     if isinstance(error, BaseExceptionGroup):
         return f"{text}: {'; '.join(map(_whole_message, error.exceptions))}"

@@ -2,6 +2,7 @@
 
 import re
 
+from conclave.base.masking import masked
 from conclave.semantics.traces.trace_text import one_line
 
 _MAX_BYTES = 1 << 16
@@ -27,7 +28,7 @@ class LogTail:
 
     def lines(self) -> list[str]:
         """Return the last lines. If the cause of a crash is further up, they begin with that."""
-        text = _COLOR.sub("", self._bytes.decode(errors="backslashreplace"))
+        text = masked(_COLOR.sub("", self._bytes.decode(errors="backslashreplace")))
         lines = [line.rstrip() for line in text.split("\n") if line.strip()]
         first = max(0, len(lines) - _MAX_LINES)
         cause = max((k for k, line in enumerate(lines) if _CAUSE.match(line)), default=first)

@@ -1,5 +1,6 @@
 """How the messages of executable nodes are shown."""
 
+from conclave.base.masking import masked
 from conclave.semantics.traces.trace_text import truncate
 from conclave.systems.executables.protocol import Json
 
@@ -12,4 +13,4 @@ def describe(message: Json, label: str) -> str:
 
 
 def shortened(value: Json) -> str:
-    return truncate(value, _MAX_LENGTH)
+    return truncate(masked(value), _MAX_LENGTH)

@@ -11,6 +11,7 @@ from collections.abc import Mapping, Sequence
 from operator import attrgetter
 from typing import Any, NamedTuple
 
+from conclave.base.masking import masked
 from conclave.base.numerals import plural
 from conclave.language.diagnostics.mistakes import did_you_mean
 from conclave.semantics.traces.trace_text import one_line
@@ -119,8 +120,8 @@ def is_start_event(event: bytes) -> bool:
 
 def quoted(line: bytes | str) -> str:
     """Return the beginning of a node's text, as one line that is safe to print."""
-    text = line if isinstance(line, str) else line[: 4 * _MAX_QUOTE + 4].decode(errors="backslashreplace")
-    text = text.rstrip("\r\n")
+    text = line if isinstance(line, str) else line.decode(errors="backslashreplace")
+    text = masked(text).rstrip("\r\n")
     return one_line(text[:_MAX_QUOTE]) + ("..." if len(text) > _MAX_QUOTE else "")
 
 
@@ -254,6 +255,7 @@ def _sends(sends: object, targets: int) -> tuple[Send, ...]:
         label = send.get("label", "")
         if type(label) is not str:
             raise _wrong(f'"label" of send[{index}]', label, "a string")
+        label = label and masked(label)
         if len(label) > MAX_LABEL:
             label = label[: MAX_LABEL - 3] + "..."
         found.append(Send(to, canonical(send["message"]), one_line(label)))

@@ -10,6 +10,7 @@ from collections import defaultdict
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, cast
 
+from conclave.base.masking import MASK, masked, masked_bytes
 from conclave.systems.actors.formatting import election_parts, flatten, format_message, format_value, has_type
 from conclave.systems.programs.machine import pids
 from conclave.systems.programs.machine.file_system import INTERRUPT
@@ -24,6 +25,9 @@ if TYPE_CHECKING:
 
 _MAX_WORD = 36
 _MAX_PAYLOAD = 160
+_WORD = rb"\$\d+\r\n.*\r\n"
+_AUTH = rb"\$4\r\nAUTH\r\n"
+_REDIS_LOGIN = re.compile(rb"(?i)(\*2\r\n%b|(?:\*3|\nHELLO\r\n\$1\r\n\d)\r\n%b%b)%b" % (_AUTH, _AUTH, _WORD, _WORD))
 _RESP = re.compile(rb"([*$%>:]-?\d+|_|[+-][A-Z].*?)\r\n(.*\r\n)?", re.DOTALL)
 
 
@@ -36,9 +40,9 @@ def format_packet(message: object, servers: Iterable[type[Server]] = ()) -> str:
     if isinstance(message, Reset):
         return "[connection reset]"
     if isinstance(message, FileCall):
-        return _format_call(message)
+        return masked(_format_call(message))
     if isinstance(message, FileResult):
-        return _format_result(message)
+        return masked(_format_result(message))
     return format_message(message)
 
 
@@ -82,7 +86,7 @@ def _format_segment(segment: Segment, servers: Iterable[type[Server]]) -> str:
         parts.append(f"[connect to {segment.opens}]")
     if segment.data:
         texts = (server.describe(segment.data, segment.from_client) for server in servers)
-        parts.append(next(filter(None, texts), None) or format_bytes(segment.data))
+        parts.append(masked(next(filter(None, texts), "")) or format_bytes(segment.data))
     if segment.resets:
         parts.append("[reset]")
     elif segment.closes:
@@ -100,9 +104,15 @@ def _without_length_prefix(data: bytes) -> bytes:
     return data
 
 
+def without_redis_passwords(data: bytes) -> bytes:
+    """Mask the last argument of ``AUTH``, and the password in ``HELLO``."""
+    return _REDIS_LOGIN.sub(rb"\1$3\r\n%b\r\n" % MASK.encode(), data)
+
+
 def format_bytes(data: bytes) -> str:
     """Format text, which includes JSON, as it is; Redis's protocol without its framing; a pickle by its value."""
-    text = _without_length_prefix(data)
+    payload = _without_length_prefix(data)
+    text = masked_bytes(without_redis_passwords(payload))
 
     if _RESP.fullmatch(text):
         lines = (re.sub(rb"^[+:-]", b"", re.sub(rb"^(_|[$*]-1)$", b"nil", line)) for line in text.split(b"\r\n"))
@@ -111,7 +121,7 @@ def format_bytes(data: bytes) -> str:
 
     decoded = text.decode(errors="replace").rstrip("\r\n").replace("\r\n", "\n").replace("\n", " ⏎ ")
     is_text = decoded.strip() and decoded.isprintable() and "\ufffd" not in decoded
-    shown = decoded if is_text else format_pickles(text) or repr(data)
+    shown = decoded if is_text else format_pickles(payload) or repr(data.removesuffix(payload) + text)
     return shown if len(shown) <= _MAX_PAYLOAD else f"{shown[:_MAX_PAYLOAD]}..."
 
 
@@ -124,7 +134,7 @@ def format_program(process: ProgramProcess) -> dict[str, str]:
 
     places = defaultdict[str, list[str]](list)
     for name, position in process.waits(stacks):
-        source = textwrap.shorten(linecache.getline(position.file, position.line).partition("  #")[0], 60)
+        source = textwrap.shorten(masked(linecache.getline(position.file, position.line)).partition("  #")[0], 60)
         places[f"{name} waits at"].append(f"{os.path.basename(position.file)}:{position.line} `{source}`")
     parts |= {name: " and ".join(sorted(lines)) for name, lines in places.items()}
     return parts | format_files(process)

@@ -5,6 +5,8 @@ from collections.abc import Iterator
 from types import FrameType
 from typing import Any
 
+from conclave.base.masking import masked
+
 _MAX_LENGTH = 140
 _MAX_SHOWN = 2
 _CONTROL_FLOW = {
@@ -31,7 +33,7 @@ class SwallowedErrors:
         is_of_network = any(word in cls.__name__ for word in ("Connection", "Interface", "Timeout"))
         key = not is_own, is_of_network, file, handler.f_lineno, cls.__name__
         if key not in self._texts and isinstance(error, Exception) and cls.__name__ not in _CONTROL_FLOW:
-            self._texts[key] = " ".join(" ".join(dict.fromkeys(_details(error))).split())[:_MAX_LENGTH]
+            self._texts[key] = " ".join(masked(" ".join(dict.fromkeys(_details(error)))).split())[:_MAX_LENGTH]
 
     def describe(self) -> str:
         """Return a clause about the likeliest causes, or nothing."""

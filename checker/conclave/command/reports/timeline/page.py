@@ -4,6 +4,7 @@ import linecache
 import os
 from typing import Any
 
+from conclave.base.masking import masked
 from conclave.command.reports.markup import Markup, element, embedded_json
 from conclave.command.reports.page import paragraph
 from conclave.command.reports.timeline.diagram import arrows_of, lane_kind
@@ -83,6 +84,7 @@ def timeline_data(timeline: Timeline) -> dict[str, Any]:
         for entry in timeline.entries
     ]
     sources = [
-        {"name": os.path.basename(file), "lines": [*map(str.rstrip, linecache.getlines(file))]} for file in files
+        {"name": os.path.basename(file), "lines": [masked(line).rstrip() for line in linecache.getlines(file)]}
+        for file in files
     ]
     return {"entries": entries, "files": sources}

@@ -14,6 +14,7 @@ from contextlib import contextmanager
 from typing import Any
 
 from conclave.base.errors import ModelFault, ModelMistake
+from conclave.base.masking import masked_under
 from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.tables import ROW_LOCK
 from conclave.systems.actors.actor import has_local_is_rightful
@@ -158,7 +159,11 @@ class NodeBehavior(Behavior, RunBehavior):
             return self._format_state(self.live(local))
         view = local.view
         parts = {"leader": str(view.leader), "term": str(view.term)} if view.is_running else {}
-        parts |= {name: shortened(canonical(value)) for name, value in view.values.items() if name not in parts}
+        parts |= {
+            name: masked_under(name, shortened(canonical(value)))
+            for name, value in view.values.items()
+            if name not in parts
+        }
         return parts if view.disk is None else parts | {"disk": shortened(view.disk)}
 
     # Time

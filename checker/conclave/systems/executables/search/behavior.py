@@ -12,6 +12,7 @@ from collections.abc import Hashable, Sequence
 from typing import Any
 
 from conclave.base.errors import ModelFault
+from conclave.base.masking import masked_under
 from conclave.base.numerals import format_count
 from conclave.base.text import Summarized
 from conclave.language.diagnostics.source_positions import class_position
@@ -224,4 +225,6 @@ class SearchBehavior(Behavior):
 
 def _formatted(template: str, values: dict[str, Any]) -> dict[str, str]:
     # ``repr`` escapes what a terminal would take for a command.
-    return {template.format(repr(name)[1:-1]): format_value(value) for name, value in values.items()}
+    return {
+        template.format(repr(name)[1:-1]): masked_under(name, format_value(value)) for name, value in values.items()
+    }

@@ -15,6 +15,7 @@ from collections.abc import Iterator, Sequence
 from operator import attrgetter
 
 from conclave.base.errors import Position
+from conclave.base.masking import masked
 from conclave.language.model import RuleAction
 from conclave.semantics.traces.arrows import MessageOutcome
 from conclave.semantics.traces.timeline import Direction, Standing, Timeline, TimelineEntry, format_seconds
@@ -640,4 +641,4 @@ def _shortened(text: str) -> str:
 
 
 def _source_of(position: Position) -> str:
-    return textwrap.shorten(linecache.getline(position.file, position.line).partition("  #")[0], _MAX_VALUE)
+    return textwrap.shorten(masked(linecache.getline(position.file, position.line)).partition("  #")[0], _MAX_VALUE)

@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 
 from conclave.base.deadline import GaveUp, check_deadlines
 from conclave.base.errors import Position
+from conclave.base.masking import masked
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.language.tables import ROW_LOCK
 from conclave.systems.actors.formatting import flatten, format_state
@@ -392,7 +393,7 @@ class _Watch:
             own = {k: v for k, v in frame.f_locals.items() if k.isidentifier() and not k.startswith(HIDDEN)}
             variables = self._quietly(lambda: _flattened(self._process, own)) or {}
             variables = _with_times(self._process, variables, self._moment.milliseconds)
-        message = self._quietly(lambda: " ".join(str(error).split())) or ""
+        message = self._quietly(lambda: " ".join(masked(str(error)).split())) or ""
         self._note.raised.append(Raised(name, message, position, variables))
 
     def _look_for_turn(self) -> None:

@@ -6,9 +6,10 @@ import re
 from collections.abc import Sequence
 from datetime import UTC, datetime
 
+from conclave.base.masking import masked
 from conclave.semantics.traces.timeline import format_seconds
 from conclave.systems.programs.config import ProgramConfig
-from conclave.systems.programs.formatting import format_bytes, format_packet
+from conclave.systems.programs.formatting import format_bytes, format_packet, without_redis_passwords
 from conclave.systems.programs.machine.clock import WALL
 from conclave.systems.programs.machine.packets import Datagram, FileCall, FileResult, Segment
 from conclave.systems.programs.machine.volume import Opened
@@ -123,13 +124,14 @@ class Payloads:
             if segment.from_client and (text in _POSTGRES_GREETINGS or conversation.only_prepares):
                 self.greetings.add(letter)
         elif issubclass(server, RedisServer) and segment.from_client:
-            commands = split_commands(segment.data)
+            commands = split_commands(without_redis_passwords(segment.data))
             text = "; ".join(map(_format_command, commands))
             if commands and all(command[0].upper() in _REDIS_GREETINGS for command in commands if command):
                 self.greetings.add(letter)
         elif issubclass(server, Server):
             text = server.describe(segment.data, segment.from_client)
-        return text or HttpServer.describe(segment.data, segment.from_client) or format_bytes(segment.data)
+        text = text or HttpServer.describe(segment.data, segment.from_client)
+        return masked(text) if text else format_bytes(segment.data)
 
 
 def _format_command(command: Sequence[bytes]) -> str:

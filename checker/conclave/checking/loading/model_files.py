@@ -1,0 +1,236 @@
+"""Static analysis that finds the Python files which may define a model, without running them."""
+
+import ast
+import re
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass, field
+from functools import lru_cache
+from importlib import import_module
+from importlib.util import find_spec
+from pathlib import Path
+from warnings import catch_warnings
+
+from conclave.checking.loading.sibling_modules import package_of
+from conclave.language.diagnostics.import_draws import is_stdlib
+
+_CLASS_MAKERS = {"make_dataclass", "new_class"}
+_DYNAMIC_IMPORTS = {"__import__", "import_module", "module_from_spec", "run_module", "run_path"}
+
+
+@dataclass(frozen=True)
+class _Outline:
+    """The imports and definitions of a file. Dotted names are split into their parts.
+
+    derived: each name that the file defines, with the names from which it is built.
+    bases: the names from which it builds classes at its top level.
+    factories: its functions that make a class.
+    calls: for each call at its top level, the names in the function and those in the whole call.
+    sources: for each imported name, the level and the dotted name of the import. ``*`` may have several.
+    """
+
+    imports: set[str] = field(default_factory=set)
+    from_conclave: set[str] = field(default_factory=set)
+    derived: list[tuple[str, set[str]]] = field(default_factory=list)
+    bases: set[str] = field(default_factory=set)
+    factories: set[str] = field(default_factory=set)
+    calls: list[tuple[set[str], set[str]]] = field(default_factory=list)
+    sources: list[tuple[str, int, str]] = field(default_factory=list)
+
+
+def may_define_model(path: Path) -> bool:
+    """Return False if the sources of a file and of its imports show that none of its classes is a model.
+
+    A file with a mistake counts as a model if it looks like one, so that loading it can name the mistake.
+    """
+    outline = _outline(path.read_bytes())
+    if outline is None or model_files([path]):
+        return True
+
+    bases = _with_parts(outline.bases, outline)
+    known = _defined(outline)
+    if bases & _DYNAMIC_IMPORTS or ("*" not in known and (bases - known) & {*import_module("conclave").__all__}):
+        return True
+
+    files = [path]
+    called = {name for function, _ in outline.calls for name in function}
+    for file, is_base in _imported_files(path, outline, bases | _with_parts(called, outline), bases, set()):
+        if file is not None:
+            files.append(file)
+        elif is_base:  # the file may change ``sys.path``
+            return True
+    return path in model_files(files)
+
+
+def _with_parts(names: set[str], outline: _Outline) -> set[str]:
+    """Add the names from which a file builds these."""
+    names = set(names)
+    while new := {part for name, parts in outline.derived if name in names for part in parts} - names:
+        names |= new
+    return names
+
+
+def _imported_files(
+    path: Path, outline: _Outline, names: set[str], bases: set[str], seen: set[tuple[Path, frozenset[str]]]
+) -> Iterator[tuple[Path | None, bool]]:
+    """Yield the files from which names may come, or None for a missing one, and whether it is for one of ``bases``."""
+    for name, level, dotted in outline.sources:
+        parts = dotted.split(".")
+        if name not in {*names, "*"} or (not level and parts[0] == "conclave"):
+            continue
+        folders = [path.parents[level - 1]] if 0 < level <= len(path.parents) else _folders_with(parts[0], path)
+        stems = [folder.joinpath(*parts[:end]) for folder in folders for end in range(not level, len(parts) + 1)]
+        stems += [stem / attribute for stem in stems if stem.is_dir() for attribute in names]
+        files = [file for stem in stems for file in (Path(f"{stem}.py"), stem / "__init__.py") if file.is_file()]
+        if not files and not is_stdlib(dotted) and not folders[2:]:
+            yield None, name in bases or (name == "*" and bool(bases))
+
+        for file in files:
+            yield file, False
+            inner = _outline(file.read_bytes()) or _Outline()
+            wanted = _with_parts(
+                {parts[-1], *(names if name == "*" or parts[-1] not in _defined(inner) else ())}, inner
+            )
+            if (file, frozenset(wanted)) not in seen:
+                seen.add((file, frozenset(wanted)))
+                yield from _imported_files(file, inner, wanted, set(), seen)
+
+
+def _defined(outline: _Outline) -> set[str]:
+    return {name for name, *_ in (*outline.derived, *outline.sources)}
+
+
+def _folders_with(top: str, importer: Path) -> list[Path]:
+    """Return the two folders in which a file finds its siblings, and those in which a module is installed."""
+    folders = [importer.parent, package_of(importer)[1]]
+    with suppress(ImportError, ValueError):
+        if not is_stdlib(top) and (spec := find_spec(top)):  # this runs nothing, since the name has no dot
+            folders += [Path(place).parent for place in spec.submodule_search_locations or [spec.origin or ""]]
+    return folders
+
+
+def model_files(files: Iterable[Path]) -> list[Path]:
+    """Return the files that import Conclave and subclass one of its classes, directly, indirectly or by a function.
+
+    Files that mention Conclave but have a syntax error are included.
+    """
+    texts = {path: path.read_bytes() for path in files}
+    outlines: dict[Path, _Outline] = {}
+    unreadable: list[Path] = []
+
+    # First follow the imports backwards, from Conclave to the files that reach it. A search for the name
+    # spares parsing most files.
+    reached = {"conclave"}
+    while reached:
+        mention = re.compile(b"|".join(rb"\b%s\b" % re.escape(name.encode()) for name in sorted(reached)))
+        wanted = reached
+        reached = set()
+        for path in [path for path, text in texts.items() if mention.search(text)]:
+            outline = _outline(texts[path])
+            if outline is None:
+                unreadable.append(path)
+            elif outline.imports & wanted:
+                outlines[path] = outline
+                reached.add(path.parent.name if path.stem == "__init__" else path.stem)
+            else:
+                continue
+            del texts[path]
+
+    # Then follow the definitions forwards, from Conclave's names to all that are built from them.
+    model_names = {*import_module("conclave").__all__}.union(*(o.from_conclave for o in outlines.values()))
+    derived = [pair for outline in outlines.values() for pair in outline.derived]
+    model_names = _with_derived(model_names, derived)
+    factories = _with_derived({name for outline in outlines.values() for name in outline.factories}, derived)
+
+    def has_model(outline: _Outline) -> bool:
+        made = (names for function, names in outline.calls if function & factories)
+        return any(names & model_names for names in (outline.bases, *made))
+
+    return sorted([*unreadable, *(path for path, outline in outlines.items() if has_model(outline))])
+
+
+def _with_derived(names: set[str], derived: list[tuple[str, set[str]]]) -> set[str]:
+    while new := {name for name, parts in derived if name not in names and parts & names}:
+        names = names | new
+    return names
+
+
+@lru_cache(64)
+def _outline(text: bytes) -> _Outline | None:
+    try:
+        with catch_warnings(action="ignore"):  # loading the file shows them
+            tree = ast.parse(text)
+    except (SyntaxError, ValueError, RecursionError, MemoryError):
+        return None
+
+    outline = _Outline()
+    for node in _statements(tree.body):
+        if isinstance(node, ast.Import | ast.ImportFrom):
+            _add_import(outline, node)
+        elif isinstance(node, ast.ClassDef):
+            outline.derived.append((node.name, _bases_of(node)))
+
+    for node in _statements(tree.body, is_top_level=True):
+        if isinstance(node, ast.ClassDef):
+            outline.bases.update(_bases_of(node))
+        elif isinstance(node, ast.FunctionDef):
+            parts = [*ast.walk(node)]
+            results = [part for part in parts if isinstance(part, ast.Return)]
+            if any(map(_makes_class, parts)):
+                outline.factories.add(node.name)
+                results = [node]
+            outline.derived.append((node.name, names_in(results)))
+        elif isinstance(node, ast.For):
+            outline.derived.extend((name, names_in([node.iter])) for name in names_in([node.target]))
+        elif isinstance(node, ast.Assign | ast.AnnAssign | ast.Expr) and node.value is not None:
+            targets = getattr(node, "targets", None) or [getattr(node, "target", ast.Pass())]
+            outline.derived.extend((name, names_in([node.value])) for name in names_in(targets))
+            calls = [part for part in ast.walk(node.value) if isinstance(part, ast.Call)]
+            outline.bases.update(names_in(filter(_makes_class, calls)))
+            outline.calls.extend((names_in([call.func]), names_in([call])) for call in calls)
+    if "*" in outline.from_conclave:
+        outline.from_conclave.update(outline.bases)
+    return outline
+
+
+def _add_import(outline: _Outline, node: ast.Import | ast.ImportFrom) -> None:
+    module = getattr(node, "module", None) or ""
+    for alias in node.names:
+        dotted = f"{module}.{alias.name}".lstrip(".")
+        name = alias.asname or alias.name.partition(".")[0]
+        outline.imports.update(dotted.split("."))
+        outline.sources.append((name, getattr(node, "level", 0), dotted))
+        if alias.asname:
+            outline.derived.append((name, {alias.name}))
+        if dotted.partition(".")[0] == "conclave" and module != "conclave":
+            outline.from_conclave.add(name)
+    if isinstance(node, ast.ImportFrom) and not module:  # from . import *
+        outline.imports.add("__init__")
+
+
+def _bases_of(node: ast.ClassDef) -> set[str]:
+    """A class with rules that lacks its base class is a model with a mistake."""
+    marks = [mark for member in node.body for mark in getattr(member, "decorator_list", ())]
+    return names_in([*(node.bases or marks), *node.decorator_list])
+
+
+def _makes_class(node: ast.AST) -> bool:
+    if not isinstance(node, ast.Call):
+        return isinstance(node, ast.ClassDef)
+    names = names_in([node.func])
+    return bool(names & _CLASS_MAKERS) or ("type" in names and len(node.args) == 3)
+
+
+def _statements(nodes: Iterable[ast.AST], is_top_level: bool = False) -> Iterator[ast.AST]:
+    for node in nodes:
+        if not isinstance(node, ast.expr):
+            yield node
+            if not (is_top_level and isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef)):
+                yield from _statements(ast.iter_child_nodes(node), is_top_level)
+
+
+def names_in(nodes: Iterable[ast.AST]) -> set[str]:
+    """Return the identifiers and attribute names that occur in the syntax trees."""
+    parts = [part for node in nodes for part in ast.walk(node)]
+    names = {part.id for part in parts if isinstance(part, ast.Name)}
+    return names | {part.attr for part in parts if isinstance(part, ast.Attribute)}
