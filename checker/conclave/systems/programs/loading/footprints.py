@@ -200,10 +200,9 @@ def _may_hold_settings(value: Any) -> bool:
 
 
 def _is_bookkeeping(collection: Any, key: Any, value: Any) -> bool:
-    """Return whether an entry of a module is a part of its package under its own name, or the warnings shown so far.
-
-    Python adds such entries for submodules, and packages do for what they export lazily.
-    """
+    """Return whether an entry only notes what is there: a submodule, a lazy export, a cached class, or a warning."""
+    if type(key) is tuple:
+        return has_type(value, type)
     if type(collection) is not dict or "__spec__" not in collection:
         return False
     if type(value) is ModuleType:

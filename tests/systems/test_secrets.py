@@ -1,0 +1,145 @@
+"""No output of a check of real code has a secret, and its saved runs replay with another value. All are made up."""
+
+import json
+import sys
+
+import pytest
+
+from conclave.command.main import main
+
+SECRET = "MADE-UP-0123456789-abcdefghijklmnopqrstuvwxyz-0123456789"
+STORE = """
+import os, time
+from conclave import Party, PostgresServer, Program, RedisServer, ZooKeeperServer
+class Node(Program):
+    store = Party("store", actor={})
+    claims = ("uniqueness",)
+    def main(self):
+        self.value = value = os.environ["CLUSTER"]
+        print("uses", value)
+        {}
+        self.leader = self.me
+        time.sleep(1)
+"""
+ACTOR = """
+import os
+from conclave import Actor
+VALUE = os.environ["CLUSTER"]
+class Node(Actor):
+    claims = ("uniqueness",)
+    def on_start(self):
+        self.value = self.disk["value"] = VALUE
+        self.send(1 - self.me, ("join", VALUE))
+    def on_message(self, sender, message):
+        print(message)
+        {}
+"""
+ADAPTER = """
+import json, os, sys
+value = os.environ["CLUSTER"]
+for line in sys.stdin:
+    event = json.loads(line)
+    print(value, file=sys.stderr)
+    reply = {"state": {"value": value}, "disk": value}
+    if event["event"] == "start":
+        me = event["me"]
+        reply["send"] = [{"to": 1 - me, "message": value}, {"to": 1 - me, "message": 0, "label": "x" * 30 + value}]
+    elif event["event"] == "message" and sys.argv[1:]:
+        sys.exit(value)
+    elif event["event"] == "message":
+        reply["leader"] = me
+    print(json.dumps(reply), flush=True)
+"""
+EXECUTABLE = f"""
+from conclave import Executable
+class Node(Executable):
+    command = "{sys.executable} adapter.py{{}}"
+    claims = ("uniqueness",)
+"""
+HTTP = """
+import socket, time
+from conclave import Program
+class Node(Program):
+    claims = ("uniqueness",)
+    def main(self):
+        value = open("credential.txt").read
+        if self.me == 0:
+            server = socket.create_server(("", 80))
+            self.request = server.accept()[0].recv(999)
+        else:
+            time.sleep(1)
+            client = socket.create_connection(("localhost", 80))
+            client.sendall(f"GET / HTTP/1.1\\r\\nAuthorization: Bearer {value()}\\r\\n\\r\\n".encode())
+        self.leader = self.me
+        time.sleep(9)
+"""
+CASES = {
+    "redis": STORE.format("RedisServer", "import redis; redis.Redis(password=value[::-1]).set('leader', value)"),
+    "postgres": STORE.format(
+        "PostgresServer", "import pg8000.native as pg; pg.Connection('me', password=value).run('SELECT :v', v=value)"
+    ),
+    "zookeeper": STORE.format(
+        "ZooKeeperServer",
+        "from kazoo.client import KazooClient; self.zk = KazooClient(auth_data=[('digest', 'me:' + value[::-1])]); "
+        "self.zk.start(); self.zk.create('/a', value.encode(), sequence=True)",
+    ),
+    "failing program": STORE.format("RedisServer", "int(value)"),
+    "http": HTTP,
+    "actor": ACTOR.format("self.leader = self.me"),
+    "failing actor": ACTOR.format("raise ValueError(message)"),
+    "executable": EXECUTABLE.format(""),
+    "failing executable": EXECUTABLE.format(" fail"),
+}
+NEEDS = {"redis": "fakeredis", "failing program": "fakeredis", "postgres": "pglast", "zookeeper": "kazoo"}
+
+
+@pytest.fixture
+def write(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+    def write(kind, name, value):
+        pytest.importorskip(NEEDS.get(kind, "conclave"))
+        monkeypatch.setenv("CLUSTER", value)
+        (tmp_path / "credential.txt").write_text(value[::-1])
+        (tmp_path / "adapter.py").write_text(ADAPTER)
+        (tmp_path / name).write_text(CASES[kind])
+
+    return write
+
+
+@pytest.mark.parametrize(
+    "kind", [kind if kind == "actor" else pytest.param(kind, marks=pytest.mark.middle) for kind in CASES]
+)
+def test_no_output_has_a_secret_and_the_run_replays_elsewhere(write, tmp_path, capsys, kind):
+    write(kind, "node.py", SECRET)
+    files = ["--save", "out.json", "--itf", "out.itf.json", "--report", "out.html"]
+    assert main(["run", "node.py", "n=2", *files]) == 1
+    for options in (["--json"], ["--all"], []):
+        assert main(["replay", "out.json", *options]) == 1
+    assert main(["run", "node.py", "n=2", "--json", "--engine", "simulate"]) == 1
+
+    outputs = {path.name: path.read_text() for path in tmp_path.glob("out.*")}
+    assert len(outputs) == 3
+    outputs["terminal"] = "".join(capsys.readouterr())
+    assert "<$CLUSTER>" in outputs["terminal"] or "***" in outputs["terminal"] + outputs["out.itf.json"]
+    for name, text in outputs.items():
+        pieces = (SECRET[:7], SECRET[::-1][:14])
+        assert not [(name, text[max(at - 80, 0) : at + 30]) for at in map(text.find, pieces) if at >= 0]
+
+    for number, value in enumerate(["ANOTHER-MADE-UP-VALUE", "x"]):
+        write(kind, f"other{number}.py", value)
+        saved = json.loads(outputs["out.json"]) | {"model": f"other{number}.py"}
+        (tmp_path / "moved.json").write_text(json.dumps(saved))
+        assert main(["replay", "moved.json"]) == 1
+        assert "no longer possible" not in capsys.readouterr().out
+
+
+def test_a_run_that_was_saved_with_its_secret_replays(write, tmp_path, capsys):
+    write("actor", "node.py", SECRET)
+    main(["run", "node.py", "n=2", "--save", "out.json"])
+    saved = tmp_path / "out.json"
+    assert "<$CLUSTER>" in saved.read_text()
+    saved.write_text(saved.read_text().replace("<$CLUSTER>", SECRET))
+
+    assert main(["replay", "out.json"]) == 1
+    assert SECRET not in capsys.readouterr().out
