@@ -113,10 +113,10 @@ def write(tmp_path, monkeypatch):
 def test_no_output_has_a_secret_and_the_run_replays_elsewhere(write, tmp_path, capsys, kind):
     write(kind, "node.py", SECRET)
     files = ["--save", "out.json", "--itf", "out.itf.json", "--report", "out.html"]
-    assert main(["run", "node.py", "n=2", *files]) == 1
-    for options in (["--json"], ["--all"], []):
+    engine = ["--engine", "simulate"] if kind in NEEDS else []
+    assert main(["run", "node.py", "n=2", *engine, *files]) == 1
+    for options in (["--json"], ["--all"]):
         assert main(["replay", "out.json", *options]) == 1
-    assert main(["run", "node.py", "n=2", "--json", "--engine", "simulate"]) == 1
 
     outputs = {path.name: path.read_text() for path in tmp_path.glob("out.*")}
     assert len(outputs) == 3

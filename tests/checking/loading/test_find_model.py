@@ -63,7 +63,7 @@ def test_a_path_with_and_without_a_class() -> None:
 )
 def test_a_file_that_cannot_be_loaded(tmp_path: Path, text: str, line: int, words: str) -> None:
     path = tmp_path / "broken.py"
-    path.write_text(text)
+    path.write_text(text if "class M" in text else f"{text}import conclave\nclass M(conclave.Model): ...\n")
     with pytest.raises(ModelMistake, match=words) as caught:
         find_model(f"{path}:M")
     assert caught.value.position is not None

@@ -1,6 +1,7 @@
 """Static analysis that finds the Python files which may define a model, without running them."""
 
 import ast
+import builtins
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
@@ -24,6 +25,7 @@ class _Outline:
 
     derived: each name that the file defines, with the names from which it is built.
     bases: the names from which it builds classes at its top level.
+    plain_bases: those base classes that are a single name.
     factories: its functions that make a class.
     calls: for each call at its top level, the names in the function and those in the whole call.
     sources: for each imported name, the level and the dotted name of the import. ``*`` may have several.
@@ -33,6 +35,7 @@ class _Outline:
     from_conclave: set[str] = field(default_factory=set)
     derived: list[tuple[str, set[str]]] = field(default_factory=list)
     bases: set[str] = field(default_factory=set)
+    plain_bases: set[str] = field(default_factory=set)
     factories: set[str] = field(default_factory=set)
     calls: list[tuple[set[str], set[str]]] = field(default_factory=list)
     sources: list[tuple[str, int, str]] = field(default_factory=list)
@@ -49,7 +52,9 @@ def may_define_model(path: Path) -> bool:
 
     bases = _with_parts(outline.bases, outline)
     known = _defined(outline)
-    if bases & _DYNAMIC_IMPORTS or ("*" not in known and (bases - known) & {*import_module("conclave").__all__}):
+    undefined = set() if "*" in known else outline.plain_bases - known - {*dir(builtins)}
+    lacks_import = undefined if "conclave" in outline.imports else undefined & {*import_module("conclave").__all__}
+    if lacks_import or bases & _DYNAMIC_IMPORTS:
         return True
 
     files = [path]
@@ -173,6 +178,7 @@ def _outline(text: bytes) -> _Outline | None:
     for node in _statements(tree.body, is_top_level=True):
         if isinstance(node, ast.ClassDef):
             outline.bases.update(_bases_of(node))
+            outline.plain_bases.update(base.id for base in node.bases if isinstance(base, ast.Name))
         elif isinstance(node, ast.FunctionDef):
             parts = [*ast.walk(node)]
             results = [part for part in parts if isinstance(part, ast.Return)]
@@ -202,7 +208,7 @@ def _add_import(outline: _Outline, node: ast.Import | ast.ImportFrom) -> None:
         outline.sources.append((name, getattr(node, "level", 0), dotted))
         if alias.asname:
             outline.derived.append((name, {alias.name}))
-        if dotted.partition(".")[0] == "conclave" and module != "conclave":
+        if dotted.partition(".")[0] == "conclave":
             outline.from_conclave.add(name)
     if isinstance(node, ast.ImportFrom) and not module:  # from . import *
         outline.imports.add("__init__")

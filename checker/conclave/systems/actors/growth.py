@@ -166,19 +166,14 @@ def _numbers(value: Any, name: str, depth: int, is_skipped: Callable[[str, Any],
     if depth and has_type(value, tuple | list | dict):
         is_dict = has_type(value, dict)
         for key, item in value.items() if is_dict else enumerate(value):
-            entry = f"{name}.get({_key_text(key)}, 0)"  # the first states may lack the key
+            entry = f"{name}.get({format_value(key)}, 0)"  # the first states may lack the key
             if is_dict and type(item) is bytes and item.isdigit():  # a counter in a store
                 yield f"int({entry})", int(item)
-            element = entry if is_dict and type(item) is int else f"{name}[{_key_text(key)}]"
+            element = entry if is_dict and type(item) is int else f"{name}[{format_value(key)}]"
             yield from _numbers(item, element, depth - 1, is_skipped)
     elif depth and not has_type(value, type) and not _is_conclaves(value):
         for attribute, item in user_attributes(value).items():
             yield from _numbers(item, f"{name}.{attribute}", depth - 1, is_skipped)
-
-
-def _key_text(key: Any) -> str:
-    """Return the code for a key. A long name must not be shortened."""
-    return repr(key) if type(key) is str else format_value(key)
 
 
 def _is_conclaves(value: Any) -> bool:

@@ -301,7 +301,7 @@ class _Watch:
 
         sites = {id(packet): site for packet, site in self._posts}
         note.sites = [sites.get(id(packet), Site(None, 0)) for _, packet in process.sent]
-        note.output = [f"| {line}" for line in self._printed.splitlines()]
+        note.output = [f"| {line}" for line in masked(self._printed).splitlines()]
         note.held = [(key[0][0], one.segment) for key, one in process.network._held.items() if key not in held]
         if is_traced or any(site.position is None for site in note.sites):
             note.threads = process.waits()
