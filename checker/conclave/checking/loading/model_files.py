@@ -1,4 +1,10 @@
-"""Static analysis that finds the Python files which may define a model, without running them."""
+"""Static analysis that finds the Python files which may define a model, without running them.
+
+A file that is no model may be a real program, which must not run on the real disk and network. Each file is reduced to
+an ``_Outline`` of names. ``model_files`` finds, among given files, those that build a class from a name of Conclave.
+``may_define_model`` does so for one file, together with the files from which it imports its base classes and factories.
+Names are not scoped, so the analysis errs towards taking a file that imports Conclave for a model.
+"""
 
 import ast
 import builtins
@@ -8,6 +14,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import lru_cache
 from importlib import import_module
+from importlib.machinery import ModuleSpec
 from importlib.util import find_spec
 from pathlib import Path
 from warnings import catch_warnings
@@ -83,11 +90,12 @@ def _imported_files(
         parts = dotted.split(".")
         if name not in {*names, "*"} or (not level and parts[0] == "conclave"):
             continue
-        folders = [path.parents[level - 1]] if 0 < level <= len(path.parents) else _folders_with(parts[0], path)
+        spec = None if level else _installed(parts[0])
+        folders = [*path.parents[level - 1 : level]] if level else _folders_with(spec, path)
         stems = [folder.joinpath(*parts[:end]) for folder in folders for end in range(not level, len(parts) + 1)]
         stems += [stem / attribute for stem in stems if stem.is_dir() for attribute in names]
         files = [file for stem in stems for file in (Path(f"{stem}.py"), stem / "__init__.py") if file.is_file()]
-        if not files and not is_stdlib(dotted) and not folders[2:]:
+        if not files and not is_stdlib(dotted) and not (spec and spec.origin):
             yield None, name in bases or (name == "*" and bool(bases))
 
         for file in files:
@@ -102,16 +110,19 @@ def _imported_files(
 
 
 def _defined(outline: _Outline) -> set[str]:
-    return {name for name, *_ in (*outline.derived, *outline.sources)}
+    return {name for name, _ in outline.derived} | {name for name, _, _ in outline.sources}
 
 
-def _folders_with(top: str, importer: Path) -> list[Path]:
-    """Return the two folders in which a file finds its siblings, and those in which a module is installed."""
-    folders = [importer.parent, package_of(importer)[1]]
+def _installed(top: str) -> ModuleSpec | None:
     with suppress(ImportError, ValueError):
-        if not is_stdlib(top) and (spec := find_spec(top)):  # this runs nothing, since the name has no dot
-            folders += [Path(place).parent for place in spec.submodule_search_locations or [spec.origin or ""]]
-    return folders
+        return None if is_stdlib(top) else find_spec(top)  # this runs nothing, since the name has no dot
+    return None
+
+
+def _folders_with(spec: ModuleSpec | None, importer: Path) -> list[Path]:
+    """Return the folders in which a file finds its siblings, and those in which a module is installed."""
+    places = [] if spec is None else spec.submodule_search_locations or [spec.origin or ""]
+    return [importer.parent, package_of(importer)[1], *(Path(place).parent for place in places)]
 
 
 def model_files(files: Iterable[Path]) -> list[Path]:
@@ -181,7 +192,7 @@ def _outline(text: bytes) -> _Outline | None:
             outline.plain_bases.update(base.id for base in node.bases if isinstance(base, ast.Name))
         elif isinstance(node, ast.FunctionDef):
             parts = [*ast.walk(node)]
-            results = [part for part in parts if isinstance(part, ast.Return)]
+            results: list[ast.AST] = [part for part in parts if isinstance(part, ast.Return)]
             if any(map(_makes_class, parts)):
                 outline.factories.add(node.name)
                 results = [node]
