@@ -7,6 +7,7 @@ from conclave.checking.faults.faults import faults_of, switched_off
 from conclave.checking.loading.find_model import find_model, shipped_models
 from conclave.command.main import main
 from conclave.errors import ModelMistake, UsageError
+from conclave.language.unbounded_delay import UnboundedDelay
 from conclave.models.kubernetes import Kubernetes
 from conclave.models.lock import Lock
 from conclave.models.patroni import Patroni
@@ -70,8 +71,10 @@ def test_output_has_one_name(name: str, plural: str, capsys) -> None:
 
 @pytest.mark.parametrize("name", shipped_models())
 def test_it_is_offered_if_it_is_accepted(name: str, capsys) -> None:
+    cls = find_model(name)
+    delays = {delay: 0 for delay, one in cls.declared_parameters.items() if isinstance(one, UnboundedDelay)}
     try:
-        is_accepted = bool(find_model(name)(party_cuts=1))
+        is_accepted = bool(cls(party_cuts=1, **delays))
     except UsageError:
         is_accepted = False
     assert ("party_cuts=0" in output(capsys, "list", name)) == is_accepted

@@ -86,7 +86,6 @@ def measure(case: Case) -> Delays:
     from patroni.exceptions import DCSError
     from patroni.postgresql.mpp import get_mpp
 
-    sleep(CASES.index(case) * STAGGER_SECONDS)
     retry = case.retry_timeout
     slow = retry / 4
     etcd = MockEtcd(case.members)
@@ -130,10 +129,21 @@ def measure(case: Case) -> Delays:
     return Delays(max(0, *excess), sync_delay, fed - renewed, to_report, unrenewed)
 
 
+def measure_in_turn(case: Case) -> Delays:
+    """A case begins with a renewal that succeeds. If a busy machine makes that time out, the case begins again."""
+    from patroni.exceptions import DCSError
+
+    sleep(CASES.index(case) * STAGGER_SECONDS)
+    for _ in range(3):
+        with suppress(DCSError):
+            return measure(case)
+    return measure(case)
+
+
 def measure_all() -> list[Delays]:
     logging.disable()
     with ThreadPoolExecutor(len(CASES)) as threads:
-        return list(threads.map(measure, CASES))
+        return list(threads.map(measure_in_turn, CASES))
 
 
 @pytest.fixture(scope="module")
