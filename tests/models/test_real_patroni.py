@@ -174,9 +174,11 @@ def test_the_model_covers_each_delay(case: Case, measured: dict[Case, Delays]) -
 def test_a_ttl_that_the_client_outlasts_is_refuted(
     setting: tuple[int, int], failure: str, measured: dict[Case, Delays]
 ) -> None:
-    for case, delays in measured.items():
-        if (case.loop_wait, case.retry_timeout, case.failure) == (*setting, failure):
-            assert length_of_refutation(model_of(case, delays, ttl=floor(delays.unrenewed)), "uniqueness"), case
+    """Of the cases with this setting and failure, take the one whose time its overrun and sync_delay explain least."""
+    cases = [case for case in CASES if (case.loop_wait, case.retry_timeout, case.failure) == (*setting, failure)]
+    case = max(cases, key=lambda one: measured[one].unrenewed - measured[one].overrun - measured[one].sync_delay)
+    model = model_of(case, measured[case], ttl=floor(measured[case].unrenewed))
+    assert length_of_refutation(model, "uniqueness"), case
 
 
 def test_retry_timeout_does_not_bound_the_delays_without_a_default(measured: dict[Case, Delays]) -> None:

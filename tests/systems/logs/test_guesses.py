@@ -29,13 +29,13 @@ def syslog(leader, follower, time="Apr 24 10:00:00"):
 @pytest.mark.parametrize(("leader", "follower"), [*permutations("xy")])
 def test_the_host_that_acts_as_the_leader_is_named(tmp_path, capsys, leader, follower, time):
     _, output = explained(tmp_path, capsys, "consul", syslog(leader, follower, time))
-    assert f"began {leader} before 10:00:00" in output and "z once" in output and "assumes" not in output
+    assert f"from {leader} before 10:00:00" in output and "z once" in output and "assumes" not in output
 
 
 @pytest.mark.parametrize(("length", "owners"), [(2, "x or a member without a log"), (3, "one of x and y")])
 def test_an_address_that_no_line_ties_to_a_host_is_shown(tmp_path, capsys, length, owners):
     _, output = explained(tmp_path, capsys, "consul", syslog("y", "x")[:length])
-    assert "began 192.0.2.2:8300 before" in output and f"192.0.2.2:8300 is {owners}" in output
+    assert "from 192.0.2.2:8300 before" in output and f"192.0.2.2:8300 is {owners}" in output
 
 
 def test_a_periodic_line_does_not_date_an_election(tmp_path, capsys):
