@@ -173,3 +173,27 @@ def test_a_lease_that_polls_fill_is_lengthened():
     """The leader steps down after retry + deadline = 12 s."""
     text = why("client-go", n=2, party_cuts=1, lease="11s")
     assert "after 11000, but node 0 steps down only after 12000. With lease=12001, uniqueness holds." in text
+
+
+class Appoints(Election):
+    has_sent = Var(bool)
+    leads = Var(bool)
+    net = Network(Election.Node, carries=None, losses=1)
+
+    @timeout(after=lambda m: 100 if m.has_sent else 10)
+    def appoint(self):
+        when(not self.leads)
+        self.has_sent = True
+        self.net.send(0, 1, None)
+
+    @receive(net)
+    def on_appointment(self, i, sender, message):
+        self.leads = True
+
+    def is_leader(self, i):
+        return i == 1 and self.leads
+
+
+def test_a_time_without_a_leader_counts_from_a_loss_and_not_from_the_name_of_its_step():
+    result = check(Appoints, n=2, slow_links=0, properties="recovery")
+    assert "after the loss of a message" in result.failover.explanation

@@ -33,7 +33,7 @@ def test_a_lost_heartbeat_explains_the_node_that_takes_over():
     assert re.search(rf"node 0 +{place_of('# the heartbeat')} +sends beat to node 1 \(lost\)", text)
     assert re.search(rf"node 1 +{place_of('# the takeover')} +self.leader = self.me +leads, too", text)
     assert re.fullmatch(
-        r"Node 0 leads from 0 s on. Node 1 leads from \d+ s on. beat .* lost .* A replay .*", verdict.why
+        r"Node 0 leads from 0 s on. Node 1 leads from \d+ s on. beat .* lost .* This run needs .*", verdict.why
     )
 
     for view in (diagram_text(verdict.trace), sequence_svg(verdict.trace), trace_player(verdict.trace, "run", "")):
