@@ -84,7 +84,6 @@ def _check_under_supervisor(request: Request, name: str) -> Run:
                 else:
                     result = _check_all_clocks(findings.request, name, supervisor)
             result = with_notes_on(overdue, result)
-            result = _with_tested_uniqueness(result, findings.request, name)
             result = _add_warnings(result, findings.request)
             return findings.added_to(result)
         except ENDINGS as ending:
@@ -219,15 +218,6 @@ def _explain_use_of_ticks(result: Run, request: Request, name: str) -> Run:
     from conclave.checking.tick_features import with_tick_features
 
     return with_tick_features(result, method.obstacles)
-
-
-def _with_tested_uniqueness(result: Run, request: Request, name: str) -> Run:
-    """Only the explorer notices by itself that no node ever leads."""
-    if request.question.is_follow_up or all(verdict.engine == EXPLORER for verdict in result.verdicts):
-        return result
-    from conclave.checking.empty_proofs import with_empty_uniqueness_marked
-
-    return with_empty_uniqueness_marked(request, result, name)
 
 
 def _add_warnings(result: Run, request: Request) -> Run:

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from conclave.base.errors import UsageError
 from conclave.command.defaults import PROJECT_FILE, find_defaults
-from conclave.regression.suites.discovery import ALL_SUITES, is_conclave, is_pattern, matches, suites_matching
+from conclave.regression.suites.discovery import ALL_SUITES, is_conclave, matches, suites_matching
 from conclave.regression.suites.suite import find_suite, read_suite, suite_files
 
 HOW_TO_SKIP = f'to leave a file out, write skipped = ["..."] in [tool.conclave] of {PROJECT_FILE}'
@@ -70,7 +70,9 @@ class Project:
             return _relative(self._in_folder(path))
         if not entry.endswith(".toml"):
             return [find_suite(entry)]
-        files = [path] if os.path.exists(path) else suites_matching(self.root, entry) if is_pattern(entry) else []
+        if os.path.exists(path):
+            return _relative([path])
+        files = suites_matching(self.root, entry)
         if not files:
             raise UsageError(f"{self._file}: there is no suite file {entry}; correct suites in [tool.conclave]")
         return _relative(files)

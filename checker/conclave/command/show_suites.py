@@ -16,7 +16,6 @@ from typing import Any, NamedTuple
 
 from conclave.base.numerals import format_count, plural
 from conclave.base.text import join_clauses
-from conclave.checking.empty_proofs import is_unrefuted
 from conclave.checking.saved.saved_run import has_counterexample
 from conclave.checking.shrinking.simplification import simplify_traces, sliced
 from conclave.command.as_json import run_as_dict, verdict_as_dict
@@ -27,6 +26,7 @@ from conclave.language.diagnostics.warnings import ModelWarning, sorted_warnings
 from conclave.language.parameter_text import title_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.regression.suites.comparison_files import ComparisonResult
+from conclave.regression.suites.evidence import is_unrefuted
 from conclave.regression.suites.ledger import LedgerEntry, Topic
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import NO_VIOLATION_FOUND, Configuration, suite_files

@@ -27,7 +27,7 @@ from importlib.machinery import (
     SourceFileLoader,
     SourcelessFileLoader,
 )
-from importlib.util import cache_from_source
+from importlib.util import cache_from_source, decode_source
 from pathlib import Path
 from types import CodeType, ModuleType
 
@@ -62,7 +62,12 @@ class NoBytecodeLoader(SourceFileLoader):
 
     def get_code(self, fullname: str) -> CodeType:
         path = self.get_filename(fullname)
-        code: CodeType = self.source_to_code(self.get_data(path), path)
+        data = self.get_data(path)
+        code: CodeType = self.source_to_code(data, path)
+        try:
+            decode_source(data)  # Python skips a wrong byte in a comment, but the compiler has to read the text
+        except UnicodeDecodeError as error:
+            raise SyntaxError(str(error), (path, error.object.count(b"\n", 0, error.start) + 1, 1, "")) from None
         return code
 
 

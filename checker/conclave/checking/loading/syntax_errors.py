@@ -22,7 +22,7 @@ _BY_LINE = {
 
 _BY_MESSAGE = {
     "Maybe you meant '=='|perhaps you meant \"==\"": "write == to compare",
-    "null bytes|can't decode|Non-UTF-8": "save the file as UTF-8",
+    "null bytes|can't decode|Non-UTF-8|encoding declaration": "save the file as UTF-8",
     "tabs and spaces": f"replace each tab by spaces, {_INDENT} for each level",
     r"U\+00A0": "replace each no-break space by a plain space",
     r"U\+201[89CD]": 'write straight quotes: "',

@@ -2,7 +2,7 @@
 
 Start with ``suite.py`` (the format) and ``check_suites.py``, which takes each configuration through these steps:
 
-1. ``deciding.py`` asks saved runs and engines in turn, and has their proofs tested for vacuity.
+1. ``deciding.py`` asks saved runs and engines in turn, and ``empty_proofs.py`` tests their proofs.
    ``missed_violations.py`` widens the limits of a ◐ that should fail. ``result_cache.py`` skips both for unchanged
    configurations.
 2. ``compare.py`` writes an entry for each expectation into a ledger (``ledger.py``), from which alone the outcome is

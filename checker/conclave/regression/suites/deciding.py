@@ -14,7 +14,6 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.text import Text
 from conclave.checking.cutoffs import with_cutoffs
 from conclave.checking.decision import revise_limits
-from conclave.checking.empty_proofs import is_unrefuted, with_empty_proofs_marked
 from conclave.checking.engine import engines
 from conclave.checking.evidence import Widened
 from conclave.checking.run_engine import run_engine
@@ -22,7 +21,8 @@ from conclave.engines.smt.effort import INDUCTION
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.regression.suites.evidence import NOT_SEARCHED, simulation_options
+from conclave.regression.suites.empty_proofs import with_empty_proofs_marked
+from conclave.regression.suites.evidence import NOT_SEARCHED, is_unrefuted, simulation_options
 from conclave.regression.suites.missed_violations import FAILURES, missed_violations, with_longer_widening
 from conclave.regression.suites.saved_runs import replay_listed
 from conclave.regression.suites.suite import Configuration

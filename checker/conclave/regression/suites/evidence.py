@@ -2,6 +2,8 @@
 
 from typing import Any
 
+from conclave.base.deadline import Cause
+from conclave.engines.smt.effort import BOUNDED
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.sizes import INT_SIZE, Size, open_sizes
 from conclave.language.model import Model
@@ -13,12 +15,19 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.simulation_options import DEFAULT_RUNS, RUNS, SEED
 from conclave.semantics.results.engine_names import EVERY_N
-from conclave.semantics.results.scope_text import belongs_to_environment
-from conclave.semantics.results.verdict import Run
+from conclave.semantics.results.scope_text import Method, belongs_to_environment
+from conclave.semantics.results.verdict import Run, Verdict
 from conclave.semantics.traces.author_code import AuthorCode
 
 NOT_SEARCHED = "a saved run has failed first"
 """Why the other properties of a configuration are left out."""
+
+
+def is_unrefuted(verdict: Verdict) -> bool:
+    """Return whether random runs or a bounded search have ended without a violation."""
+    is_bounded_search = verdict.engine == BOUNDED and verdict.depth is not None
+    is_partial = verdict.extent.method is Method.RANDOM_RUNS or is_bounded_search
+    return is_partial and verdict.cause is Cause.INCONCLUSIVE and verdict.trace is None
 
 
 def simulation_options(configuration: Configuration, model: Model) -> dict[str, Any]:

@@ -1,4 +1,8 @@
-"""Ranges of parameters, such as ``answer=1..5 latency=0..2``, as a suite without a file, with a cell for each case."""
+"""Ranges of parameters, such as ``answer=1..5 latency=0..2``, as a suite without a file, with a cell for each case.
+
+``parse_ranges`` gives the values of each range, and a ``Grid`` makes a configuration of each combination. Once it is
+checked, a ``Cell`` has its result, and says whether that passes.
+"""
 
 import re
 from collections.abc import Iterator, Mapping, Sequence

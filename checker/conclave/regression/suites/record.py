@@ -22,7 +22,6 @@ from conclave.base.errors import UsageError
 from conclave.base.exact import with_rounded_times
 from conclave.base.outputs import defer, deferring_failures
 from conclave.base.replace_file import replace_file
-from conclave.checking.empty_proofs import is_unrefuted
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION
 from conclave.regression.suites.compare import (
@@ -33,7 +32,7 @@ from conclave.regression.suites.compare import (
     sizes_entry,
 )
 from conclave.regression.suites.dead_rules import dead_rules
-from conclave.regression.suites.evidence import defaults_of, simulation_options
+from conclave.regression.suites.evidence import defaults_of, is_unrefuted, simulation_options
 from conclave.regression.suites.limits import count_zones
 from conclave.regression.suites.renaming import names_entry
 from conclave.regression.suites.result import SuiteResult

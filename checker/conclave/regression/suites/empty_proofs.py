@@ -1,72 +1,40 @@
 """Tests that a proof is not empty. Provers leave out runs with a model error, and most do not notice vacuity.
 
-A model that fails in its first step, or never elects a leader, would otherwise pass its check. So each claim that is
+A model that fails in its first step, or never elects a leader, would otherwise pass its suite. So each claim that is
 not the explorer's is tested by a short explicit search; for every n, of the smallest instances. If that does not
 finish, random runs look for a model error and for a leader. The findings are added to the verdicts.
 """
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from itertools import islice
-from random import Random
 
-from conclave.base.deadline import Cause, GaveUp, check_deadlines, interruptible
-from conclave.base.errors import ModelFault, ModelMistake, UsageError
+from conclave.base.deadline import GaveUp, interruptible
+from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.adapters.every_n.small_instances import MAX_NODES, search_instance
 from conclave.checking.dispatch import dispatch
-from conclave.checking.sizes.sizing import fit_sizes
-from conclave.engines.smt.effort import BOUNDED
+from conclave.checking.further.empty_uniqueness import NO_LEADER_SEEN, has_leader_in_random_runs
 from conclave.language.data.variant import copy_model
-from conclave.language.election import Election, has_leaders
+from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.interpreter.random_states import random_initial_state
+from conclave.regression.suites.evidence import is_unrefuted
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.interpreter.subject import Traits
-from conclave.semantics.interpreter.swarm import random_run
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import RUNS
 from conclave.semantics.results.engine_names import EVERY_N, EXPLORER, SIMULATE
 from conclave.semantics.results.outage import NO_LIVE_LEADER
-from conclave.semantics.results.scope_text import Method
-from conclave.semantics.results.verdict import UNIQUENESS, Outcome, Run, Stop, Verdict, withheld
-from conclave.specs.election import elected, has_equal_terms
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 
 _COMPILED_RUNS = 1000
-_FIRST_RUNS = 10
-_RUNS = 100
-_STEPS = 200
-
-
-def is_unrefuted(verdict: Verdict) -> bool:
-    """Return whether random runs or a bounded search have ended without a violation."""
-    is_bounded_search = verdict.engine == BOUNDED and verdict.depth is not None
-    is_partial = verdict.extent.method is Method.RANDOM_RUNS or is_bounded_search
-    return is_partial and verdict.cause is Cause.INCONCLUSIVE and verdict.trace is None
+_UNIQUENESS = "uniqueness"
 
 
 def with_empty_proofs_marked(request: Request, result: Run, engine: str) -> Run:
     """Add the model errors and the vacuity that a short search shows. ``engine`` is that of the configuration."""
     claims = [v for v in result.verdicts if v.engine != EXPLORER and _is_claim(v)]
-    return _tested(request, result, engine, claims)
-
-
-def with_empty_uniqueness_marked(request: Request, result: Run, engine: str) -> Run:
-    """The same for a proof of uniqueness alone. A random run usually shows at once that it is not vacuous."""
-    proofs = [v for v in result.verdicts if v.property == UNIQUENESS and v.is_proof and not v.vacuous]
-    claims = [proof for proof in proofs if proof.engine != EXPLORER]
-    model = result.model
-    if not claims or not has_leaders(model) or not Traits.of(model).has_compiled_steps:
-        return result
-    if request.deadline.is_over and not result.has_only_proofs:  # the check fails anyway, and keeps what it has proved
-        return result
-    return _tested(request, result, engine, claims, stops_at_leader=True)
-
-
-def _tested(request: Request, result: Run, engine: str, claims: list[Verdict], stops_at_leader: bool = False) -> Run:
     if not claims or result.interrupted:
         return result
 
@@ -76,8 +44,6 @@ def _tested(request: Request, result: Run, engine: str, claims: list[Verdict], s
     test = _Test(request, [verdict.property for verdict in claims], is_every_n=engine == EVERY_N)
     try:
         with interruptible(request.deadline):
-            if stops_at_leader and call_on_large_stack(test.sees_leader):
-                return result
             call_on_large_stack(test.run)
     except GaveUp as problem:
         stop = Stop(problem.cause, f"the test whether the proof is empty did not finish: {problem}")
@@ -105,7 +71,7 @@ def _with_leaderless_runs_marked(result: Run) -> Run:
         return result
     verdicts = list(result.verdicts)
     for k, verdict in enumerate(verdicts):
-        if verdict.property == UNIQUENESS and is_unrefuted(verdict):
+        if verdict.property == _UNIQUENESS and is_unrefuted(verdict):
             verdicts[k] = replace(verdict, vacuous=NO_LIVE_LEADER)
     return replace(result, verdicts=tuple(verdicts))
 
@@ -124,13 +90,6 @@ class _Test:
         self.errors: list[Verdict] = []
         self.vacuous: dict[str, str] = {}
         self.is_cut_short = False
-
-    def sees_leader(self) -> bool:
-        """Return whether a few random runs put uniqueness to the test."""
-        model = self._request.model
-        has_terms = getattr(type(model), "term_of", Election.term_of) is not Election.term_of
-        goals = [elected, has_equal_terms] if has_terms else [elected]
-        return all(_is_met_in_random_runs(goal, _FIRST_RUNS, model) for goal in goals)
 
     def run(self) -> None:
         reasons: dict[str, list[str | None]] = {}
@@ -178,21 +137,9 @@ class _Test:
     def _after_incomplete_search(self, model: Model, reasons: dict[str, list[str | None]]) -> None:
         """Two nodes alone say little: they have no majority after a crash. But a leader has to be seen somewhere."""
         self._conclude({name: texts for name, texts in reasons.items() if len(texts) > 1})
-        self.vacuous.pop(UNIQUENESS, None)
-        is_in_doubt = UNIQUENESS in self._names and all(reasons.get(UNIQUENESS, ()))
+        self.vacuous.pop(_UNIQUENESS, None)
+        is_in_doubt = _UNIQUENESS in self._names and all(reasons.get(_UNIQUENESS, ()))
         if not is_in_doubt or not isinstance(model, Election):
             return
-        if not any(_is_met_in_random_runs(elected, _RUNS, one) for one in dict.fromkeys([model, self._request.model])):
-            self.vacuous[UNIQUENESS] = f"no node leads in {_RUNS} random runs of up to {_STEPS} steps"
-
-
-def _is_met_in_random_runs(goal: Callable[[Election], bool], runs: int, model: Model) -> bool:
-    interpreter = Interpreter(Rebinder.of(Rebinder.of(model).fresh()).for_single_runs(fit_sizes))
-    random = Random(0)
-    for _ in range(runs):
-        run = random_run(interpreter, random_initial_state(interpreter.model, random), random, interpreter.perform)
-        with suppress(ModelFault):
-            if any(interpreter.evaluate(goal, state) for state, _ in islice(run, _STEPS)):
-                return True
-        check_deadlines()
-    return False
+        if not any(map(has_leader_in_random_runs, dict.fromkeys([model, self._request.model]))):
+            self.vacuous[_UNIQUENESS] = NO_LEADER_SEEN

@@ -1,0 +1,68 @@
+"""Is a proof of uniqueness vacuous? Only the explorer notices by itself that no node ever leads."""
+
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from itertools import islice
+from random import Random
+
+from conclave.base.deadline import check_deadlines
+from conclave.base.errors import ModelFault, ModelMistake
+from conclave.checking import budgets
+from conclave.checking.asking.search import Check
+from conclave.checking.evidence import Evidence, Vacuous
+from conclave.checking.sizes.sizing import fit_sizes
+from conclave.language.election import Election, has_leaders
+from conclave.language.model import Model
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.random_states import random_initial_state
+from conclave.semantics.interpreter.rebinder import Rebinder
+from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.interpreter.swarm import random_run
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.verdict import UNIQUENESS
+from conclave.specs.election import elected, has_equal_terms
+
+_FIRST_RUNS = 10
+_RUNS = 100
+_STEPS = 200
+NO_LEADER_SEEN = f"no node leads in {_RUNS} random runs of up to {_STEPS} steps"
+
+
+def empty_uniqueness(check: Check) -> Iterator[Evidence]:
+    """A few random runs usually put the proof to the test. Otherwise a short search tells, or else more runs."""
+    model = check.request.model
+    proofs = (v for v in check.result.verdicts if v.property == UNIQUENESS and v.is_proof and not v.vacuous)
+    if all(proof.engine == EXPLORER for proof in proofs) or not has_leaders(model):
+        return
+    if not Traits.of(model).has_compiled_steps or check.result.interrupted:
+        return
+    if check.request.deadline.is_over and not check.result.has_only_proofs:
+        return  # the check fails anyway, and keeps what it has proved
+
+    goals = [elected] if type(model).term_of is Election.term_of else [elected, has_equal_terms]
+    if all(_is_met(goal, model, _FIRST_RUNS) for goal in goals):
+        return
+    with suppress(ModelFault, ModelMistake):  # a prover may accept a larger model than the explorer does
+        explored = check.explore(model, [UNIQUENESS], budgets.SECOND_OPINION_STATES).verdict(UNIQUENESS)
+        if explored.vacuous:
+            yield Vacuous(UNIQUENESS, explored.vacuous)
+        if explored.is_proof:
+            return
+    if not has_leader_in_random_runs(model):
+        yield Vacuous(UNIQUENESS, NO_LEADER_SEEN)
+
+
+def has_leader_in_random_runs(model: Model) -> bool:
+    return _is_met(elected, model, _RUNS)
+
+
+def _is_met(goal: Callable[[Election], bool], model: Model, runs: int) -> bool:
+    interpreter = Interpreter(Rebinder.of(Rebinder.of(model).fresh()).for_single_runs(fit_sizes))
+    random = Random(0)
+    for _ in range(runs):
+        run = random_run(interpreter, random_initial_state(interpreter.model, random), random, interpreter.perform)
+        with suppress(ModelFault):
+            if any(interpreter.evaluate(goal, state) for state, _ in islice(run, _STEPS)):
+                return True
+        check_deadlines()
+    return False
