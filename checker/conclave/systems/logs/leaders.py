@@ -168,7 +168,8 @@ def _rivals(current: _Leadership, leaderships: Sequence[_Leadership], start: int
     """Yield the later leaders that lead while ``current`` still does, or that come out of the same election."""
     if not current.signs or not current.signs[0].time:
         return
-    first, last = current.signs[0].time, current.signs[-1].time
+    first = current.signs[0].time
+    last = current.signs[-1].time
     seeking = set()
     for k in range(start, len(leaderships)):
         later = leaderships[k]
@@ -190,8 +191,10 @@ def _deposes(later: _Leadership, current: _Leadership, logs: Logs) -> bool:
 
 
 def _describe_overlap(current: _Leadership, rival: _Leadership) -> str:
-    old, new = current.election.node, rival.election.node
-    last, since = current.signs[-1], rival.signs[0]
+    old = current.election.node
+    new = rival.election.node
+    last = current.signs[-1]
+    since = rival.signs[0]
     text = (
         f"{old} and {new} lead at once, by their own lines and clocks: {new} leads at {since.when} ({since.location})"
     )

@@ -66,7 +66,8 @@ def with_slow_demotions(logs: Logs, members: MemberLogs) -> Logs:
     takes = [(node, entry.line) for node, log in members.entries.items() for entry in log if entry.name == "take"]
     for node, entries in members.entries.items():
         for demotion in _demotions(node, entries):
-            first, last = demotion.first, demotion.last
+            first = demotion.first
+            last = demotion.last
             rivals = [(other, line) for other, line in takes if other != node and first.time < line.time < last.time]
             if rivals or len(demotion.renewals) > 1 or last.time - first.time > HANG_SECONDS:
                 is_doubtful = rivals or not demotion.is_finished
@@ -91,7 +92,8 @@ def _corrected(facts: Sequence[Fact], demotion: _Demotion) -> Iterator[Fact]:
 
 
 def _describe(demotion: _Demotion, rivals: Sequence[tuple[str, Line]]) -> str:
-    first, last = demotion.first, demotion.last
+    first = demotion.first
+    last = demotion.last
     parts = [
         f"{demotion.node} is demoting itself for {last.time - first.time:.1f} s, "
         f"from {first.when} ({first.location}) to {last.when} ({last.location})"
