@@ -19,6 +19,7 @@ from conclave import check
 from conclave.base.errors import ModelMistake
 from conclave.checking.loading.find_model import find_model
 from conclave.semantics.interpreter.rebinder import Rebinder
+from conclave.semantics.results.verdict import Outcome
 from conclave.systems.actors.process import ActorEvent, ActorMove, EventKind
 from conclave.systems.actors.sandbox import Retuned, capture_output, without_collector
 from conclave.systems.programs.loading import kernel, library
@@ -559,6 +560,35 @@ def test_each_process_imports_a_library_with_its_own_settings(jobs, tmp_path, ki
     for k in (1 - first, 2, first):
         assert jobs.run(sources[k]) == expected[k]
     assert not jobs.modules.impure & {"settings", "unrelated", "package"}
+
+
+@pytest.mark.middle
+def test_a_setting_of_one_node_decides_the_verdict(tmp_path, monkeypatch):
+    libraries = tmp_path / "site-packages"
+    libraries.mkdir()
+    (libraries / "waits.py").write_text("WAIT = 5")
+    (libraries / "standby.py").write_text("import waits\nPATIENCE = waits.WAIT")
+    monkeypatch.syspath_prepend(libraries)
+    source = """
+        import time
+        from conclave import Program
+        class Node(Program):
+            claims = ("uniqueness",)
+            def main(self):
+                import waits
+                if self.me == 1:
+                    waits.WAIT = {}
+                import standby
+                time.sleep(self.me * standby.PATIENCE)
+                self.leader = self.me
+                time.sleep(3)
+                self.leader = None
+    """
+    for wait in (1, 4):  # node 0 leads until 3 s
+        path = tmp_path / f"node{wait}.py"
+        path.write_text(textwrap.dedent(source.format(wait)))
+        outcome = check(str(path), n=2, engine="explorer", properties=["uniqueness"]).verdict("uniqueness").outcome
+        assert outcome is (Outcome.VIOLATED if wait < 3 else Outcome.HOLDS)
 
 
 # The journal
