@@ -16,6 +16,7 @@ from typing import Any
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.checking.faults.faults import faults_of, in_units_of
+from conclave.checking.race_limit import with_zones_for_races
 from conclave.language.faults.survived import survived_faults
 from conclave.language.lemmas import needs_history
 from conclave.language.model import Model
@@ -31,7 +32,7 @@ from conclave.regression.suites.model_suites import smallest_first, suites_for
 from conclave.regression.suites.suite import Configuration, Suite, read_suite
 from conclave.semantics.requests.property_selection import existing_properties
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import EVERY_N
+from conclave.semantics.results.engine_names import EVERY_N, EXPLORER
 
 _FURTHER_SECONDS = 30.0
 """For a configuration that the user has not asked for, unless there is a time limit."""
@@ -290,7 +291,8 @@ class VersionPair:
             names = existing_properties(model, config.only)
             if config.engine != EVERY_N:  # only its proofs can ask about the past
                 names -= {name.replace("_", " ") for name in model.lemma_names if needs_history(model, name)}
-            return with_settings(request.for_properties(sorted(names)), config)
+            request = with_settings(request.for_properties(sorted(names)), config)
+            return request if config.races is None else with_zones_for_races(request, EXPLORER)
 
     def _compare(self, case: _Case, requests: tuple[Request, Request], reason: str = "") -> _Compared:
         title = ", ".join(filter(None, [self._title(case, requests[1].model), reason]))
