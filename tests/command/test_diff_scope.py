@@ -82,3 +82,13 @@ def test_probabilities_are_compared(choice: str, result: str, goal: str, words: 
     Path("new.toml").write_text(f'model = "new.py"\n[[configuration]]\nchances = {{ until = "{goal}" }}\n')
     status, output = conclave("diff", "old.py", "new.py")
     assert words in output and status == (words != "the same probability")
+
+
+def test_a_bound_on_races_is_kept() -> None:
+    model = (Path(__file__).parents[2] / "benchmarks/drafts/heartbeat.py").read_text()
+    for name in ("old.py", "new.py"):
+        Path(name).write_text(model)
+    keys = 'parameters = { n = 2, slow_links = 0 }\nonly = ["uniqueness"]\nraces = 0'
+    Path("new.toml").write_text(f'model = "new.py"\n[[configuration]]\n{keys}\n')
+    status, output = conclave("diff", "old.py", "new.py")
+    assert status == 0 and "rules, properties and durations agree" in output  # without races, ticks are compared

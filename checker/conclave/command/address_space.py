@@ -29,7 +29,8 @@ def guard_address_space() -> None:
         return
     share_one_arena()
     sys.meta_path.insert(0, _LibraryGuard())
-    report_unraisable, report_thread = sys.unraisablehook, threading.excepthook
+    report_unraisable = sys.unraisablehook
+    report_thread = threading.excepthook
 
     def on_unraisable(failure: Any) -> None:
         if not issubclass(failure.exc_type, MemoryError):
@@ -39,7 +40,8 @@ def guard_address_space() -> None:
         if not issubclass(failure.exc_type, MemoryError):
             report_thread(failure)
 
-    sys.unraisablehook, threading.excepthook = on_unraisable, on_thread
+    sys.unraisablehook = on_unraisable
+    threading.excepthook = on_thread
 
 
 def lacks_memory(problem: BaseException | None) -> bool:

@@ -58,12 +58,14 @@ def changed_statements(
         for model, side in zip(models, (old, new), strict=True)
     )
     renamed = (old_names ^ new_names) - hook_names([Actor])
-    before, after = _by_function(old, renamed), _by_function(new, renamed)
+    before = _by_function(old, renamed)
+    after = _by_function(new, renamed)
 
     removed: list[Statement] = []
     added: list[Statement] = []
     for name in before | after:
-        first, second = before.get(name, []), after.get(name, [])
+        first = before.get(name, [])
+        second = after.get(name, [])
         matcher = SequenceMatcher(None, [s.text for s in first], [s.text for s in second], autojunk=False)
         for tag, i, j, k, m in matcher.get_opcodes():
             if tag != "equal":
