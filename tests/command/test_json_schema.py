@@ -218,7 +218,6 @@ def test_help_prints_the_schema(capsys: pytest.CaptureFixture[str]) -> None:
         ("without_leader", "Its keys: `time`, `exact`, `upper_bound`, `at_most`, `without_ties`; or `seconds`"),
         ("json keys", "- `trace` (list of string or null): Null, or the steps"),
         ("json", "conclave help schema"),
-        ("output keys-of-a-run", "conclave help json keys"),
     ],
 )
 def test_help_explains_a_key(topic: str, meaning: str, capsys: pytest.CaptureFixture[str]) -> None:

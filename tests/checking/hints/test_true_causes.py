@@ -34,8 +34,8 @@ def test_a_variable_of_the_environment_is_declared_again(name):
         return warnings_of(load_class(HEAD + CLASH.format(name=name, declaration=declaration))())
 
     assert name in Election.declared_variables
-    [warning] = warnings("Map(Node, Map(Node, bool))")
-    assert warning.problem.startswith(f"{name} replaces the variable")
+    with pytest.raises(ModelMistake, match=f"{name} replaces the variable"):
+        warnings("Map(Node, Map(Node, bool))")
     assert not warnings("override(Map(Node, Map(Node, bool)))")
 
 

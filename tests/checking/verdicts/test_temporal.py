@@ -194,7 +194,7 @@ def test_recovery_is_vacuous_if_no_leader_crashes() -> None:
             return False
 
         def is_alive(self, i: int) -> bool:
-            return False
+            return super().is_alive(i) and self.is_leader(i)
 
     found = run(Certain(n=2, crashes=1), "recovery").verdict("recovery")
     assert found.outcome is Outcome.HOLDS

@@ -128,7 +128,7 @@ def test_entries_are_sorted_and_short_and_lead_on() -> None:
         ("room", "From actors.md"),
         ("split brain", "Uniqueness says"),
         ("├╌╌✗", f"{ENTRY_OF['╌']}\n"),
-        ("verdicts other-terms", "## Words"),
+        ("glossary words", "## Words"),
     ],
 )
 def test_what_else_help_shows(topic: str, shown: str, capsys: Capture) -> None:

@@ -224,6 +224,7 @@ SLOW = """
         self.leads[i] = True
 """
 DEADLOCK = """
+    del latency  # the model has no durations
     leads = Map(N, bool)
     wants = Map(N, bool, initial=True)
 
