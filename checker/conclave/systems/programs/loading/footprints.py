@@ -81,7 +81,7 @@ class Footprints:
             self._direct[self._importing[-1]].reads.update((builtins, name) for name in code.co_names)
 
     def _note_attribute(self, members: dict[str, Any], name: str) -> None:
-        module = members.get("__name__")
+        module = str(members.get("__name__"))
         if not self._importing or is_stdlib(self._importing[-1]) or (module == "sys" and name in _IMPORT_SYSTEM):
             return
         footprint = self._direct[self._importing[-1]]
