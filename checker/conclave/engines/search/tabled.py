@@ -18,6 +18,7 @@ from numpy.typing import NDArray
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.engines.search.state_table import StateTable
 from conclave.language.data.counters import ignoring_dead_counters
+from conclave.language.data.shallow_copy import shallow_copy
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope, is_checked_if_enabled
 from conclave.language.steps import Argument
@@ -94,8 +95,8 @@ class Tabulation:
         self.table = self._new_table()
 
     def _new_table(self) -> StateTable:
-        own = object.__new__(type(self._model))  # the user's model is not to know the table
-        vars(own).update(vars(ignoring_dead_counters(self._model, self._ignored)))
+        # The user's model is not to know the table.
+        own = shallow_copy(ignoring_dead_counters(self._model, self._ignored))
         return StateTable(own, self._marks)
 
     def advance(self, max_forecast: float) -> TabledSystem | None:

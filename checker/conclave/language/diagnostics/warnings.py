@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import TypeVar
 
 from conclave.base.errors import ConclaveWarning, Position
+from conclave.language.data.shallow_copy import shallow_copy
 
 M = TypeVar("M")
 
@@ -50,9 +51,7 @@ def init_warnings(model: object) -> None:
 
 def with_own_warnings(model: M) -> M:
     """Return a shallow copy of a model, whose warnings do not reach the original."""
-    duplicate = object.__new__(type(model))
-    vars(duplicate).update(vars(model), _state=dict(vars(model)["_state"]), **{_WARNINGS: {}})
-    return duplicate
+    return shallow_copy(model, _state=dict(vars(model)["_state"]), **{_WARNINGS: {}})
 
 
 def warn(model: object, warning: ModelWarning) -> None:

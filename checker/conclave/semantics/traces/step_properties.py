@@ -15,6 +15,7 @@ from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.data import types
 from conclave.language.data.counters import ABSOLUTE_SPREAD
 from conclave.language.data.expressions import evaluate
+from conclave.language.data.shallow_copy import shallow_copy
 from conclave.language.data.sizes import Overflow, Size, open_size, open_sizes, size_overrides
 from conclave.language.data.types import Plain, Type
 from conclave.language.data.values import MapView, to_plain, to_view
@@ -47,8 +48,7 @@ class EveryStep:
     def allows(self, model: Model, before: State, after: State) -> bool:
         """Evaluate the property on one transition; raise ``ModelFault`` if that fails."""
         # A model holds one state at a time, and the property needs two.
-        successor = object.__new__(type(model))
-        vars(successor).update(vars(model))
+        successor = shallow_copy(model)
         successor.load(after)
         return bool(Interpreter(model).evaluate(lambda m: self.method(m, successor), before))
 

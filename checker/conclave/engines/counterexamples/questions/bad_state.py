@@ -18,6 +18,7 @@ from conclave.engines.counterexamples.questions.reads import calls_by_node, cell
 from conclave.engines.counterexamples.slicing.cells import cell_name, changed_cells
 from conclave.engines.counterexamples.slicing.events import BranchKind, Cell, Recording, Site, cells_read
 from conclave.language.classes.referenced_names import reachable_names
+from conclave.language.data.shallow_copy import shallow_copy
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.election import Election, is_suspended
 from conclave.language.formulas.formula import Always, Formula, atoms_of, is_propositional, steps_of
@@ -139,8 +140,7 @@ class BadState:
     def _failing_line(self, prop: EveryStep) -> DecidingLine | None:
         if not isinstance(prop, Refinement):
             before, after = self._trace.states[-2:]
-            successor = object.__new__(type(self._model))
-            vars(successor).update(vars(self._model))
+            successor = shallow_copy(self._model)
             successor.load(after)
             values = self._recorder.call(prop.method, before, successor).values
             if site := next((value.site for value in values if value.site), None):
