@@ -131,6 +131,64 @@ def test_a_change_that_nothing_runs_is_unknown() -> None:
     assert status == 1 and "no configuration runs the change in take\n    seat.py:25 in take" in output, output
 
 
+FENCED = """
+from dataclasses import dataclass
+
+from conclave import Election, Map, Range, Var, rule, when
+
+@dataclass(frozen=True)
+class Policy:
+    keeps: bool
+
+POLICIES = (Policy(False),)
+
+class Seat(Election):
+    claims = ("uniqueness",)
+    leads = Map(Election.Node, bool)
+    is_fenced = Var(bool, initial=True)
+    epoch = Var(Range(3))
+
+    @rule(i=Election.Node)
+    def take(self, i):
+        when(i == 0)
+        self.leads[i] = True
+        if self.n > 5:
+            raise ValueError("too many")
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+    def wake(self, i):
+        self.epoch = 2
+        self.leads[i] = POLICIES[0].keeps or not self.is_fenced
+"""
+HIDDEN_BREAKS = {
+    "initial value": ("initial=True", "initial=False"),
+    "type": ("Range(3)", "Range(2)"),
+    "field of a constant": ("Policy(False)", "Policy(True)"),
+    "raise": ("self.epoch = 2", "self.epoch = 2\n        raise ValueError"),
+    "hook that only raises": ("    def wake", "    def forget(self, i):\n        assert False\n\n    def wake"),
+}
+
+
+@pytest.mark.parametrize("name", HIDDEN_BREAKS)
+def test_a_break_fails_although_no_assignment_has_changed(name: str) -> None:
+    status, output = diff_after({"seat.py": FENCED}, HIDDEN_BREAKS[name])
+    assert status == 1 and "CHANGED" in output and "crashes=1" in output, output
+
+
+def test_a_new_raise_need_not_run() -> None:
+    status, output = diff_after({"seat.py": FENCED}, ('raise ValueError("too many")', "assert False"))
+    assert status == 0, output
+
+
+def test_a_suite_that_turns_to_a_new_model_is_compared() -> None:
+    heir = "\nclass Greedy(Seat):\n    def is_leader(self, i):\n        return True\n"
+    files = {"seat.py": FENCED + "# end", "seat.toml": 'model = "seat.py:Seat"\n[[configuration]]\nparameters.n = 2'}
+    status, output = diff_after(files, ("# end", heir), ("seat.py:Seat", "seat.py:Greedy"))
+    assert status == 1 and "uniqueness: holds → violated" in output, output
+
+
 def test_a_renamed_parameter_hides_no_break() -> None:
     status, output = diff_after({"seat.toml": SUITE + RESTART}, ("fence", "fencing"), BREAKS["hook"])
     assert status == 1 and "restart\n    uniqueness: holds → violated" in output, output

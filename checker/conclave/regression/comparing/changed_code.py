@@ -1,6 +1,7 @@
 """The statements in which the author's code of two versions differs, so that ``diff`` can tell if any never ran.
 
-Statements are compared as text, with constants and defaults replaced by their values, wherever these are defined.
+Statements are compared as text, with constants and defaults replaced by their values, wherever these are defined,
+and with the declarations of their variables.
 Names that only one version defines, and local names, are numbered, so that a renaming changes no statement.
 """
 
@@ -9,6 +10,7 @@ import copy
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from dataclasses import fields, is_dataclass
 from difflib import SequenceMatcher
 from enum import Enum
 from numbers import Number
@@ -17,6 +19,7 @@ from typing import NamedTuple
 
 from conclave.base.errors import ModelMistake
 from conclave.language.classes.referenced_names import hook_names, is_users
+from conclave.language.data.domains import Domain, Initial
 from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.regression.comparing.coverage import Line
@@ -26,6 +29,8 @@ from conclave.systems.actors.actor import Actor
 
 _NAME = re.compile(r"[^\W\d]\w*")
 _BLOCKS = ("body", "orelse", "handlers", "finalbody", "cases")
+_DECLARED = ("of", "domain", "low", "high", "most", "capacity", "initial", "values")
+"""The attributes of a declaration that hold its ranges and initial values, but no names."""
 
 
 class Statement(NamedTuple):
@@ -35,6 +40,8 @@ class Statement(NamedTuple):
     file: str
     lines: range
     text: str
+    may_be_dead: bool = False
+    """Whether it is meant to be unreachable, like a ``raise``."""
 
     def is_among(self, executed: frozenset[Line]) -> bool:
         return any((self.file, line) in executed for line in self.lines)
@@ -99,24 +106,30 @@ def _statements(source: FunctionSource, owner: type, model: type[Model]) -> Iter
             for field in inner:
                 setattr(head, field, [])
             lines = [part.lineno for part in ast.walk(head) if hasattr(part, "lineno")]
-            yield Statement(name, source.file, range(min(lines), max(lines) + 1), f"{path} {normalize.text(head)}")
+            text = f"{path} {'fail' if _is_failure(node) else normalize.text(head)}"
+            yield Statement(name, source.file, range(min(lines), max(lines) + 1), text, _is_failure(node))
             for field, statements in inner.items():
                 yield from walk(statements, f"{path}{_BLOCKS.index(field)}")
 
     if body := list(walk(source.body, "")):
         marks = " ".join(map(normalize.text, [*getattr(tree, "decorator_list", ()), tree.args]))
-        yield Statement(name, source.file, range(tree.lineno, (tree.end_lineno or tree.lineno) + 1), f"{name} {marks}")
+        lines = range(tree.lineno, (tree.end_lineno or tree.lineno) + 1)
+        yield Statement(name, source.file, lines, f"{name} {marks}", all(one.may_be_dead for one in body))
         yield from body
 
 
 def _has_effect(node: ast.AST) -> bool:
-    """Leave out what has no code, and what is meant to be unreachable."""
     match node:
         case ast.Pass() | ast.Global() | ast.Nonlocal() | ast.Expr(ast.Constant()) | ast.AnnAssign(value=None):
             return False
-        case ast.Raise() | ast.Assert(ast.Constant(False)):
-            return False
     return True
+
+
+def _is_failure(node: ast.AST) -> bool:
+    match node:
+        case ast.Raise() | ast.Assert(ast.Constant(False)):
+            return True
+    return False
 
 
 class _Normalizer(ast.NodeTransformer):
@@ -143,6 +156,8 @@ class _Normalizer(ast.NodeTransformer):
         return ast.Name(str(_constant(node.value)))
 
     def visit_Attribute(self, node: ast.Attribute) -> ast.AST:
+        if node.attr in self._model.declared_variables and self._value(node.value) is self._owner:
+            return ast.Name(f"{node.attr}: {_constant(self._model.declared_variables[node.attr])}")
         return self._with_value(node)
 
     def _with_value(self, node: ast.Name | ast.Attribute) -> ast.AST:
@@ -169,7 +184,7 @@ class _Normalizer(ast.NodeTransformer):
 
 
 def _constant(value: object) -> str | None:
-    """Return the text of plain data, and None for anything else."""
+    """Return the text of plain data or of a declaration, and None for anything else."""
     if isinstance(value, Enum):
         return f"member {[*type(value).__members__.values(), value].index(value)} {_constant(value.value)}"
     if value is None or isinstance(value, Number | range):
@@ -178,6 +193,11 @@ def _constant(value: object) -> str | None:
         return str([*map(ord, value)])  # a word might be taken for a name that has changed
     if isinstance(value, FunctionType):
         return value.__name__
+    if is_dataclass(value) and not isinstance(value, type):
+        return _constant([getattr(value, field.name, None) for field in fields(value)])
+    if isinstance(value, Domain | Initial):
+        declared = {name: part for name, part in vars(value).items() if name in _DECLARED}
+        return f"{type(value).__name__}{_constant([*declared.values()])}"
     if isinstance(value, dict | list | tuple | set | frozenset):
         parts = [str(_constant(part)) for part in (value.items() if isinstance(value, dict) else value)]
         return f"({', '.join(sorted(parts) if isinstance(value, set | frozenset) else parts)})"

@@ -2,13 +2,13 @@
 
 Git lists the changed files, and ``model_files.py`` finds the files that may define a model, without running them.
 Each of their models is paired with the class of the same name in the old tree, or with the one removed model from
-which it may have been moved or renamed. Whatever lacks a valid partner is reported as ``NotCompared``, with the
-reason.
+which it may have been moved or renamed. So are the two models of a suite that now names another one. Whatever lacks a
+valid partner is reported as ``NotCompared``, with the reason.
 """
 
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import Enum
 from functools import cached_property
 from os.path import relpath
@@ -17,7 +17,7 @@ from pathlib import Path
 from conclave.base.errors import ConclaveError
 from conclave.base.sent_files import PACKAGE
 from conclave.checking.loading.dependencies import dependencies_of
-from conclave.checking.loading.find_model import models_in_file
+from conclave.checking.loading.find_model import find_model, models_in_file, name_of
 from conclave.checking.loading.model_files import model_files
 from conclave.language.model import Model
 from conclave.regression.comparing.old_tree import (
@@ -29,6 +29,7 @@ from conclave.regression.comparing.old_tree import (
     root_of_repository,
 )
 from conclave.regression.suites.suite import Suite, is_suite, read_suite
+from conclave.regression.suites.toml_values import read_toml
 from conclave.semantics.results.passing import Status
 
 
@@ -94,8 +95,17 @@ class ChangedModels:
         files = [path for path in candidates if path in self._changed or not self._is_test(path)]
 
         removed = self._removed_models(cwd)
+        paired = set()
         for file in dict.fromkeys([*files, *filter(None, named)]):
-            yield from self._versions_in_file(file, removed)
+            for item in self._versions_in_file(file, removed):
+                if not isinstance(item, NotCompared):
+                    paired.add((item[0].name, item[1].name))
+                yield item
+        for suite in self.suites:
+            pair = self._models_of_suite(suite) if suite.path.is_relative_to(cwd) else None
+            if pair is not None and (pair[0].name, pair[1].name) not in paired:
+                paired.add((pair[0].name, pair[1].name))
+                yield pair
         yield from (NotCompared(SkipReason.REMOVED, f"{relpath(file)}:{name}") for file, name in removed)
 
     def has_suite(self, file: Path) -> bool:
@@ -146,6 +156,22 @@ class ChangedModels:
             old_name = f"{self._revision}:{relpath(place[0])}:{place[1]}"
             yield ModelVersion(old_name, before, self._tree), ModelVersion(f"{relpath(file)}:{name}", model)
 
+    def _models_of_suite(self, suite: Suite) -> tuple[ModelVersion, ModelVersion] | None:
+        """Return the old and the new model of a suite that names another one than before."""
+        path = self._tree.old_path(suite.path) if suite.path in self._changed else None
+        if path is None or not path.is_file():
+            return None
+        with suppress(ConclaveError):  # the mistakes of a model are reported with its file
+            earlier = read_suite(path)
+            if read_toml(path)["model"] != read_toml(suite.path)["model"]:
+                with self._tree.entered():
+                    old = find_model(earlier.model)
+                new = find_model(suite.model)
+                before = replace(earlier, model=str(suite.path.parent / read_toml(path)["model"]))
+                old_name = f"{self._revision}:{_version_name(before, old)}"
+                return ModelVersion(old_name, old, self._tree), ModelVersion(_version_name(suite, new), new)
+        return None
+
     def _may_have_changed(self, model: type[Model]) -> bool:
         dependencies = dependencies_of(model)
         paths = {p for path in dependencies.files for p in (path, path.resolve(), *path.resolve().parents)}
@@ -190,6 +216,11 @@ class ChangedModels:
 
 def _is_user_file_in(folder: Path, file: Path) -> bool:
     return file.is_relative_to(folder) and not file.is_relative_to(PACKAGE.resolve())
+
+
+def _version_name(suite: Suite, model: type[Model]) -> str:
+    file = _model_file(suite)
+    return name_of(model) if file is None else f"{relpath(file)}:{model.__name__}"
 
 
 def _model_file(suite: Suite) -> Path | None:

@@ -208,6 +208,7 @@ class VersionPair:
                 yield change
                 return
 
+        unrun = [[statement for statement in side if not statement.may_be_dead] for side in unrun]
         if any(unrun):
             remedy = "add a configuration that does to the suite, or give its parameters"
             lines = [*self._places(unrun), remedy]
