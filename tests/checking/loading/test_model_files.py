@@ -18,6 +18,8 @@ SIBLINGS = {
     "kit/__init__.py": "from .part import *\n",
     "kit/part.py": BASE,
     "elsewhere/far.py": BASE,
+    "elsewhere/jobs.py": "class Job: pass\n",
+    "elsewhere/heir.py": "from part import Base as Heir\n",
     "orm.py": "class Model: pass\nclass Election: pass\n",
 }
 MODELS = {
@@ -35,6 +37,8 @@ MODELS = {
     "type": "from base import Base\nNode = type('Node', (Base,), {})",
     "loop": f"from base import Base\nfor one in [Base]:\n  class Node(one):{BODY}",
     "own path": "import sys\nsys.path.append(__file__[:-7] + 'elsewhere')\nimport far\nclass Node(far.Base): pass",
+    "two own paths": "import sys\nsys.path.append(__file__[:-7] + 'kit')\n"
+    "sys.path.append(__file__[:-7] + 'elsewhere')\nimport heir\nclass Node(heir.Heir): pass",
     "dynamic import": f"import importlib\nclass Node(importlib.import_module('base').Base):{BODY}",
     "shipped": "import conclave.models.bully as b\nclass Node(b.Bully): pass",
     "all of a shipped file": "from conclave.models.bully import *\nclass Node(Bully): pass",
@@ -47,6 +51,7 @@ PROGRAMS = {
     "installed": "import pytest\nclass Item(pytest.Item): pass",
     "user of a model": "from base import Base\nimport orm\nclass Lease(orm.Model): pass\nprint(Base)",
     "user of Conclave": "from conclave import check\nresult = check('bully', n=2)",
+    "own path": "import sys\nsys.path.append(__file__[:-7] + 'elsewhere')\nimport jobs\nclass Mine(jobs.Job): pass",
     "missing library": "import no_such_library\nno_such_library.connect()",
 }
 

@@ -106,7 +106,8 @@ def _imported_files(
             )
             if (file, frozenset(wanted)) not in seen:
                 seen.add((file, frozenset(wanted)))
-                yield from _imported_files(file, inner, wanted, set(), seen)
+                is_on_own_path = name in bases and spec is None and any(_added_folders(path))
+                yield from _imported_files(file, inner, wanted, wanted if is_on_own_path else set(), seen)
 
 
 def _defined(outline: _Outline) -> set[str]:
@@ -122,7 +123,15 @@ def _installed(top: str) -> ModuleSpec | None:
 def _folders_with(spec: ModuleSpec | None, importer: Path) -> list[Path]:
     """Return the folders in which a file finds its siblings, and those in which a module is installed."""
     places = [] if spec is None else spec.submodule_search_locations or [spec.origin or ""]
-    return [importer.parent, package_of(importer)[1], *(Path(place).parent for place in places)]
+    folders = [importer.parent, package_of(importer)[1], *(Path(place).parent for place in places)]
+    return folders if spec else [*folders, *_added_folders(importer)]
+
+
+def _added_folders(importer: Path) -> Iterator[Path]:
+    """Yield the folders that a file may add to ``sys.path``: those that it names there, near itself or from here."""
+    for line in re.findall(r"\bsys\.path\b.*", importer.read_text("utf-8", errors="replace")):
+        parts = re.findall(r"""["']([\w./-]+)["']""", line)
+        yield from (root.joinpath(*parts) for root in (Path(), *importer.parents[:3]))
 
 
 def model_files(files: Iterable[Path]) -> list[Path]:
