@@ -591,6 +591,14 @@ def test_a_setting_of_one_node_decides_the_verdict(tmp_path, monkeypatch):
         assert outcome is (Outcome.VIOLATED if wait < 3 else Outcome.HOLDS)
 
 
+def test_an_import_sees_the_default_timeout_of_its_process(jobs, tmp_path):
+    (tmp_path / "site-packages").mkdir()
+    (tmp_path / "site-packages" / "patient.py").write_text("import socket\nWAIT = socket.getdefaulttimeout()")
+    head = f"import socket, sys; sys.path.append({str(tmp_path / 'site-packages')!r})\n"
+    for wait in (1, 2):
+        assert jobs.run(f"{head}socket.setdefaulttimeout({wait}); import patient; result = patient.WAIT") == wait
+
+
 # The journal
 
 

@@ -500,7 +500,7 @@ SOCKET: dict[str, Any] = {
     **dict.fromkeys(("socket", "SocketType"), Socket),
     "close": _close,
     "dup": lambda descriptor: current().open(_endpoint_at(descriptor)),
-    "getdefaulttimeout": lambda: current().default_timeout,
+    "getdefaulttimeout": lambda: of_process().default_timeout,
     "has_ipv6": False,
     "setdefaulttimeout": lambda timeout: setattr(of_process(), "default_timeout", _checked_timeout(timeout)),
     "socketpair": _pair,
