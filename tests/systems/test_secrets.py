@@ -143,3 +143,24 @@ def test_a_run_that_was_saved_with_its_secret_replays(write, tmp_path, capsys):
 
     assert main(["replay", "out.json"]) == 1
     assert SECRET not in capsys.readouterr().out
+
+
+def test_no_output_has_a_default_from_the_environment(write, tmp_path, capsys):
+    write("actor", "node.py", SECRET)
+    (tmp_path / "node.py").write_text(
+        "import os\nfrom conclave import Actor, Param\nclass Node(Actor):\n    claims = ('uniqueness',)\n"
+        "    login = Param(os.environ['CLUSTER'])\n    def on_start(self): self.leader = self.me\n"
+    )
+    suite = tmp_path / "node.toml"
+    suite.write_text('model = "node.py"\n[[configuration]]\nparameters = { n = 1 }\n')
+
+    assert main(["run", "node.py", "n=2", "--itf", "out.json"]) == 1
+    assert main(["run", "node.py", "unknown=2"]) == 2
+    assert main(["list", "node.py"]) == 0
+    assert main(["check", "node.toml", "--record"]) == 0
+    assert main(["check", "node.toml"]) == 0
+    outputs = [suite.read_text(), (tmp_path / "out.json").read_text(), *capsys.readouterr()]
+    assert "<$CLUSTER>" in outputs[0] and not [text for text in outputs if SECRET in text]
+
+    suite.write_text(outputs[0].replace("<$CLUSTER>", SECRET))
+    assert main(["check", "node.toml"]) == 0

@@ -5,6 +5,7 @@ import sys
 from typing import Any
 
 from conclave.base.errors import Position
+from conclave.base.masking import masked
 from conclave.language.classes.time_inference import is_time_parameter
 from conclave.language.election import Election
 from conclave.language.faults.store_faults import store_budget
@@ -34,7 +35,7 @@ def describe(name: str, model: type[Any]) -> dict[str, Any]:
         "file": inspect.getsourcefile(model),
         "time_unit": unit,
         "parameters": [
-            {"name": p.name, "default": p.show(p.default), "takes": p.describe_values(), "doc": p.doc}
+            {"name": p.name, "default": masked(p.show(p.default)), "takes": p.describe_values(), "doc": p.doc}
             | ({"unit": unit} if unit and is_time_parameter(model, p.name) else {})
             for p in declared.values()
         ],

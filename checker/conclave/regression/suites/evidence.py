@@ -3,6 +3,7 @@
 from typing import Any
 
 from conclave.base.deadline import Cause
+from conclave.base.masking import masked
 from conclave.engines.smt.effort import BOUNDED
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.sizes import INT_SIZE, Size, open_sizes
@@ -40,12 +41,16 @@ def defaults_of(configuration: Configuration, model: Model, has_sizes: bool) -> 
     """Return the parameters that the suite leaves to the model's author. Sizes miss those of properties."""
     classes = [*dict.fromkeys([*type(model).__mro__, *AuthorCode.of(model).source_classes()])]
     own = {name for cls in classes if is_user_class(cls) for name in vars(cls)}
-    declared = model.declared_parameters
     names = {*own, "n"} - stored_parameters(type(model), configuration.parameters).keys()
     if has_sizes or configuration.engine == EVERY_N:
         names.discard("n")
     faults = {name: count for name, count in declared_faults(model).items() if count != "0" and not has_sizes}
-    return faults | {name: declared[name].show(model.parameters[name]) for name in declared if name in names}
+    return faults | {name: text for name, text in stored_values(model).items() if name in names}
+
+
+def stored_values(model: Model) -> dict[str, str]:
+    """Return the text of each parameter. A default may come from the environment, and be a secret."""
+    return {name: masked(one.show(model.parameters[name])) for name, one in model.declared_parameters.items()}
 
 
 def declared_faults(model: Model) -> dict[str, str]:

@@ -14,6 +14,7 @@ the value is a number. A third key makes it parse a record instead.
 import json
 from typing import Any
 
+from conclave.base.masking import masked
 from conclave.base.outputs import FileKind
 from conclave.base.version import VERSION
 from conclave.command.reports.output import OutputFormat
@@ -47,12 +48,13 @@ def trace_itf(trace: Trace) -> str:
 
     name = type(trace.model).__name__
     parameters = trace.model.parameters
+    assignments = [f"{k}={v}" for k, v in parameters.items() if k not in (SIZES, VARIANT)]
     meta: dict[str, Any] = {
         "format": "ITF",
         "format-description": _FORMAT_URL,
         "conclave-version": VERSION,
         "source": name,
-        "description": " ".join([name, *(f"{k}={v}" for k, v in parameters.items() if k not in (SIZES, VARIANT))]),
+        "description": masked(" ".join([name, *assignments])),
     }
     meta["varTypes"] = {_ACTION_KEY: "Str", **_variable_types(trace)}
     if trace.fault is not None:
