@@ -25,7 +25,10 @@ from conclave.specs.election import elected, has_equal_terms
 _FIRST_RUNS = 10
 _RUNS = 100
 _STEPS = 200
-NO_LEADER_SEEN = f"no node leads in {_RUNS} random runs of up to {_STEPS} steps"
+_LONG_STEPS = 5000
+_LONG_EVERY = 25
+"""A few runs are long, since each tick of a timeout is a step."""
+NO_LEADER_SEEN = f"no node leads in {_RUNS} random runs of up to {_LONG_STEPS} steps"
 
 
 def empty_uniqueness(check: Check) -> Iterator[Evidence]:
@@ -59,10 +62,11 @@ def has_leader_in_random_runs(model: Model) -> bool:
 def _is_met(goal: Callable[[Election], bool], model: Model, runs: int) -> bool:
     interpreter = Interpreter(Rebinder.of(Rebinder.of(model).fresh()).for_single_runs(fit_sizes))
     random = Random(0)
-    for _ in range(runs):
+    for number in range(1, runs + 1):
         run = random_run(interpreter, random_initial_state(interpreter.model, random), random, interpreter.perform)
         with suppress(ModelFault):
-            if any(interpreter.evaluate(goal, state) for state, _ in islice(run, _STEPS)):
-                return True
-        check_deadlines()
+            for state, _ in islice(run, _STEPS if number % _LONG_EVERY else _LONG_STEPS):
+                if interpreter.evaluate(goal, state):
+                    return True
+                check_deadlines()
     return False
