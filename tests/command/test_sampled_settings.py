@@ -295,3 +295,32 @@ def test_no_edit_is_proposed_that_would_not_give_a_formula() -> None:
 def test_a_bad_question_gets_a_remedy(words: str, remedy: str) -> None:
     with pytest.raises(Refusal, match=remedy):
         command("settings", *words.split())
+
+
+class Leaderless(Election):
+    claims = ("uniqueness",)
+    n = Param(2)
+    wait = Param(3)
+    has_woken = Map(Election.Node, bool)
+
+    @timeout(i=Election.Node, after=wait)
+    def wake_up(self, i: int) -> None:
+        when(not self.has_woken[i])
+        self.has_woken[i] = True
+
+    def is_leader(self, i: int) -> bool:
+        return self.has_woken[i] and i == self.n
+
+
+class LeaderlessWithoutFormula(Leaderless):
+    def is_leader(self, i: int) -> bool:
+        return self.has_woken[i] and i == self.wait * self.wait
+
+
+@pytest.mark.middle
+@pytest.mark.filterwarnings("ignore:no node leads")
+@pytest.mark.parametrize("model", [Leaderless, LeaderlessWithoutFormula])
+def test_settings_at_which_no_node_leads_do_not_pass(model: type[Election]) -> None:
+    result = find_settings(model, wait=(2, 4))
+    assert (type(result).__name__ == "SampledSettings") == (model is LeaderlessWithoutFormula)
+    assert not result.succeeds and result.headline[0] == "○" and "but vacuously" in result.statement()[0]

@@ -244,7 +244,7 @@ class _Answer:
                 self._add_bugs(summary, checks.confirm_borders(replace(summary, safe=safe)))
             except ENDINGS:
                 if checks.proved is not None:  # that is as much as an unfinished cover has
-                    self._add_formula(summary.safe, checks.proved, len(checks.results))
+                    self._add_formula(summary.safe, checks.proved, [*checks.results.values()])
                 raise
         else:
             self._add_reason()
@@ -252,7 +252,7 @@ class _Answer:
             checks.confirm_safe(typical)
 
         if checks.proved is not None:
-            self._add_formula(summary.safe, checks.proved, len(checks.results))
+            self._add_formula(summary.safe, checks.proved, [*checks.results.values()])
         self._result = replace(self._result, is_exact=summary.is_exact)
         if self._result.bounded_by:
             self._stage = "looking beyond the limits"
@@ -308,12 +308,12 @@ class _Answer:
     def _clauses(self, safe: Condition) -> tuple[Clause, ...]:
         return tuple(Clause(clause_text(clause, self._names), clause) for clause in safe.clauses)
 
-    def _add_formula(self, safe: Condition, proved: Run, checked: int) -> None:
+    def _add_formula(self, safe: Condition, proved: Run, checked: list[Run]) -> None:
         parametric = self._oracle.parametric
         effort = [
             plural(len(self._cover.of_kind(Kind.SAFE)), "proof"),
             plural(len(self._cover.of_kind(Kind.UNSAFE)), "replayed run"),
-            plural(checked, "spot check"),
+            plural(len(checked), "spot check"),
         ]
         rooms = room(safe.restricted(self._time_passes), parametric.domain, self._question.own)
         intervals = zip(self._names, rooms, strict=True)
@@ -330,6 +330,7 @@ class _Answer:
             proviso=proviso_in_box(parametric, proved),
             notes=(*self._result.notes, *vacuous),
             warnings=proved.warnings,
+            is_untested=all(one.empty_uniqueness for one in checked),
             untried=self._untried(proved),
         )
 

@@ -21,7 +21,7 @@ from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.parameter_text import format_title
 from conclave.semantics.results.cutoffs import Cutoff, describe_cutoffs
 from conclave.semantics.results.outage import AFTER_LAST_FAULT
-from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, Verdict
+from conclave.semantics.results.verdict import BOUNDED_SIGN, VACUOUS_SIGN, Outcome, Verdict
 
 Faces = tuple[Face, ...]
 
@@ -86,6 +86,7 @@ class SafeSettings:
     reason, cause: why the answer is not exact.
     untried: the faults that the proofs leave out.
     proviso: the delays of a real system that the proofs take as bounded.
+    is_untested: uniqueness is vacuous at each setting that was checked, or with samples at the model's own.
     """
 
     model: str
@@ -113,6 +114,7 @@ class SafeSettings:
     untried: UntriedFaults | None = None
     proviso: str = ""
     time_unit: str | None = None
+    is_untested: bool = False
 
     @property
     def title(self) -> str:
@@ -135,7 +137,7 @@ class SafeSettings:
     @property
     def succeeds(self) -> bool:
         """Whether the command exits with 0: the whole box is decided, and some setting in it is safe."""
-        return self.outcome is Outcome.HOLDS and self.cause is None
+        return self.outcome is Outcome.HOLDS and self.cause is None and not self.is_untested
 
     @property
     def has_limits(self) -> bool:
@@ -159,6 +161,8 @@ class SafeSettings:
         return next((bug.verdict.outcome for bug in self.bugs if satisfies(point, bug.faces)), Outcome.UNKNOWN)
 
     def sign_of(self, outcome: Outcome) -> str:
+        if outcome is Outcome.HOLDS and self.is_untested:
+            return VACUOUS_SIGN
         return BOUNDED_SIGN if outcome is Outcome.HOLDS and self.bounded_by else outcome.sign
 
     def statement(self) -> list[str]:
@@ -172,6 +176,8 @@ class SafeSettings:
             lines += [f"  and {text}" for text in others]
         else:
             lines = [f"{holds} in the whole box"]
+        if self.is_untested:
+            lines[-1] += ", but vacuously at each setting that was checked"
         if self.proviso:
             lines.append(f"that is {self.proviso}")
         if self.failover:

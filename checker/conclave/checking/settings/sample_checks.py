@@ -40,6 +40,7 @@ class SettingResult:
     """The result at one setting, as plain data.
 
     reason: why it is unknown or vacuous.
+    is_untested: uniqueness is among the vacuous properties.
     failure: a violation or a model error, which ``unpack_failure`` turns into its verdict.
     refusal: why Conclave cannot check this setting.
     """
@@ -49,6 +50,7 @@ class SettingResult:
     cause: Cause | None = None
     bounded_by: tuple[Cutoff, ...] = ()
     is_vacuous: bool = False
+    is_untested: bool = False
     failure: bytes | SavedRun = b""
     failover: str = ""
     scope: str = ""
@@ -136,6 +138,7 @@ def _finding_of(result: Run) -> SettingResult:
         "; ".join(vacuous),
         bounded_by=shared_cutoffs(result.verdicts),
         is_vacuous=bool(vacuous),
+        is_untested=bool(result.empty_uniqueness),
         failover=str(result.failover.text_in(time_unit_of(type(result.model)))) if result.failover else "",
         scope=covered_runs(result),
         assumptions=tuple(dict.fromkeys(one.phrase for one in assumed)),

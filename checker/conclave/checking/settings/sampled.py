@@ -119,7 +119,8 @@ class SampledSettings(SafeSettings):
     @property
     def succeeds(self) -> bool:
         """Whether the user's own setting is safe, each bisection has ended, and none has met a model error."""
-        return self.outcome_at() is Outcome.HOLDS and self.cause is None and self.outcome is not Outcome.MODEL_ERROR
+        is_safe = self.outcome_at() is Outcome.HOLDS and not self.is_untested
+        return is_safe and self.cause is None and self.outcome is not Outcome.MODEL_ERROR
 
     @property
     def has_limits(self) -> bool:

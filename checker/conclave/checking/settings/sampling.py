@@ -187,6 +187,7 @@ class Sampling:
             scope=_scope_at(samples[proved[0]].label, proof.scope) if proved else "",
             assumptions=proof.assumptions,
             proviso=own.proviso,
+            is_untested=own.is_untested,
             reason=reason,
             cause=cause,
             warnings=own.warnings or tuple(warnings_of(request.model)),
