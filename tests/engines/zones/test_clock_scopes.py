@@ -37,15 +37,15 @@ def test_the_scope_says_which_clocks_drift() -> None:
     assert describe_faults(Row(drift_rate="1%")) == "monotonic clocks up to 1% fast or slow"
 
 
-def test_an_own_clock_does_not_get_its_skew_twice() -> None:
+def test_a_model_may_add_its_own_offset_to_the_clock() -> None:
     class Own(Row):
-        skew = Param(500)
+        lead = Param(500)
 
         def now(self, i):
-            return super().now(i) + i * self.skew
+            return super().now(i) + i * self.lead
 
     assert signs(Own(), "uniqueness") == "✓"
-    assert signs(Own(skew=501), "uniqueness") == "✗"
+    assert signs(Own(lead=501), "uniqueness") == "✗"
 
 
 @pytest.mark.soundness

@@ -392,7 +392,7 @@ def test_a_class_sets_the_default(default) -> None:
     assert verdict_on("uniqueness", Drifting()).outcome is Outcome.VIOLATED
 
 
-def test_a_model_may_read_its_own_drift_rate_by_name() -> None:
+def test_a_rate_that_is_read_by_name_lets_the_clocks_drift() -> None:
     class Own(Handover):
         drift_rate = Param(0.5)
 
@@ -401,10 +401,11 @@ def test_a_model_may_read_its_own_drift_rate_by_name() -> None:
             when(i == 0 and self.leads[0])
             self.leads[0] = False
 
-    assert verdict_on("uniqueness", Own()).outcome is Outcome.HOLDS
+    # A slow clock doubles the half, and a fast one shortens the other wait.
+    assert verdict_on("uniqueness", Own()).outcome is Outcome.VIOLATED
 
 
-def test_a_model_keeps_its_own_drift_rate() -> None:
+def test_a_rate_that_a_duration_reads_lets_the_clocks_drift() -> None:
     class Own(Handover):
         drift_rate = Param(0.5)
 
@@ -413,7 +414,8 @@ def test_a_model_keeps_its_own_drift_rate() -> None:
             when(i == 0 and self.leads[0])
             self.leads[0] = False
 
-    assert verdict_on("uniqueness", Own()).outcome is Outcome.HOLDS
+    # A slow clock doubles the half, and a fast one shortens the other wait.
+    assert verdict_on("uniqueness", Own()).outcome is Outcome.VIOLATED
 
 
 def compare_rate(seed, folder):

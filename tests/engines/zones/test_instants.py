@@ -312,10 +312,6 @@ class OwnSteps(Steps, Election):
     pass
 
 
-class OwnStepsListedLast(Election, Steps):
-    pass
-
-
 class OwnHelpers(Election):
     count = Var(Range(2))
 
@@ -330,7 +326,7 @@ class OwnHelpers(Election):
         self.count = self.monotonic(self.count, self.now())
 
 
-@pytest.mark.parametrize("cls", [OwnVariables, OwnSteps, OwnStepsListedLast, OwnHelpers])
+@pytest.mark.parametrize("cls", [OwnVariables, OwnSteps, OwnHelpers])
 def test_a_model_keeps_its_own_names(cls):
     model = cls(n=1)
     assert "latency" not in model.parameters

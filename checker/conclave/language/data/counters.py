@@ -15,6 +15,7 @@ from conclave.language.data import types
 from conclave.language.data.domains import Bound, Domain, Integer, Map, as_domain, is_same_domain
 from conclave.language.data.expressions import evaluate
 from conclave.language.data.lifted_bounds import absolute_limit, is_saturated, lifted_spread
+from conclave.language.data.shallow_copy import shallow_copy
 from conclave.language.data.types import CounterType, Plain, Type
 
 M = TypeVar("M")
@@ -207,8 +208,7 @@ def ignoring_dead_counters(model: M, variables: Collection[str]) -> M:
     if wanted == original.counting:
         return model
 
-    copy = object.__new__(type(model))
-    vars(copy).update(vars(model), counting=wanted, _state=dict(original._state))
+    copy = shallow_copy(model, counting=wanted, _state=dict(original._state))
     vars(copy).pop(ENABLED_STEPS, None)
     return copy
 
