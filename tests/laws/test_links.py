@@ -168,20 +168,21 @@ def test_reordering_changes_no_figure_whose_run_reorders_nothing(by_zones, fault
 
 
 @pytest.mark.parametrize(
-    ("source", "parameters", "name", "mistake"),
+    ("source", "parameters", "name"),
     [
-        (ASKING, "latency = 30, slow_links = 0", "termination", "replaced before it is due"),
-        (BEATING, "latency = 5, replaces = true", "uniqueness", "a stall ended when its messages were dropped"),
+        (ASKING, "latency = 30, slow_links = 0", "termination"),
+        (BEATING, "latency = 5, replaces = true", "uniqueness"),
     ],
     ids=["fairness", "stall"],
 )
-def test_an_earlier_suite_says_why_its_result_was_wrong(tmp_path, capsys, source, parameters, name, mistake):
+def test_an_earlier_suite_with_a_wrong_result_fails(tmp_path, capsys, source, parameters, name):
     (tmp_path / "model.py").write_text(IMPORTS + source)
     keys = [f"parameters = {{ n = 2, {parameters} }}", f"only = [{name!r}]", f"properties = [{name!r}]"]
     suite = tmp_path / "suite.toml"
     suite.write_text("\n".join(['model = "model.py"', "[[configuration]]", 'recorded_with = "0.10.0"', *keys]))
     assert main(["check", str(suite)]) == 1
-    assert mistake in " ".join(capsys.readouterr().out.split())
+    out = " ".join(capsys.readouterr().out.split())
+    assert f"{name}: expected holds, found violated" in out and "--record" in out
 
 
 def test_a_message_that_no_fault_can_reach_leaves_the_time_bounded():

@@ -320,7 +320,8 @@ def late_grant(clock):
         """Node 1 accepts in time, but its only message arrives after the offer has ended. There is no timeout."""
 
         slow_links = Param(0)
-        latency = Param(5)
+        if clock is ByInstant:  # with only a Timer, a delivery takes any time
+            latency = Param(5)
         has_accepted = Var(bool)
         fell_back = Var(bool)
         net = Network(Election.Node, carries=None)
@@ -342,6 +343,5 @@ def late_grant(clock):
 
 
 @pytest.mark.parametrize("clock", [ByInstant, ByTimer])
-@pytest.mark.filterwarnings("ignore:latency has no effect")  # with only a Timer, a delivery takes any time
 def test_time_that_passes_during_a_delivery_is_no_race(clock) -> None:
     assert marks(late_grant(clock), "uniqueness", races=0) == "✗"

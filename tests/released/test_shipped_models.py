@@ -47,9 +47,12 @@ def is_corrected(model: str, release: str) -> bool:
 
 @pytest.mark.parametrize(("release", "name", "parameters", "properties", "recorded"), SUBCLASSES)
 def test_a_subclass_gives_what_it_gave(
-    release: str, name: str, parameters: dict, properties: list[str], recorded: dict
+    release: str, name: str, parameters: dict, properties: list[str], recorded: dict, tmp_path: Path
 ) -> None:
-    model = str(HERE / release / "shipped" / name)
+    file = name.partition(":")[0]
+    source = (HERE / release / "shipped" / file).read_text()
+    (tmp_path / file).write_text(re.sub(r"\b(cuts|outages)\b", "party_cuts", source))  # the step in the changelog
+    model = str(tmp_path / name)
     parameters = stored_parameters(find_model(model), parameters)
     found = {
         verdict.property: verdict.outcome.value

@@ -189,7 +189,7 @@ def test_a_model_keeps_its_own_names() -> None:
         clock_steps = Param(1)
 
         def is_leader(self, i):
-            return i == self.skew
+            return i == self.skew - self.clock_steps
 
     class WithVariable(Row):
         skew = Var(bool)
@@ -200,8 +200,10 @@ def test_a_model_keeps_its_own_names() -> None:
         def may_acquire(self, i):
             return i < self.clock_steps
 
-    for cls in WithoutInstants, WithVariable, WithCount:
+    for cls in WithoutInstants, WithVariable:
         assert describe_faults(cls()) == "no faults"
+    with pytest.raises(UsageError, match="clock_steps needs a skew"):
+        WithCount()
 
 
 def test_an_initial_value_cannot_read_a_skewed_clock() -> None:

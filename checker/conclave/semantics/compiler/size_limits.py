@@ -20,6 +20,7 @@ from conclave.language.data.variant import copy_model
 from conclave.language.model import Model, Rule
 from conclave.language.network import Order
 from conclave.semantics.compiler.meter import Meter, metered
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.transitions.system import MAX_INITIAL, count_initial
 
 if TYPE_CHECKING:
@@ -57,6 +58,11 @@ _ESTIMATES = (_Estimate(400_000, 50_000, 2.0), _Estimate(1_600_000, 250_000, 1.0
 
 def require_size(model: Model) -> None:
     """Raise ``UsageError`` if a rule or a state is too large for any command. This takes no time."""
+    if Traits.of(model).has_editable_rules:  # live runs of real code compile nothing
+        _require_size(model)
+
+
+def _require_size(model: Model) -> None:
     for rule in model.rules:
         steps = _count_instances(model, rule)
         if steps > MAX_INSTANCES:
@@ -83,7 +89,7 @@ def compile_limits(model: Model, trial: Callable[[Model], object], deadline: Dea
     It is None for a command that takes no time limit.
     ``trial`` compiles a smaller model in the same way as the block does, for estimating the work.
     """
-    require_size(model)
+    _require_size(model)
     if deadline is not None and deadline.seconds is not None:
         yield
         return
