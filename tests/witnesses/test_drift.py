@@ -15,6 +15,7 @@ from conclave import (
     always,
     check,
     invariant,
+    override,
     receive,
     rule,
     step,
@@ -85,6 +86,7 @@ def test_the_whole_budget_prolongs_an_outage():
 
 def test_a_model_may_change_what_drift_costs():
     class Free(Handover):
+        @override
         def spend_drift(self, ticks):
             pass
 

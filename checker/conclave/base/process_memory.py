@@ -2,11 +2,11 @@
 
 from contextlib import suppress
 
-import psutil
-
 
 def resident_bytes(process: int) -> int:
     """Return the resident set size, which is cheap to read but counts a shared page in each process."""
+    import psutil
+
     try:
         return psutil.Process(process).memory_info().rss
     except psutil.Error:
@@ -15,6 +15,8 @@ def resident_bytes(process: int) -> int:
 
 def proportional_bytes(process: int) -> int:
     """Return the proportional set size (PSS), which divides each page among the processes that share it."""
+    import psutil
+
     try:
         return psutil.Process(process).memory_full_info().pss
     except (psutil.Error, AttributeError):  # only Linux has it
@@ -23,6 +25,8 @@ def proportional_bytes(process: int) -> int:
 
 def with_descendants(*processes: int) -> list[int]:
     """Return these processes of ours with their descendants. Each call looks at all processes of the machine."""
+    import psutil
+
     family = list(processes)
     for child in psutil.Process().children(recursive=True) if processes else ():  # parents come first
         with suppress(psutil.Error):

@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from conclave import Formula, Model, Range, Var, atom, eventually, invariant, rule, step, temporal, when
-from conclave.base.errors import ModelFault, UsageError
+from conclave import Formula, Model, Range, Var, atom, eventually, invariant, override, rule, step, temporal, when
+from conclave.base.errors import ModelFault, NoEffect, UsageError
 from conclave.language.election import Election
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.regression.comparing.difference import DEFAULT_OBSERVED, BehaviorDifference, behavior_difference
@@ -73,11 +73,11 @@ def test_random_models_without_a_rule() -> None:
         names = whole.rule_names
         if len(names) < 2:
             return None
-        old, new = (type("M", (whole,), {name: None}) for name in (names[0], names[-1]))
+        old, new = (type("M", (whole,), {name: override(None)}) for name in (names[0], names[-1]))
         seen = [name for name in whole.declared_variables if name not in whole().networks][:1]
         try:
             versions = [Version(kind(), 150, seen) for kind in (old, new)]
-        except (TooMany, ModelFault):
+        except (TooMany, ModelFault, NoEffect):  # the last one if the rule is a fault that is on
             return None
         expected = steps_until_apart(*versions), steps_until_apart(*reversed(versions))
         assert lengths(compared(old(), new(), *seen)) == expected

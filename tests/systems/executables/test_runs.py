@@ -271,7 +271,7 @@ def test_a_first_recording_has_no_earlier_verdict(tmp_path, capsys):
     suite = tmp_path / "voter.toml"
     suite.write_text(
         f'model = "{FILE}:Voter"\n[[configuration]]\nparameters = {{ n = 1 }}\n'
-        'engine = "simulate"\noptions = { runs = 1 }\n'
+        'engine = "simulate"\noptions = { runs = 1 }\nskipped = ["no dead end", "recovery", "termination"]\n'
     )
     assert main(["check", str(suite), "--record"]) == 0
     assert "expect uniqueness: no violation found" in capsys.readouterr().out

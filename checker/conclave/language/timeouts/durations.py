@@ -14,7 +14,7 @@ from itertools import count, islice, product
 from math import inf, prod
 from numbers import Real
 from types import FunctionType
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from conclave.base.errors import ModelMistake
 from conclave.base.exact import exact
@@ -22,10 +22,12 @@ from conclave.language.classes.bytecode import functions_of, is_environment_clas
 from conclave.language.classes.referenced_names import names_in, reachable
 from conclave.language.data import types
 from conclave.language.data.expressions import Expression, evaluate
-from conclave.language.data.read_tracking import LazilyTrackedVariables, Location, TrackedVariables
 from conclave.language.data.types import Plain, Type
 from conclave.language.params import UNLIMITED, PerNodeParameter
 from conclave.language.steps import Argument
+
+if TYPE_CHECKING:
+    from conclave.language.data.read_tracking import Location, TrackedVariables
 
 _MAX_STATES = 2000
 """A function is tried in so many states, which takes about 50 ms. Fewer would more often guess too long a tick."""
@@ -218,7 +220,9 @@ def _in_all_states(model: Any, compute: Callable[[], Duration], numbers: Sequenc
     return found
 
 
-def _tracking(model: Any, state: dict[str, Plain], reads: set[Location]) -> TrackedVariables:
+def _tracking(model: Any, state: dict[str, Plain], reads: set["Location"]) -> "TrackedVariables":
+    from conclave.language.data.read_tracking import LazilyTrackedVariables
+
     variables = LazilyTrackedVariables(state)
     variables.types = model.variables
     variables.reads = reads
@@ -226,7 +230,7 @@ def _tracking(model: Any, state: dict[str, Plain], reads: set[Location]) -> Trac
     return variables
 
 
-def _type_at(model: Any, location: Location) -> Any:
+def _type_at(model: Any, location: "Location") -> Any:
     typ = model.variables[location[0]]
     for _ in location[1:]:
         typ = typ.element_type

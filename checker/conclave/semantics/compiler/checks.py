@@ -14,9 +14,13 @@ from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.faults.crashes import Crashes
 from conclave.language.model import Model, RuleAction
 from conclave.language.rules import when, within
-from conclave.semantics.frontend.class_body import dead_methods, defined_twice, is_own_file, misspelt_methods
-from conclave.semantics.frontend.constant_tests import constant_tests
-from conclave.semantics.frontend.drawn_values import drawn_globals, drawn_members
+from conclave.semantics.frontend.class_body import (
+    dead_methods,
+    defined_twice,
+    is_own_file,
+    misspelt_methods,
+    own_classes,
+)
 from conclave.semantics.frontend.lowering import lower
 from conclave.semantics.frontend.names import ForeignCall, functions_used, name_mistakes
 from conclave.semantics.frontend.source import expression_at, source_of
@@ -36,7 +40,12 @@ def mistakes_in_source(model: Model) -> list[ModelMistake]:
     for cls in type(model).__mro__:
         if not is_environment_class(cls):
             duplicates += defined_twice(cls)
-    return [*duplicates, *dead_methods(type(model)), *drawn_members(model), *mistakes_in(model, functions)]
+    drawn: list[ModelMistake] = []
+    if own_classes(type(model)):
+        from conclave.semantics.frontend.drawn_values import drawn_members
+
+        drawn += drawn_members(model)
+    return [*duplicates, *dead_methods(type(model)), *drawn, *mistakes_in(model, functions)]
 
 
 def may_interpret_first(model: Model, predicates: Iterable[Callable[..., Any]] = ()) -> bool:
@@ -92,6 +101,9 @@ def _check_function(
 
     mistakes = [*lowered.refusals, *name_mistakes(lowered, model, is_method)]
     if is_own_file(lowered.source.file):
+        from conclave.semantics.frontend.constant_tests import constant_tests
+        from conclave.semantics.frontend.drawn_values import drawn_globals
+
         mistakes += drawn_globals(lowered.source)
         mistakes += constant_tests(lowered, model) if is_method else ()
     mistakes.sort(key=lambda mistake: (mistake.position.line, mistake.position.column) if mistake.position else (0, 0))

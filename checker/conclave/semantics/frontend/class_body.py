@@ -10,7 +10,6 @@ from functools import reduce
 from conclave.base.errors import ModelMistake
 from conclave.base.syntax import first_line, statements_in
 from conclave.language.classes.bytecode import is_environment_class
-from conclave.language.diagnostics.misspellings import differs_in_style, intended_method, names_in
 from conclave.language.diagnostics.source_positions import SHIPPED_DIRS, is_conclave_file
 from conclave.language.model import Model
 from conclave.semantics.frontend.source import body_of, node_position
@@ -65,6 +64,8 @@ def misspelt_methods(model: type[Model]) -> dict[str, ModelMistake]:
     hooks = {name: getattr(model, name) for name in _HOOKS if hasattr(model, name) and name not in defined}
     mistakes = {}
     for cls in own_classes(model):
+        from conclave.language.diagnostics.misspellings import differs_in_style, intended_method
+
         body, file = body_of(cls)
         inherited = {name: member for base in cls.__mro__[:0:-1] for name, member in vars(base).items()}
         replaceable = {name: member for name, member in inherited.items() if name not in vars(cls)}
@@ -118,6 +119,8 @@ def is_own_file(file: str) -> bool:
 
 def _is_mentioned(name: str, model: type[Model]) -> bool:
     """Return whether any file of the model's classes reads an attribute or a name, or has it as a string."""
+    from conclave.language.diagnostics.misspellings import names_in
+
     files = {body_of(cls)[1] for cls in own_classes(model)}
     return any(name in names_in(file) for file in files)
 
