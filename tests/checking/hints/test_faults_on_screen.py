@@ -76,7 +76,6 @@ def test_a_crash_without_effect_is_noted(capsys, model, engine, notes):
 def test_the_limit_of_a_fault_is_covered(capsys, options, phrase):
     run = check(Slipping, n=2, properties="uniqueness", **options)
     assert phrase in screen_of(run, capsys).partition("covered")[2]
-    assert phrase not in run.verdict("uniqueness").scope  # a released text
 
 
 def test_an_unlimited_fault_names_no_limit(capsys):

@@ -123,7 +123,7 @@ def test_steps_of_a_node_that_is_down() -> None:
 
 
 SHARED = """
-from conclave import override, *
+from conclave import *
 
 class M(Crashes):
     lit = Map(Crashes.Node, bool)

@@ -13,6 +13,7 @@ from conclave import (
     Var,
     check,
     fault,
+    override,
     rule,
     timeout,
     when,
@@ -130,7 +131,7 @@ class NeverHealed(Detour):
 
 
 class Suspicious(Detour):
-    suspected = Map(Election.Node, Map(Election.Node, bool))
+    suspected = override(Map(Election.Node, Map(Election.Node, bool)))
 
     @timeout(after=1)
     def suspect(self):

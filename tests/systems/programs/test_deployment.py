@@ -9,6 +9,7 @@ from itertools import product
 import pytest
 
 from conclave import check, check_faults
+from conclave.errors import ModelMistake
 from conclave.systems.programs import departures
 from conclave.systems.programs.servers.mentions import ZONE, mentions_in
 from tests.random_cases import middle
@@ -93,10 +94,15 @@ def test_a_lock_of_the_kernel_passes_on(tmp_path, handler):
 
 
 @pytest.mark.middle
-@pytest.mark.parametrize("name", ["sigterms", "sigterm", "sigterms_left", "machines"])
-def test_a_program_keeps_its_own_parameter(tmp_path, name):
-    main = f"signal.signal(signal.SIGTERM, lambda *_: 1 / 0); assert self.{name} == 2; self.leader = 0; time.sleep(1)"
-    assert outcome(checked(tmp_path, main, f"{name} = Param(2)")) == "holds"
+def test_a_parameter_of_a_program_sets_its_sigterms(tmp_path):
+    main = "signal.signal(signal.SIGTERM, lambda *_: 1 / 0); assert self.sigterms == 2; self.leader = 0; time.sleep(1)"
+    assert checked(tmp_path, main, "sigterms = Param(2)").verdict("no model error").reason.endswith("division by zero")
+
+
+@pytest.mark.parametrize("name", ["sigterm", "machines"])
+def test_a_program_cannot_give_a_built_in_name_another_meaning(tmp_path, name):
+    with pytest.raises(ModelMistake, match=f"the name {name} belongs to Conclave"):
+        checked(tmp_path, "time.sleep(1)", f"{name} = Param(2)")
 
 
 @pytest.mark.middle

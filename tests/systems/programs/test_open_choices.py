@@ -128,11 +128,11 @@ def test_a_swallowed_error_makes_uniqueness_vacuous(tmp_path, member, failing, w
 
 
 @pytest.mark.middle
-def test_a_suite_lists_that_unless_an_earlier_version_has_recorded_it(tmp_path, capsys):
+def test_a_suite_lists_that_whichever_version_has_recorded_it(tmp_path, capsys):
     written(tmp_path, "", "time.sleep(1)")
     suite = tmp_path / "node.toml"
     head = 'model = "./node.py"\n[[configuration]]\nname = "two"\nparameters = { n = 2 }\n'
-    for rest, status in (("", 1), ('vacuous = ["uniqueness"]', 0), ("machine = 3\nstates = 5", 0)):
+    for rest, status in (("", 1), ('vacuous = ["uniqueness"]', 0), ("machine = 3", 1)):
         suite.write_text(head + rest)
         assert main(["check", str(suite)]) == status
         assert ("differs: uniqueness" in capsys.readouterr().out) == bool(status)

@@ -263,7 +263,7 @@ def test_a_pid_file_is_stale_exactly_if_its_process_has_ended(tmp_path, probe):
         large(f"{KEPT}; time.sleep(1); sys.exit(self.me)", 'no_model_error = "model error", agreement = "unknown"'),
     ],
 )
-def test_a_recorded_false_alarm_passes_only_from_an_earlier_machine(tmp_path, capsys, main, expect):
+def test_a_recorded_false_alarm_fails_from_any_machine(tmp_path, capsys, main, expect):
     write_program(tmp_path, main, TOP, f"{SHARED}; claims = ('agreement',)")
     suite = tmp_path / "suite.toml"
     for machine in (3, 4):
@@ -275,8 +275,8 @@ def test_a_recorded_false_alarm_passes_only_from_an_earlier_machine(tmp_path, ca
         expect = {{ {expect} }}
         """
         suite.write_text(textwrap.dedent(text))
-        assert conclave(["check", str(suite)]) == (machine == 4)
-        assert bool(re.search("warning: .*recorded a false alarm", capsys.readouterr().out)) == (machine == 3)
+        assert conclave(["check", str(suite)]) == 1
+        assert "--record" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(

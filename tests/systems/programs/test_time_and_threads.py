@@ -319,14 +319,11 @@ def test_ids_do_not_depend_on_the_lines_of_conclave_or_of_python(tmp_path):
     assert own.outcomes(1) == {repr(expected.hex())}
 
 
-def test_a_program_may_have_the_names_of_these_faults(tmp_path):
-    members = "skew = Param(5)\npreemptions = Param(2)\nrandom_options = Param(1)\n"
-    members += "@invariant\ndef hash_seeds(self): return self.skew == 5"
-    path = write_program(tmp_path, "time.sleep(1); self.at = str(time.time()), hash('a')", members=members)
+def test_a_program_assumes_only_what_it_has_touched(tmp_path):
+    path = write_program(tmp_path, "time.sleep(1); self.at = str(time.time()), hash('a')")
     run = check(path, n=1, engine="explorer")
-    assert run.holds and not run.warnings and "no faults" in run.verdicts[0].scope
+    assert run.has_only_proofs and "no faults" in run.verdicts[0].scope
 
-    # Only what this program has touched is assumed.
     assumptions = run_as_dict(run)["assumptions"]
     topics = ["not proved", "hash_seeds=", "2023-11-14", "last_tick=", "tick_ms=", "delays="]
     assert len(assumptions) == len(topics) and all(map(str.__contains__, assumptions, topics))
@@ -334,7 +331,7 @@ def test_a_program_may_have_the_names_of_these_faults(tmp_path):
 
 
 @pytest.mark.middle
-def test_sizes_that_an_earlier_version_recorded_pass_with_a_note(tmp_path, capsys):
+def test_sizes_that_an_earlier_version_recorded_differ_until_they_are_recorded_again(tmp_path, capsys):
     write_program(tmp_path, "time.sleep(1)")
     suite = tmp_path / "suite.toml"
 
@@ -342,7 +339,7 @@ def test_sizes_that_an_earlier_version_recorded_pass_with_a_note(tmp_path, capsy
         suite.write_text(f'model = "node.py"\n[[configuration]]\nparameters = {{ n = 1 }}\nstates = 99\n{lines}')
         return main(["check", str(suite), *options])
 
-    assert status("") == 0 and "an earlier version recorded other sizes" in capsys.readouterr().out
+    assert status("") == 1 and "--record" in capsys.readouterr().out
     assert status("machine = 6") != 0
     assert status('expect = { no_model_error = "violated" }') != 0
     assert status("", "--record") == 0 and "machine = 6" in suite.read_text() and "99" not in suite.read_text()
