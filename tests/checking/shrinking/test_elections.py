@@ -160,6 +160,8 @@ def test_a_model_error_after_a_fault_without_a_budget() -> None:
 
 
 BUDGETS = {
+    "cut": "party_cuts",
+    "outage": "party_cuts",
     "crash": "crashes",
     "lose": "losses",
     "suspect_wrongly": "wrong_suspicions",

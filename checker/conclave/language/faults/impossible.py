@@ -102,6 +102,8 @@ def _owner_of_value(cls: type, name: str) -> type | None:
     value = _value(owner, name)
     if isinstance(value, FunctionType):
         return owner if value.__name__ == "<lambda>" else None
+    if isinstance(value, str) and name in _NEEDS and not is_number(value):  # no time is written as a word
+        return None
     is_plain = not isinstance(value, Domain | Expression) and not hasattr(value, "__get__") and not callable(value)
     return owner if is_plain and value and value is not NO_FAULTS.get(name) else None
 
