@@ -54,6 +54,7 @@ def is_override_by_design(member, role):
 @pytest.mark.parametrize("role", ROLES)
 @pytest.mark.parametrize("setting", SETTINGS)
 @pytest.mark.soundness
+@pytest.mark.costly
 def test_a_clash_changes_nothing_or_is_refused(setting, role):
     base, faults = SETTINGS[setting]
     names = {name for cls in base.__mro__ if cls not in Model.__mro__ for name in vars(cls) if name[0] != "_"}

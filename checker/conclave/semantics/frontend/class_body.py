@@ -1,4 +1,8 @@
-"""Lints the body of a model class for names defined twice, and for methods that are misspelt or never called."""
+"""Lints the body of a model class for names defined twice, and for methods that are misspelt or never called.
+
+Python accepts all of these, but the check would lack a rule, a property or a hook that the author has written. So each
+is a mistake, and not a warning. The functions read the source, since the class keeps no trace of such a slip.
+"""
 
 import ast
 import inspect
