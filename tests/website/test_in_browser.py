@@ -52,7 +52,7 @@ def test_the_sidebar_begins_with_the_starts_and_the_gallery(chromium: Browser, s
     links = chromium.js("return [...document.querySelectorAll('.toctree-l1 > a')].map(a => a.getAttribute('href'))")
     pages = [link.removesuffix(".html") for link in links]
     assert pages[:6] == ["start-draw", "start-timeouts", "start-ci", "start-go", "tutorial", "gallery/index"]
-    assert pages[-4:] == ["upgrading", "contributing", "architecture", "benchmarks"]
+    assert pages[-5:] == ["upgrading", "changelog", "contributing", "architecture", "benchmarks"]
 
 
 def test_search_finds_a_word_without_a_host(chromium: Browser, site: Path) -> None:
