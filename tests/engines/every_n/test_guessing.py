@@ -4,6 +4,7 @@ from pathlib import Path
 
 import pytest
 
+from conclave.checking.adapters.every_n.lemma_file import write_lemma_file
 from conclave.checking.loading.find_model import models_in_file
 from conclave.command.main import main
 from conclave.engines.every_n.guessing.candidates import Candidates
@@ -44,7 +45,17 @@ def test_lemmas_replace_no_file_of_the_user(tmp_path: Path) -> None:
     assert file.read_text() == "x = 1\n"
 
 
-def test_only_unedited_lemmas_are_replaced(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_only_unedited_lemmas_are_replaced(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    first_guess = []
+
+    def write_first_guess(path, name, source, guessed):
+        """Which lemmas a proof uses depends on the solver's speed."""
+        first_guess[:] = first_guess or [source, list(guessed)]
+        return write_lemma_file(path, name, first_guess[0], iter(first_guess[1]))
+
+    monkeypatch.setattr("conclave.checking.adapters.every_n.proving.write_lemma_file", write_first_guess)
     file = tmp_path / "proof.py"
     command = ["run", str(DRAFTS / "lend.py"), *OPTIONS, "--lemmas", str(file)]
     assert main(command) == main(command) == 0

@@ -144,10 +144,10 @@ def test_suites_ignore_unclaimed_properties(tmp_path: Path) -> None:
     )
 
 
-def test_a_suite_recorded_without_the_vacuity_of_uniqueness_passes_with_a_warning(tmp_path: Path) -> None:
+def test_a_suite_recorded_without_the_vacuity_of_uniqueness_says_what_to_write(tmp_path: Path) -> None:
     file = tmp_path / "suite.toml"
     sizes = "states = 1\ntransitions = 0\ndepth = 0\nterminal = 1\n"
     file.write_text(f'model = "{__file__}:Modest"\n[[configuration]]\nparameters = {{ n = 1 }}\n{sizes}')
     (configuration,) = read_suite(file).configurations
-    checked = check_one(configuration, SuiteOptions(1 << 28))
-    assert checked.differences == () and checked.warnings
+    (difference,) = check_one(configuration, SuiteOptions(1 << 28)).differences
+    assert 'write vacuous = ["uniqueness"]' in difference.actual
