@@ -173,8 +173,8 @@ def test_imports_point_one_way() -> None:
 
 PARTS_OF_CHECKING = (
     "budgets loading engine evidence decision claims tick_features time_method questions offsets suspend_lengths "
-    "cutoffs lifted race_limit knowledge asking timing hints sizes verdicts dispatch quantitative beyond saved "
-    "first_runs "
+    "cutoffs lifted race_limit settled_start knowledge asking timing hints sizes verdicts dispatch quantitative "
+    "beyond saved first_runs "
     "further scopes plan drift timed_cluster zone_checkpoint run_engine shrinking several advice faults cross_check "
     "example_runs adapters settings verify_certificate"
 )

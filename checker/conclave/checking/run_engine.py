@@ -55,6 +55,10 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     Raise ``UsageError`` for an unknown engine or option. Exceptions of ``Engine.check`` propagate.
     """
     _validate_options(request, name)
+    if request.policy.is_settled:
+        from conclave.checking.settled_start import with_zones_for_settled
+
+        request = with_zones_for_settled(request, name)
     if request.policy.races is not None:
         from conclave.checking.race_limit import with_zones_for_races
 

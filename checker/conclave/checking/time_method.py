@@ -11,7 +11,6 @@ from conclave.engines.smt.effort import BOUNDED, METHODS
 from conclave.language.classes.referenced_names import is_mentioned, names_in_user_code
 from conclave.language.data.variant import DRIFT_RULES, ClockSetting, variant_of, with_clocks
 from conclave.language.faults.clocks import Clocks, has_drift_steps
-from conclave.language.model import Model
 from conclave.language.timeouts.rates import drift_rate_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers, has_fine_ticks, has_phases, has_waits
@@ -49,6 +48,8 @@ class Fallback(Enum):
     """A model with an ``Instant`` has infinitely many single states."""
     NONE_FOR_DRIFTING_TIMERS = auto()
     """Whole ticks cannot give a ``Timer`` a ``drift_rate``."""
+    NONE_IF_SETTLED = auto()
+    """Ticks begin in the initial states."""
 
 
 class Drift(Enum):
@@ -140,7 +141,7 @@ def _decide(request: Request, engine: str) -> TimeMethod:
     obstacles = tuple(tick_features(request, engine))
     can_skip_ticks = not obstacles and _has_automaton(request, engine)
     primary = _preferred(request, engine, is_fine) if can_skip_ticks else Primary.TICKS
-    return TimeMethod(primary, _fallback(model), obstacles, _drift(request, engine, is_fine), is_fine, has_durations)
+    return TimeMethod(primary, _fallback(request), obstacles, _drift(request, engine, is_fine), is_fine, has_durations)
 
 
 def _has_automaton(request: Request, engine: str) -> bool:
@@ -148,9 +149,9 @@ def _has_automaton(request: Request, engine: str) -> bool:
     model = request.model
     if engine in METHODS and (request.question.is_beside_explorer or not Traits.of(model).has_editable_rules):
         return False
-    # Short timers are left to single ticks, but only zones can count races.
-    counts_races = request.policy.races is not None and has_phases(model)
-    return (has_waits(model) or counts_races) and not timing_of(model).too_long
+    # Short timers are left to single ticks, but only zones can count races, or begin at a settled cluster.
+    needs_zones = (request.policy.races is not None or request.policy.is_settled) and has_phases(model)
+    return (has_waits(model) or needs_zones) and not timing_of(model).too_long
 
 
 def _preferred(request: Request, engine: str, is_fine: bool) -> Primary:
@@ -164,9 +165,12 @@ def _preferred(request: Request, engine: str, is_fine: bool) -> Primary:
     return without_ticks if is_fine or engine == BOUNDED else Primary.TICKS
 
 
-def _fallback(model: Model) -> Fallback:
+def _fallback(request: Request) -> Fallback:
+    model = request.model
     if has_instants(model):
         return Fallback.NONE_FOR_INSTANTS
+    if request.policy.is_settled:
+        return Fallback.NONE_IF_SETTLED
     return Fallback.NONE_FOR_DRIFTING_TIMERS if has_drifting_timers(model) else Fallback.TICKS
 
 

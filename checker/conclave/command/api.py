@@ -76,7 +76,8 @@ def check(
     seconds, memory, threads: limits as on the command line, such as ``memory="2G"``.
     options: options of the engine, such as ``{"depth": 30}``.
     parameters: the parameters of the model. Unless it has one of that name, ``bounded=True`` is ``--bounded``: it asks
-        about the bounded model alone. Likewise, ``wider=K`` is ``--wider K``, and ``races=K`` is ``--races K``.
+        about the bounded model alone. Likewise, ``wider=K`` is ``--wider K``, ``races=K`` is ``--races K``,
+        and ``settled=True`` is ``--settled``.
         With ``counterexamples=K``, each violated property lists up to K runs that differ, in ``counterexamples``.
 
     The result has ``holds``, ``verdicts``, ``violated``, ``bounded``, ``figures``, ``notes`` and ``warnings``.
@@ -115,6 +116,7 @@ def check(
     is_bounded = bool(_take_setting(cls, parameters, "bounded", False))
     wider = _take_setting(cls, parameters, "wider", 1)
     races = _take_setting(cls, parameters, "races", None)
+    is_settled = bool(_take_setting(cls, parameters, "settled", False))
     count = _take_setting(cls, parameters, "counterexamples", None)
     _reject_misplaced_arguments(cls, parameters)
     bound = _bind_model(model, name, cls, parameters)
@@ -123,7 +125,7 @@ def check(
     max_bytes = default_memory() if memory is None else parse_memory(memory)
     request = Request(
         bound, name, names, max_bytes, deadline, threads, options or {}, is_bounded=is_bounded, wider=wider, races=races
-    )
+    ).with_policy(is_settled=is_settled)
 
     if count is not None:
         from conclave.checking.several.listing import validate_count, with_counterexamples

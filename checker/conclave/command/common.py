@@ -95,6 +95,7 @@ def options_to_repeat(args: argparse.Namespace, *properties: str) -> list[str]:
     """Return the options of ``conclave run`` that decide what is asked, with these properties or the user's."""
     options = [word for name in properties or args.property for word in ("--property", name)]
     options += ["--bounded"] * args.bounded
+    options += ["--settled"] * args.settled
     options += ["--wider", str(args.wider)] * (args.wider > 1)
     options += ["--races", str(args.races)] * (args.races is not None)
     return options + (["--engine", args.engine] if args.engine else [])

@@ -103,6 +103,11 @@ def add_to(commands: Subcommands) -> None:
     command.add_argument(
         "--races", type=int, metavar="K", help="with durations: settle for the runs with up to K races (◐)"
     )
+    command.add_argument(
+        "--settled",
+        action="store_true",
+        help="with durations: skip the cold start, and begin with a leader in office (◐)",
+    )
     command.add_argument("--require-proof", action="store_true", help="fail if a property holds only within limits (◐)")
     _add_engine_options(command)
 
@@ -244,6 +249,7 @@ def _check_and_print(args: argparse.Namespace, limits: ExpressionLimits, on_resu
             is_bounded=args.bounded,
             wider=args.wider,
             races=args.races,
+            is_settled=args.settled,
             on_progress=display.watch,
             on_verdict=display.on_verdict,
             on_easier_answer=display.on_easier_answer,

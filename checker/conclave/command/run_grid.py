@@ -93,6 +93,7 @@ def _check(args: argparse.Namespace, model: type[Model], grid: Grid, options: di
             bounded=args.bounded,
             wider=args.wider,
             races=args.races,
+            settled=args.settled,
         )
         for one in grid.configurations(model)
     ]

@@ -204,6 +204,7 @@ def _run_options(config: Configuration) -> str:
                 words += [f"--{name.replace('_', '-')}", *(() if value is True else [str(value)])]
     words += ["--wider", str(config.wider)] * (config.wider > 1)
     words += ["--races", str(config.races)] * (config.races is not None)
+    words += ["--settled"] * config.settled
     words += ["--require-proof"] * config.require_proof
     words += [word for name in config.only for word in ("--property", name)]
     return f" {shlex.join(words)}".rstrip()

@@ -101,7 +101,9 @@ class _Command:
     @classmethod
     def typed(cls, args: argparse.Namespace) -> Self:
         """Return the user's command, without the options that only choose the form of the output."""
-        given = {f"--{name}": getattr(args, name) for name in ("engine", "bounded", "races", "seconds", "memory")}
+        given = {
+            f"--{name}": getattr(args, name) for name in ("engine", "bounded", "settled", "races", "seconds", "memory")
+        }
         given |= {"--threads": args.threads, "--require-proof": args.require_proof}
         given["--wider"] = args.wider if args.wider > 1 else None
         given |= {one.flag: getattr(args, one.name, None) for one in engines()[args.engine or AUTO].options}
@@ -240,6 +242,8 @@ def _applied(rerun: Rerun, args: argparse.Namespace, command: _Command) -> _Comm
                 command = command.with_option("--wider", str(min(FACTORS[0] * args.wider, MAX_WIDER)))
             case ("--races",) if args.races is not None:
                 command = command.with_option("--races", str(args.races + 1))
+            case ("--settled",):
+                command = command.without("--settled")
             case (flag, *value) if not command.has(flag) and flag not in _foreign_flags(args.engine or AUTO):
                 command = command.with_option(flag, *value)
     return command

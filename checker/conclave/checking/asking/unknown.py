@@ -20,6 +20,8 @@ STOPPED_AT_VIOLATION = Stop(
     Cause.TIME, with_remedies("the search stopped after a violation", "fix that first", "give --seconds")
 )
 
+ONLY_ZONES_SETTLE = Stop(Cause.UNSUPPORTED, "only zones can begin at a settled cluster: leave --settled out")
+
 
 def remedy_for(cause: Cause) -> str:
     """Return how to go on after the time or the memory has ended, or after an interrupt."""

@@ -53,6 +53,8 @@ def start_first_walks(check: Check) -> None:
     model = request.model
     if not _may_look_beyond(request) or check.engine in (SIMULATE, EVERY_N):  # nothing of theirs holds up to a horizon
         return
+    if request.policy.is_settled:
+        return
     if not model.counting and not is_user_class(type(model)):  # most bounds of shipped models belong to options
         return
     from conclave.semantics.traces.widened_model import has_bound
@@ -135,7 +137,8 @@ def _sample(
     from conclave.semantics.traces.widened_model import has_bound
 
     is_bounded = has_bound(result.model) or any(chosen_among(verdict.limits) for verdict in result.verdicts)
-    return WalksBeyond(tested, unbounded.ranges, is_brief=is_covered or result.is_unbounded or not is_bounded)
+    is_brief = is_covered or result.is_unbounded or not is_bounded
+    return WalksBeyond(tested, unbounded.ranges, is_brief, has_walks=not request.policy.is_settled)
 
 
 def _ends_at_horizon(verdict: Verdict) -> bool:

@@ -16,11 +16,13 @@ class WalksBeyond(NamedTuple):
 
     ranges: the sizes that extend ranges from the start.
     is_brief: whether a search has covered the runs in which counters grow together, so that fewer walks suffice.
+    has_walks: if not, only the counterexamples of a search are repeated. Walks would not begin at a settled cluster.
     """
 
     names: tuple[str, ...]
     ranges: Mapping[str, int]
     is_brief: bool
+    has_walks: bool = True
 
 
 class WalkReport(NamedTuple):

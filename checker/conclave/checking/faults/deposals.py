@@ -91,7 +91,7 @@ def _search(request: Request, model: Model, allowance: Allowance) -> Verdict | N
         with spending(allowance), spending(share, _seconds_left(request.deadline)) as deadline:
             question = Request(
                 model, request.name, (NO_DEPOSAL,), request.memory, deadline, threads=1, widening_seconds=0
-            )
+            ).with_policy(is_settled=request.policy.is_settled)
             try:
                 found = run_engine(question, engine)
                 verdict = simplify_traces(found, (), deadline).verdict(NO_DEPOSAL)

@@ -125,6 +125,7 @@ def _search(request: Request, model: Model, deadline: Deadline) -> Verdict:
         threads=1,
         is_bounded=request.policy.is_bounded,
         prefers_zones=request.policy.prefers_zones,
+        is_settled=request.policy.is_settled,
         is_follow_up=True,
         widening_seconds=0,
     )

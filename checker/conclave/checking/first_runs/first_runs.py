@@ -72,6 +72,8 @@ def _are_worthwhile(request: Request, engine: str) -> bool:
     is_plain_search = engine in (AUTO, EXPLORER, SIMULATE) and not request.options and request.policy.races is None
     if not is_plain_search or request.question.is_follow_up or not Traits.of(model).has_editable_rules:
         return False
+    if request.policy.is_settled:  # these runs would find the bugs of a cold start
+        return False
     if is_lifted(model) or is_widened(model) or variant_of(model).clocks is not None:  # a copy within a check
         return False
 

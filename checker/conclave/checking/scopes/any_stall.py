@@ -71,7 +71,8 @@ def _lets_time_pass(folded: Run) -> bool:
 
 def _names_only_stall(verdict: Verdict) -> bool:
     is_cut_off = any(limit.is_horizon for limit in verdict.limits)
-    return verdict.is_proof and not is_cut_off and [one.kind for one in verdict.bounded_by] == [CutoffKind.STALL]
+    kinds = [one.kind for one in verdict.bounded_by if one.kind is not CutoffKind.SETTLED]  # the folded search keeps it
+    return verdict.is_proof and not is_cut_off and kinds == [CutoffKind.STALL]
 
 
 def _may_fold(request: Request, result: Run) -> bool:

@@ -54,11 +54,12 @@ def _need(situation: Situation) -> Need:
 
 
 def _work(request: Request, check: CheckScope) -> Iterator[Report | Verdict]:
+    from conclave.engines.search.restored_runs import FullLink
     from conclave.engines.zones.undecided import Undecided
 
     # The user's question reports an invalid model, and may well get along with its own sizes and memory.
     with (
-        suppress(UsageError, ModelMistake, ModelFault, MemoryError, Undecided, GaveUp),
+        suppress(UsageError, ModelMistake, ModelFault, MemoryError, Undecided, FullLink, GaveUp),
         interruptible(request.deadline),
     ):
         yield from _RaceSearch(request).work(check)

@@ -32,6 +32,7 @@ def search_without(request: Request, first: Verdict, barred: Uses, deadline: Dea
         is_bounded=request.policy.is_bounded,
         wider=request.question.wider,
         races=request.policy.races,
+        is_settled=request.policy.is_settled,
         widening_seconds=0,
         is_single=True,
         on_progress=request.listener.on_progress,

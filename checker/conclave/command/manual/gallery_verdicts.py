@@ -71,6 +71,8 @@ def _arguments_of(configuration: Configuration) -> str:
         words += ["--engine", configuration.engine]
     if configuration.bounded:
         words.append("--bounded")
+    if configuration.settled:
+        words.append("--settled")
     if configuration.wider > 1:
         words += ["--wider", str(configuration.wider)]
     if configuration.races is not None:

@@ -5,14 +5,25 @@ Each move *wishes* for a delay, and the earliest wish that its guard allows come
 * A clock draws its *lateness* when it is reset: where in its range the timer expires, or the message arrives.
 * A fault draws its time when it is first enabled.
 * Now and then a link is *held*. It then stalls if it can, and delivers only if time cannot pass otherwise.
+
+A *calm* run has neither faults nor holds. Its draws depend only on the move and the time, so that automata with other
+faults, sizes or reductions take the same run.
 """
 
 from __future__ import annotations
 
-from conclave.engines.zones.kernels_locations import Edge, Space, description_of, edge_of, find_labels
-from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
+from conclave.engines.zones.kernels_locations import (
+    Edge,
+    Space,
+    apply_guard,
+    description_of,
+    edge_of,
+    find_labels,
+    scratch_dbm,
+)
+from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location, apply_delay, assign_clocks, copy_dbm
 from conclave.semantics.native.kernels.fields import Struct
-from conclave.semantics.native.kernels.kernel_language import Longs, Word, export, inline, kernel
+from conclave.semantics.native.kernels.kernel_language import Ints, Longs, Word, Words, export, inline, kernel
 from conclave.semantics.native.kernels.kernel_machine import folded_multiply
 
 # The roles of moves.
@@ -55,6 +66,7 @@ class TimedRun(Struct):
     max_faults: int
 
     random: Word
+    seeds: Words  # by label, in a calm run; otherwise 0
     planned: Longs  # for the rule of a fault its time, and for a link the end of its hold; -1 if there is none
     next_hold: int
     end: int  # the time after which little is to be expected
@@ -100,6 +112,8 @@ def draw_lateness(run: TimedRun, role: int) -> int:
     slowness = 2
     if role == RECEIPT:
         slowness = run.slowness
+    elif int(run.seeds) != 0:  # timers at the ends of their ranges would often tie
+        return draw_below(run, LATEST)
     if slowness == 2 and draw_below(run, 3) == 0:
         return draw_below(run, LATEST)
     return LATEST if draw_below(run, 4) < slowness else 0
@@ -196,6 +210,8 @@ def choose_move(run: TimedRun) -> int:
         label = location.labels[successor]
         if successor > 0 and label == location.labels[successor - 1]:
             continue  # another width of a saturated gap, which a script could not name
+        if int(run.seeds) != 0:
+            run.random = folded_multiply(run.seeds[label] + Word(run.now), Word(0x9E3779B97F4A7C15))
         wish = wish_of(run, label)
         # A step comes before its wish only if a deadline forces it, and a fault never does.
         if wish > longest and (run.role[label] >= FAULT or longest == UNBOUNDED):
@@ -322,6 +338,37 @@ def take_timed_run(run: TimedRun, start: Location, valuation: Longs) -> int:
         if run.role[label] == FAULT:
             run.end = max(run.end, run.now + max(aftermath, 2 * run.longest_stall))
     return run.length
+
+
+@export
+def take_calm_run(run: TimedRun, start: Location, valuation: Longs) -> int:
+    """Take a run without faults, up to ``run.end``. Return whether it ends sooner, since nothing more happens."""
+    begin_run(run, start, valuation)
+    for plan in range(run.plans):
+        run.planned[plan] = -1
+    run.max_faults = 0
+    while run.goes_on != 0 and run.now <= run.end:
+        successor = choose_move(run)
+        if successor < 0:
+            return 1
+        location = run.location
+        if successor + 1 < location.fanout and location.labels[successor + 1] == location.labels[successor]:
+            break  # only the real numbers tell which width a saturated gap gets
+        take_move(run, successor, run.delays[run.length])
+    return 0
+
+
+@export
+def follow_edges(space: Space, edges: Longs, count: int, dbm: Ints) -> int:
+    """Replace a DBM by the valuations that it has right after the edges, with any delays before them."""
+    after = scratch_dbm(space, 0)
+    for k in range(count):
+        edge = Edge(edges[k])
+        apply_delay(dbm, edge.source)
+        apply_guard(space, edge.source, edge.label, dbm)
+        assign_clocks(dbm, edge.source.clocks, edge.origins, after, edge.target.clocks)
+        copy_dbm(after, dbm, edge.target.clocks)
+    return count
 
 
 @export

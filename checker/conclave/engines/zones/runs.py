@@ -249,7 +249,7 @@ def _role_of(automaton: Automaton, move: Move) -> tuple[int, Slot | None, Hashab
     if move.kind is Kind.CROSSING:
         return kernels_runs.RIPENING, None if move.bounds[0].is_upper else move.bounds[0].slot, None
     if move.kind is Kind.RIPENING:
-        return kernels_runs.RIPENING, move.bounds[0].slot, None
+        return kernels_runs.RIPENING, move.bounds[0].slot if move.bounds else None, None
 
     for link, slot in automaton.clocks.links.items():
         if timing.stalled_by(move.rule) and link.stall in move.instance.own_updates:

@@ -39,5 +39,9 @@ class UnrealPath(Undecided):
         )
 
 
+class NeverSettles(Undecided):
+    """No run without faults has come to rest with a leader."""
+
+
 class UnsupportedTime(Undecided):
     """A model uses a timer in a way that phases cannot express. The message names the timer and the use."""

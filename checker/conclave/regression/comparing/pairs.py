@@ -17,6 +17,7 @@ from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.checking.faults.faults import faults_of, in_units_of
 from conclave.checking.race_limit import with_zones_for_races
+from conclave.checking.settled_start import with_zones_for_settled
 from conclave.language.faults.survived import survived_faults
 from conclave.language.lemmas import needs_history
 from conclave.language.model import Model
@@ -293,6 +294,7 @@ class VersionPair:
             if config.engine != EVERY_N:  # only its proofs can ask about the past
                 names -= {name.replace("_", " ") for name in model.lemma_names if needs_history(model, name)}
             request = with_settings(request.for_properties(sorted(names)), config)
+            request = with_zones_for_settled(request, EXPLORER) if config.settled else request
             return request if config.races is None else with_zones_for_races(request, EXPLORER)
 
     def _compare(self, case: _Case, requests: tuple[Request, Request], reason: str = "") -> _Compared:
@@ -324,7 +326,7 @@ def _unrestricted(case: _Case) -> Configuration | None:
     if config is None:
         return None
     plain = Configuration(config.suite, config.index, config.model, config.name, config.parameters)
-    return replace(plain, bounded=config.bounded, races=config.races, chances=config.chances)
+    return replace(plain, bounded=config.bounded, races=config.races, settled=config.settled, chances=config.chances)
 
 
 def _has(compared: _Compared, assignments: Sequence[str]) -> bool:

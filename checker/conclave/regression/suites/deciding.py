@@ -17,6 +17,7 @@ from conclave.checking.decision import revise_limits
 from conclave.checking.engine import engines
 from conclave.checking.evidence import Widened
 from conclave.checking.run_engine import run_engine
+from conclave.checking.settled_start import from_settled
 from conclave.engines.smt.effort import INDUCTION
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.parameter_text import shown_parameters
@@ -40,9 +41,10 @@ RECORDED_ENGINE_SECONDS = 120.0
 def with_settings(request: Request, configuration: Configuration, is_recording: bool = False) -> Request:
     """Add the keys of a configuration that hold for every engine. ``check``, ``diff`` and ``mutate`` all ask so."""
     needs_ticks = configuration.expects_ticks(request.model) and not is_recording
-    return request.with_question(wider=configuration.wider).with_policy(
+    request = request.with_question(wider=configuration.wider).with_policy(
         races=configuration.races, is_bounded=bool(configuration.bounded), prefers_zones=False if needs_ticks else None
     )
+    return from_settled(request) if configuration.settled else request
 
 
 def decide(request: Request, configuration: Configuration, is_recording: bool = False) -> tuple[Run, list[str]]:

@@ -7,13 +7,13 @@ from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.checking.engine import engines
-from conclave.regression.suites.toml_values import get_names, get_table
+from conclave.regression.suites.toml_values import get_flag, get_names, get_table
 from conclave.semantics.requests.simulation_options import RUNS, STEPS
 from conclave.semantics.requests.widening import MAX_WIDER
 from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE
 
-ENGINE_KEYS = ("engine", "only", "options", "seconds", "decided_by", "limits", "replay", "wider", "races")
+ENGINE_KEYS = ("engine", "only", "options", "seconds", "decided_by", "limits", "replay", "wider", "races", "settled")
 OPTIONS = ("runs", "steps", "seed", "depth", "no_lemmas", "try_proofs", "no_symmetry", "reduced_only")
 """The options of engines that a suite takes. The others write files, or have keys of their own."""
 
@@ -88,11 +88,21 @@ def _races(entry: dict[str, Any], place: str) -> int:
     races = entry["races"]
     if type(races) is not int or races < 0:
         raise UsageError(f"{place}: races = {races!r}; write a whole number of at least 0")
-    if counted := sorted(entry.keys() & {"bounds", "chances", "states"}):
-        raise UsageError(f"{place}: races does not work with {counted[0]}; give each a configuration of its own")
-    if entry.get("engine", EXPLORER) != EXPLORER:
-        raise UsageError(f"{place}: races needs the explorer; remove engine")
+    _require_zones(entry, "races", place)
     return races
+
+
+def _settled(entry: dict[str, Any], place: str) -> bool:
+    if is_settled := get_flag(entry, "settled", place):
+        _require_zones(entry, "settled", place)
+    return is_settled
+
+
+def _require_zones(entry: dict[str, Any], key: str, place: str) -> None:
+    if counted := sorted(entry.keys() & {"bounds", "chances", "states"}):
+        raise UsageError(f"{place}: {key} does not work with {counted[0]}; give each a configuration of its own")
+    if entry.get("engine", EXPLORER) != EXPLORER:
+        raise UsageError(f"{place}: {key} needs the explorer; remove engine")
 
 
 def _decided_by(entry: dict[str, Any], place: str) -> dict[str, str]:
@@ -115,6 +125,7 @@ _PARSERS: dict[str, Callable[[dict[str, Any], str], Any]] = {
     "seconds": _seconds,
     "wider": _wider,
     "races": _races,
+    "settled": _settled,
     "decided_by": _decided_by,
     "limits": _limits,
     "replay": lambda entry, place: get_names(entry, "replay", place),

@@ -26,7 +26,7 @@ def assumptions_of(verdict: Verdict, model: Model, with_limits: bool = True) -> 
     if any(cutoff.kind is CutoffKind.SUSPENDS for cutoff in (verdict.narrower or verdict).bounded_by):
         found.append(Assumption(AssumptionKind.SUSPENDS, text="some lengths of suspends", brief="some suspends"))
     if with_limits:
-        stated = LimitKind.TIMING, LimitKind.RACES  # by the assumptions, and by the configuration
+        stated = LimitKind.TIMING, LimitKind.RACES, LimitKind.SETTLED  # by the assumptions, and by the configuration
         found += [as_assumption(limit, model) for limit in verdict.limits if limit.kind not in stated]
     return found
 

@@ -189,7 +189,8 @@ def _inputs(configuration: Configuration | None) -> Any:
         return None
     goal = (configuration.chances or {}).get(UNTIL)
     method = configuration.engine, configuration.only, configuration.options, configuration.wider, configuration.races
-    return configuration.model, configuration.parameters, method, goal, bool(configuration.bounded)
+    scope = bool(configuration.bounded), configuration.settled
+    return configuration.model, configuration.parameters, method, goal, scope
 
 
 def _update_document(document: Any, checked: Sequence[SuiteResult], configurations: Collection[Configuration]) -> None:

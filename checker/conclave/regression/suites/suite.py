@@ -25,6 +25,7 @@ A suite is a TOML file::
     bounded = true                        # asks about the bounded model alone
     wider = 16                            # searches so many times the limits of a ◐
     races = 3                             # settles for the runs with up to so many races
+    settled = true                        # begins at a settled cluster, and leaves the cold start out
     require_proof = true                  # a ◐ is a difference
     properties = ["uniqueness"]           # the checked properties; dropping one is a difference
     skipped = ["no dead end"]             # may stay unchecked, if the engine cannot decide them
@@ -114,6 +115,7 @@ class Configuration:
     """Whether nothing looks beyond the horizon. Version 0.7.0 recorded false if a bound mattered."""
     wider: int = 1
     races: int | None = None
+    settled: bool = False
     require_proof: bool = False
     only: tuple[str, ...] = ()
     options: dict[str, Any] = field(default_factory=dict)

@@ -106,6 +106,8 @@ class Policy:
     """Whether zones end each run at the goal of the only property. Only that verdict is then true of the model."""
     races: int | None = None
     """How many races the runs of a proof must cover; None for any number."""
+    is_settled: bool = False
+    """Whether all searches begin where a run without faults has come to rest with a leader."""
 
     def __post_init__(self) -> None:
         if self.races is not None and (type(self.races) is not int or self.races < 0):
@@ -121,6 +123,7 @@ class PolicyFields(TypedDict, total=False):
     may_postpone_proofs: bool
     ends_at_goal: bool
     races: int | None
+    is_settled: bool
 
 
 @dataclass(frozen=True)

@@ -22,6 +22,7 @@ class CutoffKind(Enum):
     """The offsets of wall clocks that are tried within the skew."""
     SUSPENDS = "suspend lengths"
     RACES = "races"
+    SETTLED = "settled"
     ENVIRONMENT = "environment"
     """A limit of the environment in which actors and programs run."""
 

@@ -22,6 +22,8 @@ class LimitKind(Enum):
     """Runs that duplicate a message on a full link of a given capacity. That step is disabled, and no model error."""
     RACES = "races"
     """Runs with more races than the user has asked for."""
+    SETTLED = "settled"
+    """Runs that do not pass through the settled cluster at which the search has begun."""
     TIMING = "timing"
     """Runs that break the conditions of the verdict's assumptions. It only shows these (``assumptions.py``)."""
 
@@ -60,6 +62,7 @@ ANY_SIZE = "of the sizes that were searched"
 WITHOUT_FULL_LINKS = Limit(LimitKind.CAPACITY, "runs without a full link or queue")
 WITHOUT_MODEL_ERRORS = Limit(LimitKind.MODEL_ERRORS, "runs without a model error")
 ROOM_FOR_DUPLICATES = Limit(LimitKind.DUPLICATES, "runs without a duplicate on a full link")
+FROM_SETTLED = Limit(LimitKind.SETTLED, "runs from a settled cluster")
 BARRED = Limit(LimitKind.WITHIN, "no barred step is taken")
 """Cuts off the steps that a copy bars (``language/barring.py``). It is a part of the question, and limits no answer."""
 

@@ -5,7 +5,7 @@ from functools import reduce
 from conclave.base.deadline import Cause
 from conclave.language.formulas.formula import CtlFormula, Formula, Implies, Not
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind, describe_cutoffs
-from conclave.semantics.results.reasons import Rerun, with_remedies
+from conclave.semantics.results.reasons import COLD_START, Rerun, with_remedies
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Stop, Verdict
 
@@ -13,6 +13,7 @@ _REMEDIES = {
     CutoffKind.STALL: Rerun("give longest_stall=, or search further with --wider", ("--wider",)),
     CutoffKind.EARLY_TIMEOUTS: Rerun("give early_timeouts=", ("--wider",)),
     CutoffKind.RACES: Rerun("give more --races", ("--races",)),
+    CutoffKind.SETTLED: COLD_START,
     CutoffKind.OFFSETS: Rerun("--wider tries more offsets", ("--wider",)),
     CutoffKind.SUSPENDS: Rerun("give suspend_length=, or try more lengths with --wider", ("--wider",)),
 }

@@ -25,7 +25,10 @@ class Rerun(Phrase):
 
     settings: tuple[str, ...]
     options: tuple[tuple[str, ...], ...]
-    """Each begins with its flag. ``--wider`` and ``--races`` have no value, and ask for more than the user has."""
+    """Each begins with its flag. ``--wider`` and ``--races`` have no value, and ask for more than the user has.
+
+    ``--settled`` stands for leaving that option out.
+    """
 
     def __new__(cls, text: str, *options: tuple[str, ...], settings: tuple[str, ...] = (), instead: str = "") -> Self:
         rerun = super().__new__(cls, text, {Context.BRIEF: instead})
@@ -77,4 +80,5 @@ def reruns_in(reason: str) -> Iterator[Rerun]:
 SEARCH_ON = Rerun("add --exhaustive to search on", ("--exhaustive",))
 ON_DISK = Rerun("go on with --disk DIR", ("--disk", "conclave-states"))
 SEARCH_ON_DISK = Rerun(f"{SEARCH_ON}, with --disk DIR if need be", *SEARCH_ON.options, *ON_DISK.options)
+COLD_START = Rerun("leave --settled out", ("--settled",))
 WIDER = Rerun("try --wider 4", ("--wider",))

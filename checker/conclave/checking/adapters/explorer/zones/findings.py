@@ -43,8 +43,8 @@ from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, Tempor
 from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.limits import limit_of_races, without_bars
-from conclave.semantics.results.reasons import Rerun, detail, with_remedies
+from conclave.semantics.results.limits import FROM_SETTLED, limit_of_races, without_bars
+from conclave.semantics.results.reasons import COLD_START, Rerun, detail, with_remedies
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import BY_HULLS, SKIPS_IGNORED, Extent, Method
 from conclave.semantics.results.verdict import (
@@ -285,6 +285,8 @@ class ZoneFindings:
                 remedy = Rerun("give more --races", ("--races",))
             too_many = detail(", and ticks have too many states", ", and a search of every instant is too large")
             reason = with_remedies(Text(str(problem), too_many), remedy)
+            if self._request.policy.is_settled and not self.search.omits_races:
+                reason = with_remedies(str(problem), *filter(None, [problem.remedy]), COLD_START)
             if time_method(self._request).fallback is Fallback.NONE_FOR_INSTANTS:
                 problem.position = problem.position or definition_of(prop.function)
                 reason = problem.without_ticks()
@@ -314,10 +316,11 @@ class ZoneFindings:
         details = [SKIPS_IGNORED] if system.ignored else []
         if self.search.approximation is Approximation.HULLS:
             details.append(BY_HULLS)
-        extent = Extent(Method.PARTIAL, self.search.fields.stored, details=tuple(details), unit="zone")
+        of_start = () if self._space.lead_in is None else (FROM_SETTLED,)
+        extent = Extent(Method.PARTIAL, self.search.fields.stored, details=tuple(details), limits=of_start, unit="zone")
         if self.runs is not None:
             reached = int(self.runs.at_horizon.sum())
-            limits = without_bars(system.horizon) if reached or system.may_miss_horizon else ()
+            limits = (*of_start, *(without_bars(system.horizon) if reached or system.may_miss_horizon else ()))
             if self.search.omits_races:
                 limits = (*limits, limit_of_races(self.search.races))
             extent = replace(extent, method=Method.EXHAUSTIVE, limits=limits, states_at_horizon=reached or None)

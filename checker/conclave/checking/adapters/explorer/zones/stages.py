@@ -5,11 +5,10 @@ stage has added no location. A counterexample is a run of the model.
 """
 
 from collections.abc import Iterator
-from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.thresholds import threshold
-from conclave.checking.adapters.explorer.zones.check import ZoneCheck
+from conclave.checking.adapters.explorer.zones.check import ZoneCheck, without_dead_rules
 from conclave.checking.adapters.explorer.zones.findings import MANY_ZONES
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.findings import report_finding
@@ -20,7 +19,6 @@ from conclave.checking.race_limit import trials_of
 from conclave.engines.zones.search import Approximation
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.notes import NeverEnabledNote
 from conclave.semantics.results.verdict import Run, Stop
 from conclave.semantics.results.weaker import Trial
 
@@ -59,7 +57,7 @@ class StagedCheck(ZoneCheck):
         go_on = super().run
         while True:
             result = logged_search(EXPLORER, lambda _: go_on(), self._request) if is_logged else go_on()
-            yield _without_dead_rules(result) if self._search.omits_races else result
+            yield without_dead_rules(result) if self._search.omits_races else result
             if self._is_paused:
                 continue
             is_last = self.stage == self._request.policy.races or not self._search.omits_races
@@ -108,9 +106,3 @@ class StagedCheck(ZoneCheck):
 
     def _count_runs(self) -> int:
         return sum(map(has_run, self.exact.verdicts.values()))
-
-
-def _without_dead_rules(result: Run) -> Run:
-    """A rule that is never enabled may only need more races."""
-    notes = tuple(note for note in result.notes if not isinstance(note, NeverEnabledNote))
-    return replace(result, rules=tuple(rule for rule in result.rules if rule.enabled), notes=notes)

@@ -69,7 +69,7 @@ from conclave.semantics.traces.trace import Trace
 from conclave.semantics.transitions.expr import Expr
 from conclave.semantics.transitions.state_formulas import StateFormulas
 from conclave.semantics.transitions.system import TransitionSystem
-from conclave.specs.election import elected, has_equal_terms, recovery, uniqueness
+from conclave.specs.election import elected, has_equal_terms, recovery, termination, uniqueness
 from conclave.specs.operation import followed_by_all, no_deposal, stability, stays_in_office
 
 if TYPE_CHECKING:
@@ -101,8 +101,14 @@ class Conditions(StateFormulas):
         return self.value(to_nnf(resolve_atoms(self.system.model, formula), positive=True))
 
 
-def compile_questions(system: TransitionSystem, temporal: Sequence[tuple[TemporalProperty, Formula]]) -> None:
-    """Compile all predicates that ``ZoneRuns`` will ask, since they decide which phases a timer has."""
+def compile_questions(
+    system: TransitionSystem, temporal: Sequence[tuple[TemporalProperty, Formula]], is_settled: bool = False
+) -> None:
+    """Compile all predicates that a check will ask, since they decide which phases a timer has."""
+    if is_settled:
+        from conclave.engines.zones.settled import leader_conditions
+
+        leader_conditions(system)
     conditions = Conditions(system, temporal)
     for occasion in _occasions(system):
         system.compile_predicate(occasion.__name__, occasion)
@@ -283,7 +289,10 @@ class ZoneRuns:
         if not steps_of(formula):
             checker = TemporalChecker(self.graph, valuation_of(self, formula), FairnessGroups.none(self.labels.count))
             verdict = replace(verdict, vacuous=find_vacuity(formula, checker.holds))
-        return verdict if verdict.vacuous else with_vacuity(self, prop, formula, verdict)
+        verdict = verdict if verdict.vacuous else with_vacuity(self, prop, formula, verdict)
+        # A settled cluster has its leader from an election, so that is no flaw of the model.
+        has_elected = prop.function is termination and self._space.lead_in is not None and self._space.lead_in.labels
+        return replace(verdict, vacuous=None) if has_elected and verdict.is_met_initially else verdict
 
     @cached_property
     def _failover(self) -> Failover | None:
