@@ -150,7 +150,7 @@ def drops_messages(run: Run) -> bool:
 
 def reduced_system(system: Any) -> Any:
     proof = find_ignored(system, timing_of(system.model), MEMORY, wants_idle=True)
-    return replace(system, ignored=tuple(iterate_apart("proof", proof)))
+    return replace(system, ignored=tuple(iterate_apart("proof", filter(None, proof))))
 
 
 @cache

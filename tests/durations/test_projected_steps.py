@@ -27,7 +27,8 @@ def test_projection_changes_no_condition(draft, monkeypatch):
 
     def conditions():
         moves.clear()
-        return [link.obsolete for link in find_ignored(system, timing_of(system.model), request.memory, False)]
+        proof = find_ignored(system, timing_of(system.model), request.memory, False)
+        return [link.obsolete for link in filter(None, proof)]
 
     monkeypatch.setattr(variables, "_MAX_SUBSTITUTED", 4)
     monkeypatch.setattr(variables.Variables, "projected", projected)

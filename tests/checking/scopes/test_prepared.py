@@ -4,7 +4,7 @@ import pytest
 
 from conclave import Clocks, Election, Network, Param, Range, Var, check, invariant, receive, timeout, when
 from conclave.base.thresholds import LOW_THRESHOLDS
-from conclave.checking.adapters.explorer import dropping
+from conclave.checking.adapters.explorer import obsolete_proof
 from conclave.checking.adapters.explorer.zones import check as zone_check
 from conclave.checking.asking.log import recording
 from conclave.checking.dispatch import dispatch
@@ -98,7 +98,9 @@ def test_the_question_of_the_user_inherits_nothing():
     assert len(prepared.compilations) == 2
 
 
-@pytest.mark.parametrize(("module", "proof"), [(zone_check, "find_renamings"), (dropping, "find_obsolete")])
+@pytest.mark.parametrize(
+    ("module", "proof"), [(zone_check, "find_renamings"), (obsolete_proof, "_preserves_all_properties")]
+)
 def test_shorter_stalls_share_their_proofs(monkeypatch, module, proof):
     prove = getattr(module, proof)
     calls = []

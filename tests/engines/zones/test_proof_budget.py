@@ -1,15 +1,19 @@
-"""The proof of a reduction gets no more work than the search has had, and a long search still gets the reduction."""
+"""The proofs of reductions get a third of the work of a check, and a long search still gets its reductions."""
 
 import pytest
 
 from conclave import Election, Map, Network, Param, Range, invariant, receive, timeout, when
 from conclave.base.deadline import check_deadlines
-from conclave.base.work import STORED_ZONE, spend
-from conclave.checking.adapters.explorer import dropping
+from conclave.base.work import STORED_ZONE, spend, unmetered
+from conclave.base.worker import worker_processes
+from conclave.checking.adapters.explorer import dropping, obsolete_proof
 from conclave.checking.adapters.explorer.zones import check as zone_check
-from conclave.checking.adapters.explorer.zones.proof_budget import Proof
+from conclave.checking.adapters.explorer.zones import proof_budget
 from conclave.checking.dispatch import dispatch
+from conclave.engines.confluence import ignored_messages
+from conclave.engines.search.memory import memory_search
 from conclave.engines.zones import search
+from conclave.semantics.requests import forecast
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
 
@@ -48,9 +52,9 @@ class Chatter(Counters):
         pass
 
 
-def searched(model, may_postpone=True, **options):
-    request = Request(model, properties=["is small"], prefers_zones=True, threads=1, **options)
-    return dispatch(request.with_policy(may_postpone_proofs=may_postpone), "explorer")
+def searched(model, may_postpone=True, zones=True, **options):
+    request = Request(model, properties=["is small"], prefers_zones=zones, threads=1, **options)
+    return dispatch(request.with_policy(may_postpone_proofs=may_postpone, may_drop_messages=True), "explorer")
 
 
 @pytest.fixture
@@ -58,8 +62,8 @@ def make_hard(monkeypatch):
     """Let a proof take as much work as so many zones. Return the list of the work of its attempts."""
     monkeypatch.setattr(zone_check, "MANY_ZONES", 20)
     monkeypatch.setattr(search, "_SLICE", 100)
-    for name in ("SYMMETRY", "OBSOLETE_MESSAGES"):
-        monkeypatch.setattr(zone_check, name, Proof(name, STORED_ZONE.seconds(10)))
+    monkeypatch.setattr(proof_budget, "_FIRST_SYMMETRY_WORK", STORED_ZONE.seconds(10))
+    monkeypatch.setattr(forecast, "PREPARATION_SECONDS", 0)
 
     def make(module, name, zones):
         prove = getattr(module, name)
@@ -86,7 +90,7 @@ def test_a_short_search_does_not_wait_for_a_hard_proof(make_hard):
     result = searched(Counters(), budget=budget)
     assert result.holds
     assert result.figures.states == whole
-    assert 0 < STORED_ZONE.seconds(sum(attempts) - len(attempts)) <= budget.zone_seconds
+    assert 0 < STORED_ZONE.seconds(sum(attempts) - len(attempts)) <= budget.proofs.earned / 2
 
 
 def test_a_long_search_gets_its_reduction(make_hard):
@@ -104,6 +108,67 @@ def test_the_limit_of_states_ends_the_wait(make_hard):
     assert attempts[-1] == 50_000
 
 
-def test_a_full_link_ends_the_wait(make_hard):
-    make_hard(dropping, "find_obsolete", 50_000)
-    assert searched(Chatter(longest_stall=2000), finds_sizes=False, budget=Budget(drops_messages=True)).holds
+TURN = STORED_ZONE.seconds(5)
+
+
+@pytest.fixture
+def delay_obsolete(make_hard, monkeypatch):
+    """Let the proof of obsolete messages take so many turns, after which all its work is free."""
+    monkeypatch.setattr(dropping, "_LONG_SEARCH", 0)
+    monkeypatch.setattr(dropping, "_MIN_SHARE", 0)
+    monkeypatch.setattr(memory_search, "FIRST_MILESTONE", 1)
+    monkeypatch.setattr(obsolete_proof, "_TURN_WORK", TURN)
+    monkeypatch.setattr(obsolete_proof, "_COST_FACTOR", 1)
+    prove = ignored_messages.find_ignored
+
+    def delay(turns):
+        def slow(*arguments):
+            for _ in range(turns):
+                spend(STORED_ZONE, 5)
+                yield None
+            with unmetered():
+                links = [*filter(None, prove(*arguments))]
+            yield from links
+
+        monkeypatch.setattr(ignored_messages, "find_ignored", slow)
+
+    return delay
+
+
+def chatter(zones, **options):
+    """Return the result, the account of its proofs, and the work of that of obsolete messages."""
+    budget = Budget()
+    result = searched(Chatter(longest_stall=300, latency=100), zones=zones, budget=budget, **options)
+    return result, budget.proofs, budget.proofs.spent[obsolete_proof.OBSOLETE_MESSAGES]
+
+
+@pytest.mark.parametrize("zones", [True, False])
+def test_a_search_goes_on_beside_an_endless_proof(delay_obsolete, zones):
+    delay_obsolete(10**9)
+    workers = worker_processes()
+    result, account, work = chatter(zones)
+    assert result.holds
+    assert 0 < work <= sum(account.spent.values()) <= account.earned / 2 + TURN
+    assert worker_processes() == workers
+
+
+@pytest.mark.parametrize("zones", [True, False])
+def test_a_proof_in_turns_repeats_no_work(delay_obsolete, zones):
+    delay_obsolete(10)
+    result, _, work = chatter(zones)
+    assert work == pytest.approx(10 * TURN)
+    assert result.figures.states == chatter(zones, may_postpone=False)[0].figures.states
+    assert any("skipping ignored messages" in verdict.scope for verdict in result.verdicts)
+
+
+@pytest.mark.parametrize("zones", [True, False])
+def test_a_full_link_ends_the_wait(delay_obsolete, zones):
+    delay_obsolete(2000)
+    model = Chatter(longest_stall=2000, latency=100)
+    assert searched(model, zones=zones, finds_sizes=False, budget=Budget(drops_messages=True)).holds
+
+
+def test_the_limit_of_ticks_ends_the_wait(delay_obsolete):
+    delay_obsolete(2000)
+    reduced = chatter(False, may_postpone=False)[0].figures.states
+    assert chatter(False, max_states=reduced + 1)[0].is_complete

@@ -24,7 +24,7 @@ This is for FIFO links in a model with durations that never inspects them. Only 
 The same diagrams tell which messages are *idle*; ``engines/search/memory/kernels_idle.py`` has their argument.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Generator, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial, reduce
@@ -33,6 +33,8 @@ from operator import or_, xor
 from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.base.thresholds import threshold
+from conclave.base.work import VISITED_NODE, spend
+from conclave.engines.bdd.diagrams import AND
 from conclave.engines.bdd.encoding import links_of
 from conclave.engines.confluence.abstract_steps import Abstraction, AbstractStep
 from conclave.engines.confluence.orders import for_all_gaps
@@ -80,10 +82,18 @@ def _share_stalls(system: TransitionSystem) -> bool:
     return len({*ends}) < len(ends)
 
 
-def find_ignored(system: TransitionSystem, clock: Timing, memory: int, wants_idle: bool) -> Iterator[IgnoredMessages]:
-    """Yield the conditions of each link. Raises ``Unsupported``, and ``MemoryError`` for too large BDDs."""
+def find_ignored(
+    system: TransitionSystem, clock: Timing, memory: int, wants_idle: bool
+) -> Iterator[IgnoredMessages | None]:
+    """Yield the conditions of each link, and None wherever the proof can pause.
+
+    Raises ``Unsupported``, and ``MemoryError`` for too large BDDs.
+    """
     proof = _Proof(system, clock, memory)
-    obsolete = {link: proof.obsolete(link) for link in links_of(system)}
+    yield from proof.translate_steps()
+    obsolete = {}
+    for link in links_of(system):
+        obsolete[link] = yield from proof.obsolete(link)
     has_idle = wants_idle and _can_put_off(system, clock)
 
     def as_data(condition: Bdd) -> Condition | None:
@@ -109,18 +119,26 @@ class _Proof:
 
     def __init__(self, system: TransitionSystem, clock: Timing, memory: int) -> None:
         self._system = system
-        instances = list(_without_deadlines(system, clock))
-        self.variables = Variables(system, instances, memory)
+        self._instances = list(_without_deadlines(system, clock))
+        self.variables = Variables(system, self._instances, memory)
         self._abstraction = Abstraction(self.variables, open_links=())
-        self._steps = [(system.block_of(step.label).queue, self._abstraction.step(step)) for step in instances]
+        self._steps: list[tuple[int | None, AbstractStep]] = []
         """Each with the link from which it receives."""
-        self._shifts = [] if system.normalizer is None else list(self._abstraction.shifts(system.normalizer()))
+        self._shifts: list[AbstractStep] = []
         self._is_message = {link: self._valid_codes(link) for link in self.variables.links}
         self._projections: dict[tuple[AbstractStep, frozenset[int], Bdd], _Move] = {}
         """The links of one receiver mostly have the same local cells."""
         self._may_project = True
 
-    def obsolete(self, link: int) -> Bdd:
+    def translate_steps(self) -> Iterator[None]:
+        system = self._system
+        for step in self._instances:
+            self._steps.append((system.block_of(step.label).queue, self._abstraction.step(step)))
+            yield None
+        if system.normalizer is not None:
+            self._shifts += self._abstraction.shifts(system.normalizer())
+
+    def obsolete(self, link: int) -> Generator[None, None, Bdd]:
         variables = self.variables
         variables.begin_task()
         handlers = self._handlers(link)
@@ -131,23 +149,41 @@ class _Proof:
         local_bits = [bit for cell in local for bit in variables.of(cell)]
         is_possible = self._is_message[link] & variables.links[link].has_head
         in_range = variables.conjunction(map(self._abstraction.is_in_range, local))
-        steps = list(self._moves(link, local, in_range))
+        steps = []
+        for move in self._moves(link, local, in_range):
+            steps.append(move)
+            yield None
 
         hidden = variables.all_but(local_bits)
         refuses = (is_possible & ~is_accepted).exists(hidden)
         shifts = [(shift.succeeds, variables.assignment(shift.scalars)) for shift in self._shifts]
-        accepts_all = variables.greatest_stable(in_range & ~refuses, [*steps, *shifts], hidden)
+        accepts_all = yield from self._greatest_stable(in_range & ~refuses, [*steps, *shifts], hidden)
 
         hidden = variables.all_but([*local_bits, *variables.of(link)])
         is_ignored = accepts_all & self._changes_nothing(link, {}, hidden)
         shifts = [self._shift_with_message(shift, link) for shift in self._shifts]
         while True:
-            obsolete = is_ignored = variables.greatest_stable(is_ignored, [*steps, *shifts], hidden)
+            obsolete = is_ignored = yield from self._greatest_stable(is_ignored, [*steps, *shifts], hidden)
             for numbers in self._system.gaps.classes if self._system.gaps else ():
                 is_valid = in_range & self._is_message[link]
                 is_ignored = for_all_gaps(self._abstraction, numbers, is_ignored, {*local, link}, is_valid)
             if is_ignored == obsolete:
                 return obsolete
+
+    def _greatest_stable(self, states: Bdd, moves: Sequence[_Move], hidden: Bdd) -> Generator[None, None, Bdd]:
+        """Like ``Variables.greatest_stable``, with a pause after each move.
+
+        The ``states`` read no hidden variable, so they can stay out of the product, which they would square.
+        """
+        while True:
+            previous = states
+            for is_possible, effect in moves:
+                self.variables.check_effort(states, is_possible)
+                spend(VISITED_NODE, states.node_count() + is_possible.node_count())
+                states &= ~is_possible.apply_exists(AND, ~effect(states), hidden)
+                yield None
+            if states == previous:
+                return states
 
     def idle(self, link: int, obsolete: Mapping[int, Bdd]) -> Bdd:
         variables = self.variables

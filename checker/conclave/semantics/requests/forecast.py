@@ -9,6 +9,7 @@ The forecast sets the budget of the explorer's speculative work: detecting symme
 
 import math
 from collections.abc import Hashable
+from copy import deepcopy
 from dataclasses import dataclass, field, replace
 
 from conclave.semantics.requests.progress import Progress
@@ -34,6 +35,47 @@ SPECULATION_SHARE = 0.25
 """The share of its expected time by which speculative work may delay a search."""
 SLOWDOWN = 1 / 3
 """Seconds that the explorer loses for each second in which another process shares its cores."""
+PROOF_SHARE = 1 / 3
+"""The share of a check with durations that all proofs of reductions may take."""
+PREPARATION_SECONDS = 1.0
+"""What comes before a search that grows long: mostly its compilation."""
+
+
+@dataclass
+class ProofAccount:
+    """The searches of a check earn the work that the proofs of their reductions spend, in nominal seconds."""
+
+    earned: float = 0.0
+    spent: dict[str, float] = field(default_factory=dict)
+    """By the name of the proof."""
+    failed_limit: float = 0.0
+    """The work of the last attempt at the symmetry of zones that was cut short."""
+    _searched: float = 0.0
+
+    @property
+    def allowed(self) -> float:
+        return self.earned * PROOF_SHARE / (1 - PROOF_SHARE)
+
+    @property
+    def credit(self) -> float:
+        return self.allowed - sum(self.spent.values())
+
+    def begin_search(self) -> None:
+        self.earned += PREPARATION_SECONDS
+        self._searched = 0.0
+
+    def note_search(self, seconds: float) -> None:
+        """Record the work of the current search so far. It falls when that search begins again."""
+        self.earned += max(seconds - self._searched, 0.0)
+        self._searched = seconds
+
+    def charge(self, proof: str, seconds: float) -> None:
+        self.spent[proof] = self.spent.get(proof, 0.0) + seconds
+
+    def include(self, other: "ProofAccount") -> None:
+        self.earned += other.earned
+        for proof, seconds in other.spent.items():
+            self.charge(proof, seconds)
 
 
 @dataclass
@@ -53,10 +95,7 @@ class Budget:
     """What earlier proofs of symmetry have found. With other sizes, it only tells which are worth another proof."""
     has_many_zones: bool = False
     """Whether a search of zones has needed its reductions, so that the next one begins with them."""
-    zone_seconds: float = 0.0
-    """The nominal work of the searches of zones so far, which pays for the proofs of their reductions."""
-    failed_proofs: dict[str, list[float]] = field(default_factory=dict)
-    """For each of these proofs, the work of the attempts that were cut short."""
+    proofs: ProofAccount = field(default_factory=ProofAccount)
     has_many_states: bool = False
     """Whether the model is too large for the interpreter, however long it takes to compile."""
 
@@ -66,8 +105,7 @@ class Budget:
             has_many_states=True,
             drops_messages=self.drops_messages,
             has_many_zones=self.has_many_zones,
-            zone_seconds=self.zone_seconds,
-            failed_proofs={name: [*limits] for name, limits in self.failed_proofs.items()},
+            proofs=deepcopy(self.proofs),
         )
 
     @property

@@ -101,7 +101,7 @@ class Policy:
     zones_may_drop_messages: bool = True
     """The same for a search of zones. Suites and comparisons record no numbers of zones, so they allow it, too."""
     may_postpone_proofs: bool = False
-    """Whether the proof of a reduction waits until the search of zones has had as much work as it needs."""
+    """Whether the proof of a reduction with durations takes turns with the search; see ``ProofAccount``."""
     ends_at_goal: bool = False
     """Whether zones end each run at the goal of the only property. Only that verdict is then true of the model."""
     races: int | None = None

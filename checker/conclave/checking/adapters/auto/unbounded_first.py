@@ -51,7 +51,7 @@ class UnboundedFirst:
         assert self._unbounded is not None
         self._request.tactics.budget.drops_messages |= self._budget.drops_messages
         self._request.tactics.budget.has_many_zones |= self._budget.has_many_zones
-        self._request.tactics.budget.zone_seconds += self._budget.zone_seconds
+        self._request.tactics.budget.proofs.include(self._budget.proofs)
         model = _copy_capacities(self._unbounded.model, self._request.model)
         return replace(self._unbounded, model=model, sizes=(), counted=self._unbounded)
 

@@ -2,51 +2,38 @@
 
 For example, a vote that reaches a candidate after it has won changes nothing, but each moment of its arrival adds
 states. If enough states hold such a message, and a proof shows that it stays ignored, the new search drops it.
+The proof takes turns with the first search, which earns its work (``ProofAccount``).
 """
 
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
+from math import inf
+from typing import NoReturn
 
-from conclave.base.deadline import interruptible
-from conclave.base.stopwatch import REDUCTIONS, activity
+from conclave.base.deadline import OutOfTime
 from conclave.base.thresholds import threshold
+from conclave.base.work import is_metered
+from conclave.checking.adapters.explorer.obsolete_proof import ObsoleteProof
 from conclave.checking.adapters.explorer.tiers import reporting_once
 from conclave.checking.asking.attempt import Attempt
 from conclave.checking.asking.log import logged_search, note_abandoned
-from conclave.checking.asking.unknown import all_unknown
-from conclave.checking.engine import has_bdd_library
+from conclave.checking.asking.unknown import all_unknown, ran_out_of_memory
 from conclave.checking.verdicts.states import violation_verdict
-from conclave.checking.verdicts.temporal import formula_errors
-from conclave.engines.bdd.forking import iterate_apart
-from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.search.exploration import Exploration, transition_words
 from conclave.engines.search.restored_runs import FullLink, satisfies
 from conclave.engines.search.search import NoConcreteRun
-from conclave.language.formulas.formula import CtlFormula, Formula, Next, StepAtom, atoms_of
-from conclave.language.properties import NO_MODEL_ERROR, TemporalProperty
-from conclave.language.timeouts.timing import timing_of
+from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.results.verdict import STOPPED_AT_ERROR, Run, Verdict, VerdictBuilder
 from conclave.semantics.traces.replay import ReplayError
-from conclave.semantics.traces.starved_timeouts import none_starves
-from conclave.semantics.transitions.expr import cells_in
-from conclave.semantics.transitions.system import IgnoredMessages, TransitionSystem
-from conclave.specs.election import CAN_ELECT, no_dead_end, recovery, termination
-from conclave.specs.operation import stability
-
-_PRESERVED = (termination, recovery, stability, none_starves)
-"""Their formulas name steps, but a run that violates one does so with fewer slow links, too."""
+from conclave.semantics.transitions.system import TransitionSystem
 
 _LONG_SEARCH = 12_000_000
 """Words in the successors so far: about a second. If it is lower, small checks pay for the proof and for new machine
 code, and name a horizon that they may not reach. If it is higher, ``benchmarks.commands five-nodes`` slows down."""
-
-_MANY_LINKS = 7
-"""With fewer links, as three nodes have, idle messages stay. Skipping them as well saves a quarter of the states of
-``tests/durations/elections/prevote.py n=3``, but no time. Above 20, five nodes would keep them, too."""
 
 _SAMPLE = 50
 _MIN_SHARE = 0.2
@@ -61,13 +48,24 @@ class DroppingCheck:
         self._check = check
         self._full_search = Attempt()
         self._has_tried = False
+        self._pending: tuple[ObsoleteProof, TransitionSystem] | None = None
         self._reduced: TransitionSystem | None = None
         self._shortest: dict[str, Verdict] = {}
         """The violations that the search of all states has found."""
 
     def run(self, system: TransitionSystem | None) -> Run:
-        with self._full_search:
-            return self._check(self._request, system=system, on_milestone=self._restart_if_long)
+        try:
+            with self._full_search:
+                result = self._check(self._request, system=system, on_milestone=self._restart_if_long)
+                if self._pending is not None and _lacks_room(self._request, result):
+                    with suppress(OutOfTime):
+                        self._prove(inf)
+                if self._reduced is None:
+                    return result
+                self._take_over()
+        finally:
+            if self._pending is not None:
+                self._pending[0].close()
 
         result = logged_search(EXPLORER, self._check_reduced, self._request)
         return replace(result, verdicts=tuple(self._shortest.get(v.property, v) for v in result.verdicts))
@@ -80,14 +78,39 @@ class DroppingCheck:
         if self._has_tried or not is_long or search.is_resizing:
             return
 
-        self._has_tried = True
-        self._reduced = reduced_system(exploration)
+        request = exploration.request
+        if self._pending is None:
+            if any(prop.is_almost_sure for prop, _ in request.selection.temporal):  # ticks need the exact graph
+                return
+            system = exploration.compiled.system
+            self._pending = ObsoleteProof(request, system, wants_idle=True), system
+        try:
+            self._prove(budget.proofs.credit if request.policy.may_postpone_proofs else inf)
+        except OutOfTime:  # the search notices that itself, and says how far it came
+            return
         if self._reduced is None:
             return
-        budget.drops_messages = True
+
+        # An earlier search may have taken the sample, and this one has too few states yet.
+        if not budget.drops_messages and _share_with_ignored(exploration, self._reduced) < threshold(_MIN_SHARE, low=0):
+            self._reduced = None
+            return
         for k, prop in enumerate(exploration.properties):
             if search.first_violation[k] >= 0:
                 self._shortest[prop.name] = violation_verdict(exploration, k)
+        self._take_over()
+
+    def _prove(self, limit: float) -> None:
+        """Go on with the proof. If it ends and finds such messages, make the system that drops them."""
+        assert self._pending is not None
+        proof, system = self._pending
+        if (links := proof.advance(limit)) is not None:
+            self._has_tried = True
+            self._pending = None
+            self._reduced = replace(system, ignored=links) if links else None
+
+    def _take_over(self) -> NoReturn:
+        self._request.tactics.budget.drops_messages = True
         self._full_search.abandon("a search that skips ignored messages takes over")
 
     def _check_reduced(self, request: Request) -> Run:
@@ -110,69 +133,13 @@ class DroppingCheck:
         return logged_search(EXPLORER, partial(self._check, system=replace(self._reduced, ignored=())), request)
 
 
-@activity(REDUCTIONS)
-def find_obsolete(request: Request, system: TransitionSystem, wants_idle: bool) -> tuple[IgnoredMessages, ...]:
-    """Return the conditions of each link, or nothing if the request needs all messages."""
-    clock = timing_of(system.model)
-    if not has_bdd_library() or not _preserves_all_properties(request, system):
-        return ()
-
-    from conclave.engines.bdd.encoding import links_of
-    from conclave.engines.bdd.variables import Unsupported
-    from conclave.engines.confluence.ignored_messages import find_ignored, only_handlers_see_messages
-
-    if not only_handlers_see_messages(system, clock):
-        return ()
-    has_many_links = len(links_of(system)) >= threshold(_MANY_LINKS, low=0)
-    proof = find_ignored(system, clock, request.memory, wants_idle and has_many_links)
-    try:
-        with interruptible(request.deadline):
-            return tuple(iterate_apart("the proof of obsolete messages", proof, Unsupported, MemoryError))
-    except (Unsupported, MemoryError):
-        return ()
-
-
-def reduced_system(exploration: Exploration) -> TransitionSystem | None:
-    """Return a system that drops them, if it answers the same request with fewer states."""
-    request = exploration.request
-    system = exploration.compiled.system
-    if any(prop.is_almost_sure for prop, _ in request.selection.temporal):  # only zones need no exact graph for these
-        return None
-    if not (links := find_obsolete(request, system, wants_idle=True)):
-        return None
-
-    reduced = replace(system, ignored=links)
-    # An earlier search has taken the sample, and this one has too few states yet.
-    if request.tactics.budget.drops_messages:
-        return reduced
-    return reduced if _share_with_ignored(exploration, reduced) >= threshold(_MIN_SHARE, low=0) else None
-
-
-def _preserves_all_properties(request: Request, system: TransitionSystem) -> bool:
-    if any(prop.is_about_steps for prop in request.selection.states):
-        return False
-    return all(_preserves_property(system, prop, formula) for prop, formula in request.selection.temporal)
-
-
-def _preserves_property(system: TransitionSystem, prop: TemporalProperty, formula: Formula) -> bool:
-    model = system.model
-    with formula_errors(prop):
-        formulas = [resolve_atoms(model, part) for part in (formula, prop.witness(model)) if part is not None]
-    for atom in (atom for part in formulas for atom in atoms_of(part).values()):
-        system.compile_predicate(atom.name, atom.predicate, atom.arguments)  # this adds to ``inspected_networks``
-
-    if prop.function is no_dead_end:
-        return _only_environment_prevents_elections(system)
-    parts = (part for whole in formulas for part in whole.walk())
-    return prop.function in _PRESERVED or not any(isinstance(part, StepAtom | Next | CtlFormula) for part in parts)
-
-
-def _only_environment_prevents_elections(system: TransitionSystem) -> bool:
-    """A reduced state may have more of its stall left, and escape by that. A dead end then shows after the stall."""
-    (atom,) = atoms_of(resolve_atoms(system.model, CAN_ELECT)).values()
-    read = cells_in([system.compile_predicate(atom.name, atom.predicate).value])
-    writers = (system.rules[step.rule] for step in system.instances if not read.isdisjoint(step.updates))
-    return all(map(belongs_to_environment, writers))
+def _lacks_room(request: Request, result: Run) -> bool:
+    """Return whether a search has ended at a limit that one without ignored messages might not reach."""
+    most = request.tactics.max_states
+    if most is not None and result.figures is not None and result.figures.states > most:
+        return not is_metered()
+    sizes = (verdict.overflow.size.name for verdict in result.verdicts if verdict.overflow is not None)
+    return ran_out_of_memory(result) or any(name in result.model.networks for name in sizes)
 
 
 def _share_with_ignored(exploration: Exploration, system: TransitionSystem) -> float:

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.deadline import GaveUp, Interrupted, interruptible
 from conclave.base.stopwatch import REDUCTIONS, activity
 from conclave.base.thresholds import threshold
-from conclave.base.work import RENAMED_TERM, SUCCESSOR_WORD, Allowance, spend, spending
+from conclave.base.work import RENAMED_TERM, SUCCESSOR_WORD, Allowance, is_metered, spend, spending
 from conclave.engines.search.memory.memory_search import MemorySearch, RandomAccessSearch
 from conclave.language.data.domains import Domain
 from conclave.language.timeouts.timing import timing_of
@@ -52,7 +52,8 @@ MIN_DETECTION_SECONDS = 0.2
 _AMPLE_SECONDS = 60.0
 """Enough for the proof of any small model."""
 PROOF_SECONDS_PER_TERM = 6e-5
-"""Twice the usual time of a proof, per subexpression and node. No attempt starts with less."""
+"""Twice the usual time of a proof, per subexpression and node. No attempt starts with less, or with durations half."""
+_PROOF = "the proof of symmetry"
 _COMPILE_SECONDS_PER_TERM = 1e-4
 """Estimates the work before the search."""
 RETRY_FACTOR = 3
@@ -84,6 +85,7 @@ class SymmetryReduction:
         self._last_limit = self._spent = 0.0
 
         self._has_clock = timing_of(native.system.model).has_durations
+        self._is_paced = self._has_clock and request.policy.may_postpone_proofs and not is_metered()
         self._detect_after = DETECT_AFTER * _USUAL_WORDS // max(native.words, _USUAL_WORDS)
         if self._has_clock:
             self._detect_after //= _EARLY_FACTOR
@@ -127,6 +129,9 @@ class SymmetryReduction:
         earned = RETRY_FACTOR * (searched + _COMPILE_SECONDS_PER_TERM * self._terms)
         if not self._has_clock:  # else other engines rarely decide the model, so the proof is the best hope
             earned = min(earned, SPECULATION_SHARE * _TAIL_FACTOR * searched * self._growth() - self._spent)
+        elif self._is_paced:  # it goes before the proof of obsolete messages, which waits until the debt is paid
+            proofs = self._request.tactics.budget.proofs
+            earned = min(earned, proofs.allowed - proofs.spent.get(_PROOF, 0))
         return max(earned, threshold(MIN_DETECTION_SECONDS, low=_AMPLE_SECONDS))
 
     @cached_property
@@ -148,12 +153,12 @@ class SymmetryReduction:
         nodes = node.resolve(model.parameters, model).size
         limit = self._affordable_seconds()
         needed = PROOF_SECONDS_PER_TERM * self._terms * (nodes - 1)
-        if needed > limit or limit < RETRY_FACTOR * self._last_limit:
+        if needed > (2 * limit if self._is_paced else limit) or limit < RETRY_FACTOR * self._last_limit:
             return
 
         self._should_detect = False
         self._last_limit = limit
-        allowance = Allowance(limit, "the proof of symmetry")
+        allowance = Allowance(limit, _PROOF)
         time_limit = None if deadline.remaining is None else deadline.remaining / 2  # leaves time to report
         try:
             with spending(allowance, time_limit) as attempt, interruptible(attempt):
@@ -167,6 +172,7 @@ class SymmetryReduction:
             pass
 
         self._spent += allowance.spent
+        budget.proofs.charge(_PROOF, allowance.spent)
         budget.spent += deadline.elapsed - started
 
     @activity(REDUCTIONS)

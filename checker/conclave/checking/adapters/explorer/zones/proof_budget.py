@@ -1,12 +1,12 @@
-"""Gives the proof of a reduction no more work than the searches of zones have had so far.
+"""Shares the work that a search of zones has earned (``ProofAccount``) between the proofs of its reductions.
 
-A proof that needs more is postponed, and tried again once it can have twice as much. So a search that ends soon does
-not wait for a hard proof, and a long one still gets its reductions. All work is in nominal seconds (``base/work.py``).
+So a search that ends soon does not wait for a hard proof, and a long one still gets its reductions. The proof of
+obsolete messages goes on in turns. That of symmetry cannot pause, so it is tried again once it can have twice as much.
 """
 
 from collections.abc import Callable
 from math import inf
-from typing import NamedTuple, TypeVar
+from typing import TypeVar
 
 from conclave.base.deadline import OutOfTime, interruptible
 from conclave.base.work import Allowance, spending
@@ -15,76 +15,69 @@ from conclave.semantics.requests.request import Request
 
 T = TypeVar("T")
 
+SYMMETRY = "the proof of symmetry"
+_FIRST_SYMMETRY_WORK = 1.0
+"""The first attempt may run into debt up to this, since no reduction saves more. Only its queries of Z3 count."""
 _RETRY_FACTOR = 2
-
-
-class Proof(NamedTuple):
-    """first_seconds: what an attempt may always have, in return for the compilations that come before a search."""
-
-    name: str
-    first_seconds: float
-
-
-SYMMETRY = Proof("the proof of symmetry", 1.0)
-"""Only its queries of Z3 count. The rest takes about as long as a compilation."""
-OBSOLETE_MESSAGES = Proof("the proof of obsolete messages", 3.0)
+_SEARCH_SHARE = 0.5
+"""The price of a zone includes its audit and its graph, which come only after the search."""
 
 
 class ProofBudget:
-    """The account of one search. The ``Budget`` of the request carries it over to the next."""
+    """The share of one search. The ``Budget`` of the request carries its account over to the next."""
 
     def __init__(self, request: Request) -> None:
-        self._budget = request.tactics.budget
-        self._postponed: set[Proof] = set()
+        self._account = request.tactics.budget.proofs
+        self._account.begin_search()
+        self.postponed: set[str] = set()
         # A checkpoint is found again by its reductions.
         self._is_limited = request.policy.may_postpone_proofs and active_checkpoint() is None
 
     @property
-    def has_postponed(self) -> bool:
-        return bool(self._postponed)
-
-    @property
     def is_retry_due(self) -> bool:
-        return any(self._limit(proof) for proof in self._postponed)
+        return any(self.limit(proof) > 0 for proof in self.postponed)
 
-    def earn(self, seconds: float) -> None:
-        self._budget.zone_seconds += seconds
+    def note_search(self, seconds: float) -> None:
+        self._account.note_search(_SEARCH_SHARE * seconds)
 
     def lift(self) -> None:
         """Let each proof have all the work that it needs."""
         self._is_limited = False
 
-    def grant(self, proof: Proof) -> float:
-        """Return the work that an attempt may have. If that is 0, the proof stays postponed."""
-        limit = self._limit(proof)
-        if limit:
-            self._postponed.discard(proof)
-        else:
-            self._postponed.add(proof)
-        return limit
-
-    def postpone(self, proof: Proof, limit: float) -> None:
-        """Record that an attempt has spent its ``limit`` in vain."""
-        self._postponed.add(proof)
-        self._budget.failed_proofs.setdefault(proof.name, []).append(limit)
-
-    def _limit(self, proof: Proof) -> float:
+    def limit(self, proof: str) -> float:
+        """Return the work that a proof may do now."""
+        account = self._account
         if not self._is_limited:
             return inf
-        failed = self._budget.failed_proofs.get(proof.name, [])
-        limit = max(self._budget.zone_seconds - sum(failed), proof.first_seconds)
-        return limit if limit >= _RETRY_FACTOR * max(failed, default=0) else 0
+        if proof == SYMMETRY:
+            limit = max(account.credit, _FIRST_SYMMETRY_WORK)
+            return limit if limit >= _RETRY_FACTOR * account.failed_limit else 0
+        if SYMMETRY in self.postponed:  # it saves up the other half
+            return min(account.credit, account.allowed / 2 - account.spent.get(proof, 0))
+        return account.credit
+
+    def settle_symmetry(self, limit: float, spent: float, has_ended: bool) -> None:
+        """Record an attempt."""
+        self._account.charge(SYMMETRY, spent)
+        if not has_ended:
+            self._account.failed_limit = limit
+
+    def note(self, proof: str, is_postponed: bool) -> None:
+        self.postponed = self.postponed | {proof} if is_postponed else self.postponed - {proof}
 
 
-def attempt(proof: Proof, limit: float, prove: Callable[[], T]) -> T | None:
-    """Return the result of ``prove``, or None if it needs more than ``limit``. Raises like ``check_deadlines``."""
+def attempt(limit: float, prove: Callable[[], T]) -> tuple[T | None, float]:
+    """Return the result of ``prove``, or None if it needs more than ``limit``, and its work.
+
+    Raises like ``check_deadlines``.
+    """
     if limit == inf:
-        return prove()
-    allowance = Allowance(limit, proof.name)
+        return prove(), 0.0
+    allowance = Allowance(limit, SYMMETRY)
     try:
         with spending(allowance) as deadline, interruptible(deadline):
-            return prove()
+            return prove(), allowance.spent
     except OutOfTime:
         if not allowance.is_spent():
             raise
-    return None
+    return None, allowance.spent
