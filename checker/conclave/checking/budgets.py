@@ -17,6 +17,11 @@ WIDENED_STATES_PER_SECOND = 40_000
 STATES_PER_ZONE = 20
 """A zone takes about as long as so many states."""
 
+# The side search from a settled cluster.
+
+SETTLED_WORK = 12.0
+"""Five nodes mostly need 2 to 10 s, if the search ends at all."""
+
 # Memory.
 
 RESERVED_BYTES = 180 << 20
@@ -29,6 +34,8 @@ EVICTION_MARGIN_BYTES = 30 << 20
 """Tasks are evicted this far below the limit, since the processes grow between two polls."""
 RACES_MEMORY_SHARE = 0.5
 """Each stage of races takes several times the memory of the last, so the other half would rarely gain one."""
+SETTLED_MEMORY_SHARE = 0.25
+"""For the search from a settled cluster. Its budget of work rarely fills more."""
 SMALLER_SCOPES_MEMORY_SHARE = 0.25
 """For the smaller configurations, beside the search, which may need the rest."""
 
@@ -223,6 +230,8 @@ URGENT_GOAL_SECONDS = 20.0
 """Until then it runs without a break for its first answer. Beside three other searches, that gives it about 8 s."""
 GOAL_PERIOD_SECONDS = 5.0
 """If it is not urgent, it runs for one second in so many. That costs a search on the same core a tenth."""
+SECONDS_BEFORE_SETTLED = 3.0
+"""The search from a settled cluster then runs without a break, until it has spent its work."""
 SECONDS_BEFORE_RACES = 5.0
 """By then the first timed runs have ended, which find most bugs sooner."""
 RACE_PERIOD_SECONDS = 3.0

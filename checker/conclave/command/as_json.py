@@ -137,6 +137,8 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
 
         if verdict.trace.loop_start is not None:
             data["loop_start"] = verdict.trace.loop_start
+        if verdict.trace.beginning:
+            data["settled_after"] = verdict.trace.beginning
         data["initial"] = initial_as_dict(verdict.trace)
         if times := TimeAxis(verdict.trace).times:
             data["times"] = list(times[1:])
@@ -154,7 +156,7 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
     if verdict.weaker:
         data["weaker"] = [answer._asdict() for answer in verdict.weaker]
     if verdict.tried:
-        data["tried"] = [{"kind": trial.kind.name.lower(), "count": trial.amount} for trial in verdict.tried]
+        data["tried"] = [trial.as_dict() for trial in verdict.tried]
     if verdict.failed_proof is not None:
         data["failed_proof"] = _failed_proof_as_dict(verdict.failed_proof)
     if verdict.beyond:

@@ -17,6 +17,7 @@ from conclave.checking.engine import engines
 from conclave.command.terminal import colorize
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.semantics.requests.memory_limit import default_memory, free_address_space, memory_remedy, parse_memory
 from conclave.semantics.requests.widening import FACTORS, MAX_WIDER
 from conclave.semantics.results.election_properties import (
@@ -28,6 +29,7 @@ from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER
 from conclave.semantics.results.reasons import WIDER, HowToBound, Preamble, Remedies, Rerun, brief_reason, reruns_in
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.results.weaker import (
+    TrialKind,
     delays_of,
     describe_answer,
     describe_weaker,
@@ -189,6 +191,10 @@ def _next_steps(
     for answer in (answer for verdict in unknown for answer in verdict.weaker if not answer.holds):
         settings = (f"{name}={exact_text(value)}" for name, value in answer.parameters.items())
         yield f"to see the violation: {command.with_settings(*settings)}"
+    trial = strongest_trial([trial for verdict in unknown for trial in verdict.tried])
+    if trial is not None and trial.is_from_settled:
+        stalls = () if trial.kind is TrialKind.SETTLED else (f"{SLOW_LINKS}=0",)
+        yield f"to skip the cold start: {command.with_settings(*stalls).with_option('--settled')}"
     has_steps = any(verdict.trace is not None and len(verdict.trace) for verdict in unknown)
     if has_steps and not (is_verbose or args.diagram):
         yield f"to see such a run: {command.with_option('--diagram')}"

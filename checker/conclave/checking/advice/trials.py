@@ -78,6 +78,7 @@ class AdviceTrial:
             threads=1,
             is_bounded=not any(verdict.beyond for verdict in self.failed),
             wider=max(verdict.widening for verdict in self.failed),
+            is_settled=any(verdict.is_from_settled for verdict in self.failed),
             widening_seconds=0,
             max_states=budgets.TRIAL_STATES,
         )

@@ -25,6 +25,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.cutoffs import CutoffKind, describe_cutoffs
 from conclave.semantics.results.election_properties import MAIN_PROPERTIES
+from conclave.semantics.results.limits import FROM_SETTLED
 from conclave.semantics.results.reasons import Remedies, detail
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.results.weaker import Trial, TrialKind, WeakerAnswer
@@ -73,7 +74,7 @@ class SideAnswers:
 
         found = replay_saved(request.model, save(result, violation), request.policy.is_bounded).verdict
         if found is not None and found.outcome is Outcome.VIOLATED:
-            self.add_run(found)
+            self.add_run(found.with_limit(FROM_SETTLED) if violation.is_from_settled else found)
 
     def include(self, other: "SideAnswers") -> None:
         self.runs |= {name: run for name, run in other.runs.items() if supersedes(run, self.runs.get(name))}

@@ -42,6 +42,7 @@ from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.random_loops import draws_in_loop, needs_trap, refutable_by_one_run, repeats_ties
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.replayer import Replayer
+from conclave.semantics.traces.settling import beginning_of
 from conclave.semantics.traces.trace import Trace, with_waits
 from conclave.semantics.traces.trace_text import join_with_and
 
@@ -151,6 +152,7 @@ class _Presentation:
         if not self._limit.is_interrupted:  # false parts take little time, and explanations may have used up all
             self._limit = _time_limit(result, self._deadline)
         verdicts = [self._in_time(partial(_add_false_parts, self._selection.states), verdict) for verdict in verdicts]
+        verdicts = [*map(_with_beginning, verdicts)]
         interrupted = result.interrupted or self._limit.is_interrupted
         return replace(result, verdicts=tuple(verdicts), interrupted=interrupted)
 
@@ -301,7 +303,8 @@ def _shrink_all(
 
     limit = _time_limit(result, deadline)
     seconds = math.inf if limit.remaining is None else max(limit.remaining / 2 - _GRACE_SECONDS, 0)
-    search = VariantSearch(result.model, [v.property for v in todo], seconds if may_search else 0)
+    is_settled = any(verdict.is_from_settled for verdict in todo)
+    search = VariantSearch(result.model, [v.property for v in todo], seconds if may_search else 0, is_settled)
     verdicts = {verdict.property: verdict for verdict in result.verdicts}
     diagnoses = {verdict.property: Diagnosis() for verdict in todo}
     for name in diagnoses:
@@ -370,6 +373,12 @@ def _add_false_parts(properties: Collection[Property], verdict: Verdict) -> Verd
     from conclave.engines.counterexamples.false_parts.finding import with_false_parts
 
     return with_false_parts(verdict, next((prop for prop in properties if prop.name == verdict.property), None))
+
+
+def _with_beginning(verdict: Verdict) -> Verdict:
+    if verdict.trace is None or not verdict.is_from_settled:
+        return verdict
+    return replace(verdict, trace=replace(verdict.trace, beginning=beginning_of(verdict.trace) or 0))
 
 
 def _denormalize(verdict: Verdict) -> Verdict:

@@ -7,6 +7,7 @@ faults a longer run does without. Only a run that avoids its stall replaces it (
 """
 
 from collections import Counter
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -28,11 +29,14 @@ from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.semantics.interpreter.growth import loop_key
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.results.limits import FROM_SETTLED
 from conclave.semantics.results.trial_results import TrialResult
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
+from conclave.semantics.traces.settling import beginning_of
 from conclave.semantics.traces.trace import Trace
 
+_Confirm = Callable[[Candidate], Candidate | None]
 _JUDGING_WORK = 30
 """The work of judging a run against a formula, for each of its states."""
 
@@ -130,7 +134,7 @@ def _transferred(found: Verdict, original: Verdict) -> Verdict | None:
         verdict = replace(found, trace=replayed.followed.trace)
     if verdict is None or verdict.outcome is not original.outcome:
         return None
-    return replace(verdict, is_shortest=keeps_its_length(original))
+    return _from_same_start(replace(verdict, is_shortest=keeps_its_length(original)), original)
 
 
 def _has_fewer_faults(verdict: Verdict, other: Verdict) -> bool:
@@ -148,15 +152,31 @@ def _after_deletions(verdict: Verdict) -> Verdict:
             return verdict
 
         if selection.states:
-            shrinker = Shrinker(stepper, run, BadStateSearch(stepper, selection.states[0]).confirm)
+            shrinker = Shrinker(stepper, run, _like(verdict, BadStateSearch(stepper, selection.states[0]).confirm))
         else:
-            confirm = partial(_confirm_temporal, stepper, verdict.property)
+            confirm = _like(verdict, partial(_confirm_temporal, stepper, verdict.property))
             shrinker = Shrinker(stepper, run, confirm, lambda vertex: loop_key(trace.model, vertex.state))
         if trace.loop_start is not None or shrinker.delete_faults() is not run:
             shrinker.shrink()
         if shrinker.best is not run:
-            return judge(shrinker.best.walk.trace(trace.model, shrinker.best.loop_start), verdict.property)
+            shorter = judge(shrinker.best.walk.trace(trace.model, shrinker.best.loop_start), verdict.property)
+            return _from_same_start(shorter, verdict)
     return verdict
+
+
+def _like(verdict: Verdict, confirm: _Confirm) -> _Confirm:
+    """A run from a settled cluster must not shrink to a bug of the cold start."""
+
+    def confirm_settled(run: Candidate) -> Candidate | None:
+        found = confirm(run)
+        return None if found is None or beginning_of(found.walk.trace(model, found.loop_start)) is None else found
+
+    model = _trace_of(verdict).model
+    return confirm_settled if verdict.is_from_settled else confirm
+
+
+def _from_same_start(found: Verdict, original: Verdict) -> Verdict:
+    return found.with_limit(FROM_SETTLED) if original.is_from_settled and not found.is_from_settled else found
 
 
 def _confirm_temporal(stepper: Stepper, name: str, run: Candidate) -> Candidate | None:

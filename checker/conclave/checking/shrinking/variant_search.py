@@ -11,6 +11,7 @@ from conclave.checking import budgets
 from conclave.checking.asking.log import recording
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
+from conclave.checking.settled_start import from_settled
 from conclave.checking.shrinking.changes import Change
 from conclave.language.model import Model
 from conclave.language.timeouts.timing import timing_of
@@ -27,8 +28,9 @@ _MEMORY = 256 << 20
 class VariantSearch:
     """Searches each variant once, for all of the named properties, in at most ``seconds`` altogether."""
 
-    def __init__(self, model: Model, names: Sequence[str], seconds: float) -> None:
+    def __init__(self, model: Model, names: Sequence[str], seconds: float, is_settled: bool = False) -> None:
         self.model = model
+        self.is_settled = is_settled
         self.deadline = Deadline(seconds)
         self._names = names
         self._is_compiled = Traits.of(model).has_compiled_steps
@@ -51,7 +53,7 @@ class VariantSearch:
             if found is None or found.is_final:
                 return found
             self._is_large = True
-        return self._ask(variant, SIMULATE, name) if self._is_compiled else None
+        return self._ask(variant, SIMULATE, name) if self._is_compiled and not self.is_settled else None
 
     def with_nodes(self, nodes: int, name: str) -> Verdict | None:
         """Return the verdict for another number of nodes. These searches have a budget of their own."""
@@ -81,6 +83,7 @@ class VariantSearch:
                 deadline=deadline,
                 threads=1,
                 is_bounded=True,
+                is_settled=self.is_settled,
                 widening_seconds=0,
                 max_states=budgets.TRIAL_STATES,
             )
@@ -113,6 +116,7 @@ class VariantSearch:
                 is_bounded=True,
                 max_states=budgets.SHRINKING_STATES if self._is_compiled else budgets.SHRINKING_STATES_OF_ACTORS,
             )
+            request = from_settled(request) if self.is_settled else request
             result = call_on_large_stack(lambda: dispatch(request, engine))
             self.deadline.is_interrupted |= result.interrupted and deadline.is_ctrl_c()
             return result.verdicts

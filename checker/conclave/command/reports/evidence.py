@@ -172,9 +172,9 @@ def trace_player(trace: Trace, data_id: str, caption: str, explorer: EmbeddedExp
 
     flow = message_flow(trace)
     routine = routine_steps(flow) if Traits.of(trace.model).holds_objects else frozenset[int]()
-    idle = routine or idle_steps(flow) | trace.aside
+    idle = routine or idle_steps(flow) | trace.aside | frozenset(range(1, trace.beginning + 1))
     can_fold = len(idle) >= _MIN_FOLDED_STEPS
-    is_folded = can_fold and bool(trace.aside or routine) and len(trace) > _AUTO_FOLD_STEPS
+    is_folded = can_fold and bool(trace.beginning or ((trace.aside or routine) and len(trace) > _AUTO_FOLD_STEPS))
 
     # Every variant is drawn in advance; the page only chooses which one to show.
     variants = [(frozenset[int](), "whole")]
@@ -188,7 +188,7 @@ def trace_player(trace: Trace, data_id: str, caption: str, explorer: EmbeddedExp
             pictures.append(element("div", drawing.head, drawing.body, class_=f"{name} {device}", hidden=is_hidden))
     diagram = element("div", *pictures, class_="diagram", tabindex=0)
 
-    checkbox = _fold_checkbox(len(idle), is_folded, bool(routine)) if can_fold else ""
+    checkbox = _fold_checkbox(len(idle), is_folded, bool(routine), bool(trace.beginning)) if can_fold else ""
     pale = paragraph(f"Pale: {describe_irrelevant_steps(trace)}." if trace.aside else "", "muted")
     figure = element("div", diagram, checkbox, _legend(flow), pale, paragraph(footnote(trace), "muted"))
     player = element("div", figure, element("div", class_="panel"), class_="player", data_source=data_id)
@@ -202,9 +202,10 @@ def trace_player(trace: Trace, data_id: str, caption: str, explorer: EmbeddedExp
     return element("div", player, printable, embedded_json(data_id, data))
 
 
-def _fold_checkbox(steps: int, is_folded: bool, is_routine: bool) -> Markup:
+def _fold_checkbox(steps: int, is_folded: bool, is_routine: bool, has_beginning: bool) -> Markup:
     box = element("input", type="checkbox", class_="fold-box", checked=is_folded)
-    which = "routine steps" if is_routine else "steps that change nothing or have no part in this"
+    settling = "lead to the settled cluster, " if has_beginning else ""
+    which = "routine steps" if is_routine else f"steps that {settling}change nothing or have no part in this"
     return element("label", box, f" fold the {steps} {which}", class_="fold")
 
 

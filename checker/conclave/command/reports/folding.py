@@ -27,6 +27,8 @@ _LONG_RUN = 20
 """A page shows a run of actors in full if it has at most so many rows."""
 _RARE_STEPS = 14
 """A change in a run of actors is rare as long as all rare steps stay within this number."""
+_LEAST_BEGINNING = 2
+"""The way to a settled cluster is folded if it has so many rows, however much room there is."""
 _HINT = " (--all shows them)"
 
 Fold = list[int]
@@ -38,8 +40,15 @@ def fold_to_fit(flow: MessageFlow, margin: Margin, height: Callable[[int], int],
 
     height: the number of lines that a step takes, by its number.
     """
-    rows = margin.rows
-    height = cache(height)
+    beginning = [number for number in margin.rows if number <= flow.trace.beginning]
+    if len(beginning) < _LEAST_BEGINNING:
+        return _fit(flow, margin, margin.rows, cache(height), room)
+    return [beginning, *_fit(flow, margin, margin.rows[len(beginning) :], cache(height), room - 1)]
+
+
+def _fit(
+    flow: MessageFlow, margin: Margin, rows: Sequence[int], height: Callable[[int], int], room: int
+) -> list[int | Fold]:
 
     def layout(shown: set[int]) -> Iterator[int | Fold]:
         for is_shown, group in groupby(rows, shown.__contains__):
@@ -64,7 +73,7 @@ def fold_to_fit(flow: MessageFlow, margin: Margin, height: Callable[[int], int],
     if fits(shown | {*loop}):
         shown.update(loop)
     for wanted in _wishes(flow, margin, prefix, loop):
-        for number in wanted:
+        for number in (number for number in wanted if number >= rows[0]):
             if not fits(shown | {number}):
                 break
             shown.add(number)
@@ -168,6 +177,8 @@ def describe_fold(trace: Trace, margin: Margin, fold: Fold, width: int, has_hint
     hint = _HINT if has_hint else ""
     if not fold[1:]:
         hint = hint.replace("them", "it")
+    if fold[-1] <= trace.beginning:
+        counts = ["the cluster settles, without a fault"]
     for kept in range(len(counts), 0, -1):
         text = f"{numbers}: {', '.join(counts[:kept])}{', …' if counts[kept:] else ''}{hint}"
         if len(text) <= width:

@@ -11,6 +11,7 @@ from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.timeouts.parameters import LONGEST_STALL, SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.units import time_unit_of
+from conclave.semantics.results.outage import Failover
 from conclave.semantics.results.reasons import brief_reason
 
 _OF_TIMING = (LONGEST_STALL, SLOW_LINKS, EARLY_TIMEOUTS)
@@ -41,6 +42,8 @@ class WeakerAnswer(NamedTuple):
 class TrialKind(Enum):
     """What a ``Trial`` counts, the strongest first. Each value has the noun, and the words around its count."""
 
+    SETTLED = "settled cluster", ""
+    SETTLED_WITHOUT_STALL = "settled cluster", "without stalls "
     RACES = "race", "with up to {}"
     RUNS_WITH_STALL = "random run", "in {} with a stall"
     RUNS_WITH_FAULT = "random run", "in {} with a fault"
@@ -54,10 +57,24 @@ class Trial(NamedTuple):
     kind: TrialKind
     amount: int
     bounds: str = ""
-    """The conditions of the bounds that have cut its runs short."""
+    """The conditions of the bounds that have cut its runs short; from a settled cluster, all limits of the proof."""
+    failover: Failover | None = None
+    unit: str | None = None
+    """That of the failover time."""
+
+    @property
+    def is_from_settled(self) -> bool:
+        return self.kind in (TrialKind.SETTLED, TrialKind.SETTLED_WITHOUT_STALL)
+
+    def as_dict(self) -> dict[str, object]:
+        figure = {} if self.failover is None else {"without_leader": self.failover.as_dict()}
+        return {"kind": self.kind.name.lower(), "count": self.amount, **figure}
 
     def __str__(self) -> str:
         noun, words = self.kind.value
+        if self.is_from_settled:
+            time = self.failover and f" (longest time without a leader: {self.failover.text_in(self.unit)})"
+            return f"holds {words}{self.bounds}{time or ''}"
         within = f" while {self.bounds}" if self.bounds else ""
         return f"no violation {words.format(plural(self.amount, noun))}{within}"
 
