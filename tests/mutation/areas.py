@@ -55,6 +55,7 @@ AREAS = {
     "races": Area(
         ("engines/zones/races.py", "checking/adapters/explorer/zones/stages.py", "checking/race_limit.py"), "races"
     ),
+    "settled": Area(("engines/zones/settled.py", "checking/settled_start.py"), "settled"),
     "draws": Area(
         (
             "engines/zones/draws.py",

@@ -13,6 +13,7 @@ Start with ``decision.py``, which says what ✓ and ◐ need, and ``plan.py``, w
 4. ``decision.py`` turns the answer and the evidence into verdicts, and ``cutoffs.py`` lists the limits of a search.
    ``offsets.py`` finds out whether the offsets of wall clocks are among them, and ``race_limit.py`` whether races are.
    ``suspend_lengths.py`` names the lengths that suspends have had.
+   ``settled_start.py`` says which checks can begin at a settled cluster, which limits all their proofs.
    ``scopes/`` repeats all this with other limits: narrower ones beside a long search, and wider ones after a ◐.
 5. After *violated*, ``shrinking/`` rids the run of needless faults and steps, and ``saved/`` writes it to a file, or
    replays such a file in a changed model. ``advice/`` suggests what to change, and tries it.

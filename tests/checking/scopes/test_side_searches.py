@@ -21,6 +21,7 @@ from conclave.checking.scopes import beside
 from conclave.checking.scopes.beside import side_searches
 from conclave.checking.scopes.easier import FEWER_NODES, SHORTER_STALLS, SMALLER_SCOPES
 from conclave.checking.scopes.few_races import RACES
+from conclave.checking.scopes.from_settled import SETTLED
 from conclave.checking.scopes.random_runs import RANDOM_RUNS
 from conclave.checking.scopes.side_search import SideSearch
 from conclave.checking.scopes.until_goal import ALL_UNTIL_GOAL, SOME_UNTIL_GOAL
@@ -68,6 +69,18 @@ class Rounds(Election):
     def avoids_one_order(self):
         """Fails in one of 2 ** 30 orders: node 2 overtakes node 1 in round 17, and in no other."""
         return not (self.round == 30 and self.overtakings == 1 and self.is_overtaken_in_17)
+
+
+class SlowStart(Rounds):
+    """Node 0 leads only after the last round, and nobody replaces it."""
+
+    crashes = Param(1)
+
+    def is_leader(self, i):
+        return i == 0 and self.round == 30
+
+    def leader_of(self, i):
+        return 0 if self.round == 30 else None
 
 
 class Votes(Election):
@@ -144,6 +157,7 @@ ROWS = {
     "all up to the goal": Row(ALL_UNTIL_GOAL, Rounds, ("termination",), 50, "✓"),
     "some up to the goal": Row(SOME_UNTIL_GOAL, Rounds, ("termination", "uniqueness"), 50, "✓"),
     "few races": Row(RACES, Rounds, ("avoids one order",), 500, "✗"),
+    "settled": Row(SETTLED, SlowStart, ("no dead end",), 30, "✗"),
     "fewer nodes": Row(FEWER_NODES, lambda: stubborn(n=3), ("no dead end",), 100, "? violated with n=2"),
     "smaller scopes": Row(SMALLER_SCOPES, Lock, ("uniqueness",), 300, "✗"),
     "first runs": Row("first runs", Votes, ("uniqueness",), 20, "✗"),

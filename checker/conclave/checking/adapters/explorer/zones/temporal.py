@@ -254,6 +254,8 @@ class ZoneRuns:
             try:
                 return self._violation(verdict, trace, prop, formula)
             except ReplayError:
+                if self._space.lead_in is not None:  # the way there may satisfy the formula
+                    raise Undecided("it fails from the settled cluster on, but not in the whole run") from None
                 raise Undecided("zones find a loop that strong fairness or chance may end") from None
 
         self._require_passing_time()
