@@ -1,6 +1,7 @@
 """``--settled`` on the command line, in Python, in a suite, and beside a search that does not end."""
 
 import json
+from inspect import getsource
 from unittest.mock import patch
 
 import pytest
@@ -27,10 +28,13 @@ from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes import beside
 from conclave.checking.scopes.from_settled import SETTLED
+from conclave.checking.scopes.timed_runs import TimedRuns
 from conclave.command.main import main
 from conclave.engines.zones import settled
 from conclave.engines.zones.settled import NOBODY, settled_stretch
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Verdict
+from conclave.semantics.traces.settling import beginning_of
 
 MAIN = ("uniqueness", "termination", "recovery")
 
@@ -76,6 +80,16 @@ class HastyStart(Beats):
 
     def patience(self, i):
         return 2000 if self.leader[i] is None else 300 + 250 * i
+
+
+class Stubborn(Beats):
+    """A stall makes a second leader, which never steps down."""
+
+    @receive(Beats.net)
+    def on_heartbeat(self, i, sender, message):
+        if not self.is_leader(i):
+            self.leader[i] = sender
+            restart_timer(self.take_over, i)
 
 
 class Deaf(Beats):
@@ -155,6 +169,18 @@ def test_all_searches_of_a_check_begin_in_one_cluster(monkeypatch) -> None:
 def test_hulls_begin_there(monkeypatch) -> None:
     monkeypatch.setenv(LOW_THRESHOLDS, "1")
     assert signs(check(HastyStart, crashes=1, slow_links=0, settled=True)) == "◐◐◐"
+
+
+def test_random_runs_begin_there() -> None:
+    def refuted(model, is_settled: bool) -> dict[str, Verdict]:
+        runs = TimedRuns(Request(model, properties=MAIN, is_settled=is_settled))
+        return {verdict.property: verdict for verdict in runs.verdicts(runs=200)}
+
+    assert refuted(HastyStart(slow_links=0), is_settled=False).keys() == {"uniqueness"}
+    assert not refuted(HastyStart(slow_links=0), is_settled=True)
+    found = refuted(Stubborn(n=2), is_settled=True)
+    assert found.keys() == {"uniqueness", "recovery"} and found["recovery"].trace.loop_start
+    assert all(verdict.is_from_settled and beginning_of(verdict.trace) for verdict in found.values())
 
 
 def test_a_violation_is_a_whole_run_that_stays_behind_the_cold_start() -> None:
@@ -249,6 +275,18 @@ def test_a_suite_records_and_compares(tmp_path) -> None:
     assert main(["check", suite]) == 0
     (tmp_path / "beats.toml").write_text(recorded.replace("settled = true", ""))
     assert main(["check", suite]) == 1
+
+
+def test_diff_compares_from_there(tmp_path, monkeypatch, capsys) -> None:
+    """A cold start would have a failover time of 2000 in both versions."""
+    monkeypatch.chdir(tmp_path)
+    slow_start = "return 2000 if self.leader[i] is None else 300"
+    source = "from conclave import *\n" + getsource(Beats).replace("return 300", slow_start)
+    (tmp_path / "old.py").write_text(source)
+    (tmp_path / "new.py").write_text(source.replace("else 300", "else 320"))
+    assert main(["check", suite_of(tmp_path, "old.py"), "--record"]) == 0
+    assert main(["diff", "old.py", "new.py"]) == 1
+    assert "560 → 580" in capsys.readouterr().out
 
 
 def test_a_suite_refuses_other_engines(tmp_path, capsys) -> None:

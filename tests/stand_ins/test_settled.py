@@ -17,8 +17,7 @@ from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking.adapters.explorer.zones.findings import ZoneFindings
 from conclave.checking.run_engine import run_engine
 from conclave.engines.zones.following import run_of
-from conclave.engines.zones.schedule import Event, Schedule
-from conclave.engines.zones.search import first_locations
+from conclave.engines.zones.schedule import schedule_to_start
 from conclave.language.rules import Pace
 from conclave.language.timeouts.waits import ticks_of
 from conclave.semantics.traces.trace import Trace, TraceStep
@@ -109,9 +108,7 @@ def way_to_settled(source: str) -> Trace | None:
     ways = []
 
     def record(findings, request, model, conditions, search, init=ZoneFindings.__init__):
-        space = search.space
-        events = [*map(Event, space.lead_in.delays, space.edges_to_start)]
-        ways.append(run_of(space, model, Schedule(first_locations(space)[space.lead_in.state], events)).trace())
+        ways.append(run_of(search.space, model, schedule_to_start(search.space)).trace())
         init(findings, request, model, conditions, search)
 
     with patch.object(ZoneFindings, "__init__", record):

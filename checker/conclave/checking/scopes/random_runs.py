@@ -41,10 +41,11 @@ def _start_time(situation: Situation) -> float:
 
 
 def _work(request: Request, check: CheckScope) -> Iterator[Report | Verdict]:
-    from conclave.engines.zones.undecided import UnsupportedTime
+    from conclave.engines.search.restored_runs import FullLink
+    from conclave.engines.zones.undecided import NeverSettles, UnsupportedTime
 
     # The user's question reports an invalid model, and may well get along with its own sizes and memory.
-    with suppress(ModelMistake, MemoryError, UnsupportedTime), interruptible(request.deadline):
+    with suppress(ModelMistake, MemoryError, UnsupportedTime, NeverSettles, FullLink), interruptible(request.deadline):
         yield from _Rounds(request).take()
 
 

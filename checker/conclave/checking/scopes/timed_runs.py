@@ -8,6 +8,7 @@ import time
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
+from dataclasses import replace
 from math import inf
 from random import Random
 
@@ -35,6 +36,7 @@ from conclave.engines.zones.kernels_runs import MODEL_ERROR
 from conclave.engines.zones.lassos import LassoWalker, TimedLasso
 from conclave.engines.zones.run_formulas import compile_atoms
 from conclave.engines.zones.runs import Find, TimedWalker
+from conclave.engines.zones.settled import find_settled, leader_conditions
 from conclave.engines.zones.undecided import Undecided, UnsupportedTime
 from conclave.language.data.counters import with_dead_counters_of
 from conclave.language.data.loop_sizes import is_loop_size
@@ -44,10 +46,12 @@ from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import control_copy
+from conclave.semantics.native.compiled import compile_native
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import SEED, STEPS, TIMED_STEPS
 from conclave.semantics.results.engine_names import SIMULATE
+from conclave.semantics.results.limits import FROM_SETTLED
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method
@@ -210,6 +214,7 @@ class TimedRuns:
         self._sized = model
 
         extent = Extent(Method.RANDOM_RUNS, steps=self.max_steps, details=(f"seed {request.option(SEED)}",))
+        extent = replace(extent, limits=(FROM_SETTLED,)) if request.policy.is_settled else extent
         self._builder = VerdictBuilder(SIMULATE, self._model, extent, finds_shortest=False)
         if not self._is_saturated:  # else the lassos get the new sizes only if their loops stay open, too
             self._judge = LassoJudge(request, self._walker, self._model, self._builder)
@@ -224,11 +229,20 @@ class TimedRuns:
         compile_atoms(control, formulas)  # they decide which phases a timer has
         self._decided.update(inapplicable_properties(self._invariants, control))
         memory = min(request.memory, budgets.TIMED_RUNS_BYTES)
-        return LassoWalker(Automaton(control), memory, self.max_steps, self._random, self._on_pause, formulas)
+        settings = memory, self.max_steps, self._random, self._on_pause, formulas
+        if not request.policy.is_settled:
+            return LassoWalker(Automaton(control), *settings)
+
+        leader_conditions(control)  # these decide phases, too
+        automaton = Automaton(control)
+        native = compile_native(automaton.system, optimized=False)
+        gaps = request.tactics.gaps
+        real = gaps.real if gaps else with_dead_counters_of(control.model, request.model)
+        return LassoWalker(automaton, *settings, native, find_settled(automaton, native, real))
 
     def _saturate(self) -> None:
         """Let the lassos go on with saturated gaps, if the model has such numbers."""
-        with suppress(CannotSaturate, ModelMistake, Undecided):
+        with suppress(CannotSaturate, ModelMistake, Undecided, FullLink):
             request = with_saturated_gaps(self._request.about(self._sized))
             assert request.tactics.gaps is not None
             self._judge = self._judge._replace(walker=self._new_walker(request), model=request.tactics.gaps.real)

@@ -6,7 +6,7 @@ Each move *wishes* for a delay, and the earliest wish that its guard allows come
 * A fault draws its time when it is first enabled.
 * Now and then a link is *held*. It then stalls if it can, and delivers only if time cannot pass otherwise.
 
-A *calm* run has neither faults nor holds. Its draws depend only on the move and the time, so that automata with other
+A *faultless* run has no holds either. Its draws depend only on the move and the time, so that automata with other
 faults, sizes or reductions take the same run.
 """
 
@@ -66,7 +66,7 @@ class TimedRun(Struct):
     max_faults: int
 
     random: Word
-    seeds: Words  # by label, in a calm run; otherwise 0
+    seeds: Words  # by label, in a faultless run; otherwise 0
     planned: Longs  # for the rule of a fault its time, and for a link the end of its hold; -1 if there is none
     next_hold: int
     end: int  # the time after which little is to be expected
@@ -341,7 +341,7 @@ def take_timed_run(run: TimedRun, start: Location, valuation: Longs) -> int:
 
 
 @export
-def take_calm_run(run: TimedRun, start: Location, valuation: Longs) -> int:
+def take_faultless_run(run: TimedRun, start: Location, valuation: Longs) -> int:
     """Take a run without faults, up to ``run.end``. Return whether it ends sooner, since nothing more happens."""
     begin_run(run, start, valuation)
     for plan in range(run.plans):

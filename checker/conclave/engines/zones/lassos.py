@@ -13,8 +13,10 @@ from conclave.engines.zones.kernels_runs import FAULT, STALL
 from conclave.engines.zones.run_formulas import RunFormulas
 from conclave.engines.zones.runs import REPAIR_PLAN, Find, Start, TimedWalker
 from conclave.engines.zones.schedule import Schedule
+from conclave.engines.zones.space import LeadIn
 from conclave.language.formulas.formula import Formula
 from conclave.language.rules import Fairness
+from conclave.semantics.native.compiled import NativeSystem
 
 _OMISSIONS = {Fairness.NONE: 5, Fairness.WEAK: 1, Fairness.STRONG: 0}
 """Of eight policies. A loop without a weakly fair step is fair only if it disables that step, which is rare."""
@@ -46,8 +48,10 @@ class LassoWalker(TimedWalker):
         random: Random,
         on_pause: Callable[[], None],
         formulas: Sequence[Formula],
+        native: NativeSystem | None = None,
+        lead_in: LeadIn | None = None,
     ) -> None:
-        super().__init__(automaton, memory, max_steps, random, on_pause)
+        super().__init__(automaton, memory, max_steps, random, on_pause, native, lead_in)
         self._formulas = RunFormulas(self.space, formulas)
         roles = self._arrays["role"]
         self._most_stalls = int(STALL in roles)
@@ -98,7 +102,8 @@ class LassoWalker(TimedWalker):
     def lasso_schedule(self, lasso: TimedLasso) -> Schedule:
         """Return the edges of a lasso, which are valid until the next run."""
         whole = self.schedule(lasso.run._replace(violated=0))
-        return whole._replace(prefix=whole.prefix[: lasso.loop_start], loop=whole.prefix[lasso.loop_start :])
+        loop_start = len(self.space.edges_to_start) + lasso.loop_start
+        return whole._replace(prefix=whole.prefix[:loop_start], loop=whole.prefix[loop_start:])
 
     def _draw_strikes(self, most: int, chance: float) -> int:
         """Return how many faults of a kind a run gets. Now and then it tries one more than any before."""

@@ -17,9 +17,9 @@ from conclave.engines.zones.clocks import Slot
 from conclave.engines.zones.kernels_locations import Edge
 from conclave.engines.zones.kernels_matrix import MAX_CLOCKS
 from conclave.engines.zones.kernels_runs import TimedRun
-from conclave.engines.zones.schedule import Event, Schedule
+from conclave.engines.zones.schedule import Event, Schedule, schedule_to_start
 from conclave.engines.zones.search import first_ages, first_valuation, initial_locations
-from conclave.engines.zones.space import ZoneSpace
+from conclave.engines.zones.space import LeadIn, ZoneSpace
 from conclave.engines.zones.symmetry import identity
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.timeouts.waits import longest_waits
@@ -66,10 +66,14 @@ class _LocationCache(ZoneSpace):
         self._heap[: self.memory // 8] = 0
         self._arrays["buckets"][:] = 0
         self.fields.set(free=self._base, count=0, obstacle=0, described=0, expanded=0)
+        vars(self).pop("edges_to_start", None)
 
 
 class TimedWalker:
-    """Compiles an automaton, and takes its runs in ``memory`` bytes. It calls ``on_pause`` before each run."""
+    """Compiles an automaton, and takes its runs in ``memory`` bytes. It calls ``on_pause`` before each run.
+
+    With a ``lead_in``, the runs begin at its end.
+    """
 
     def __init__(
         self,
@@ -79,9 +83,10 @@ class TimedWalker:
         random: Random,
         on_pause: Callable[[], None],
         native: NativeSystem | None = None,
+        lead_in: LeadIn | None = None,
     ) -> None:
         native = native or compile_native(automaton.system, optimized=False)
-        self.space = _LocationCache(automaton, native, memory, [identity(automaton)])
+        self.space = _LocationCache(automaton, native, memory, [identity(automaton)], lead_in=lead_in)
         self.work = 0
         """The events of all runs, with those of shrinking."""
         self._memory = memory
@@ -148,7 +153,10 @@ class TimedWalker:
         edges = self._arrays["edges"][: self._run.length].tolist()
         delays = self._arrays["delays"][: self._run.length].tolist()
         records = (self.space.record(Edge, edge) if edge else None for edge in edges)
-        return Schedule(self._starts[find.start.state][0], [*map(Event, delays, records)], age=find.start.age)
+        if self.space.lead_in is None:
+            return Schedule(self._starts[find.start.state][0], [*map(Event, delays, records)], age=find.start.age)
+        way = schedule_to_start(self.space)
+        return way._replace(prefix=[*way.prefix, *map(Event, delays, records)])
 
     def _without_needless_events(self, find: Find, end: int) -> Find:
         """Delete ever shorter pieces of a run, from its last to its first, until the work reaches ``end``."""
@@ -179,7 +187,7 @@ class TimedWalker:
         random = self._random
         state = random.randrange(len(self._starts))
         _, oldest = first_ages(self.space, self._starts[state][0])
-        if not oldest:
+        if not oldest or self.space.lead_in is not None:
             return Start(state, 0)
         return Start(state, random.choice([0, oldest]) if random.randrange(2) else random.randint(0, oldest))
 
@@ -216,7 +224,10 @@ class TimedWalker:
         return Find(violated, start, script, run.faults, run.steps)
 
     def _find_starts(self) -> list[tuple[int, Int64Array]]:
-        return [(start, first_valuation(self.space, start)) for start in initial_locations(self.space).tolist()]
+        starts = initial_locations(self.space).tolist()
+        if self.space.lead_in is not None:
+            return [(starts[0], self.space.lead_in.valuation)]
+        return [(start, first_valuation(self.space, start)) for start in starts]
 
 
 def _simpler(find: Find, other: Find | None) -> Find:

@@ -82,7 +82,7 @@ def find_settled(automaton: Automaton, native: NativeSystem, model: Model) -> Le
 
     Raise ``NeverSettles`` if there is none, and ``FullLink`` with a run of ``model`` if a step on the way fails.
     """
-    walker = _CalmWalker(automaton, native)
+    walker = _FaultlessWalker(automaton, native)
     for attempt in range(len(_SLOWNESS)):
         if (lead_in := walker.settle(attempt, model)) is not None:
             return lead_in
@@ -90,7 +90,7 @@ def find_settled(automaton: Automaton, native: NativeSystem, model: Model) -> Le
     raise NeverSettles(f"the cluster does not settle: in {runs}, {walker.obstacle}")
 
 
-class _CalmWalker(TimedWalker):
+class _FaultlessWalker(TimedWalker):
     """Takes runs without faults. ``obstacle`` says why none has settled so far."""
 
     def __init__(self, automaton: Automaton, native: NativeSystem) -> None:
@@ -106,7 +106,7 @@ class _CalmWalker(TimedWalker):
         seeds = np.array([crc32(repr((attempt, _name_of(move))).encode()) for move in self.space.automaton.moves])
         run.set(seeds=seeds, slowness=_SLOWNESS[attempt], hesitation=1, end=_LENGTH * self._rest)
         first, valuation = self._beginning(start)
-        has_ended = self.space.kernels.take_calm_run(run, first, valuation)
+        has_ended = self.space.kernels.take_faultless_run(run, first, valuation)
 
         edges = self._arrays["edges"][: run.length]
         edges = edges[edges != 0]  # a step that fails has none

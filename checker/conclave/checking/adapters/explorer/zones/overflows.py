@@ -32,7 +32,7 @@ def overflowing_run(space: ZoneSpace, model: Model, memory: int) -> Trace | None
     if not sizes:
         return None
     memory = min(memory, budgets.TIMED_RUNS_BYTES)
-    walker = TimedWalker(space.automaton, memory, TIMED_STEPS, Random(0), check_deadlines, space.native)
+    walker = TimedWalker(space.automaton, memory, TIMED_STEPS, Random(0), check_deadlines, space.native, space.lead_in)
     failures = []
     events = threshold(_EVENTS, low=2000)
     while walker.work < events:
