@@ -2,6 +2,7 @@
 
 import json
 from inspect import getsource
+from pathlib import Path
 from unittest.mock import patch
 
 import pytest
@@ -191,6 +192,16 @@ def test_a_violation_is_a_whole_run_that_stays_behind_the_cold_start() -> None:
     assert faults and faults[0] > trace.beginning
 
 
+def test_reordering_moves_no_fault_into_the_beginning() -> None:
+    faults = {"crashes": 1, "restarts": 1, "losses": 1, "slow_links": 0, "order": "any"}
+    assert check("bully-timed", n=2, settled=True, properties="uniqueness", **faults).with_traces[0].trace.beginning
+
+
+def test_termination_needs_no_proof_that_ties_stop() -> None:
+    result = check("raft-timed", n=5, crashes=1, slow_links=0, settled=True, properties=MAIN)
+    assert signs(result) == "◐◐?"
+
+
 def test_the_terminal_and_the_page_fold_the_beginning(tmp_path, capsys) -> None:
     page = tmp_path / "run.html"
     assert main(command(Beats, "--settled", "--property", "uniqueness", "--report", str(page))) == 1
@@ -248,6 +259,7 @@ def test_a_leader_has_to_last(leaders, stays, expected) -> None:
     ("model", "arguments", "message"),
     [
         ("bully", {}, "with durations"),
+        (Path(__file__).parents[2] / "examples" / "file_lock.py", {}, "real code"),
         ("bully-timed", {"engine": "bmc"}, "--engine bmc"),
         ("bully-timed", {"options": {"checkpoint": "unused"}}, "--checkpoint"),
         ("bully-timed", {"drift_rate": 0.01}, "drift"),

@@ -170,10 +170,10 @@ class _Presentation:
             return verdict
         if verdict.property in self._states:
             reordered = _reorder_safety(verdict, verdict.trace, self._states[verdict.property])
-            return reordered if _fits_real_times(reordered) else verdict
+            return reordered if _may_be_shown(reordered) else verdict
         if verdict.property in self._temporal:
             reordered = _reorder_lasso(verdict, verdict.trace, *self._temporal[verdict.property])
-            return reordered if _fits_real_times(reordered) else verdict
+            return reordered if _may_be_shown(reordered) else verdict
         return verdict
 
     def _described(self, verdict: Verdict) -> Verdict:
@@ -310,7 +310,7 @@ def _shrink_all(
     for name in diagnoses:
         with _attempt(f"the shrinking of the run for {name}", result.model, limit, deadline):
             smaller, diagnosis = shrink(verdicts[name], search)
-            if not is_due_to_rounding(smaller) and _fits_real_times(smaller):
+            if not is_due_to_rounding(smaller) and _may_be_shown(smaller):
                 verdicts[name] = smaller
                 diagnoses[name] = diagnosis
 
@@ -319,8 +319,12 @@ def _shrink_all(
     return replace(result, verdicts=tuple(verdicts.values()), notes=notes, interrupted=interrupted), diagnoses
 
 
-def _fits_real_times(verdict: Verdict) -> bool:
-    return verdict.trace is None or Replayer.of(verdict.trace.model).fits_real_times(verdict.trace)
+def _may_be_shown(verdict: Verdict) -> bool:
+    """Return whether a changed run fits real times, and still passes a settled cluster if its search began at one."""
+    if (trace := verdict.trace) is None:
+        return True
+    has_beginning = not verdict.is_from_settled or beginning_of(trace) is not None
+    return has_beginning and Replayer.of(trace.model).fits_real_times(trace)
 
 
 def _notes_on_replaced_ends(found: list[Verdict], shown: dict[str, Verdict]) -> list[str]:

@@ -286,7 +286,7 @@ class ZoneFindings:
             too_many = detail(", and ticks have too many states", ", and a search of every instant is too large")
             reason = with_remedies(Text(str(problem), too_many), remedy)
             if self._request.policy.is_settled and not self.search.omits_races:
-                reason = with_remedies(str(problem), *filter(None, [problem.remedy]), COLD_START)
+                reason = with_remedies(str(problem), problem.remedy or COLD_START)
             if time_method(self._request).fallback is Fallback.NONE_FOR_INSTANTS:
                 problem.position = problem.position or definition_of(prop.function)
                 reason = problem.without_ticks()

@@ -241,6 +241,9 @@ class ZoneRuns:
 
         formula = resolve_atoms(self.model, formula)
         verdict = builder.build(prop, Outcome.HOLDS)
+        if prop.function is termination and self._space.lead_in is not None:
+            self._require_passing_time()
+            return replace(verdict, is_met_initially=True)  # and not vacuous, which would blame the model
         try:
             schedule = next(filter(None, self._counterexamples(prop, formula)), None)
         except _AtHorizon as doubt:
@@ -291,10 +294,7 @@ class ZoneRuns:
         if not steps_of(formula):
             checker = TemporalChecker(self.graph, valuation_of(self, formula), FairnessGroups.none(self.labels.count))
             verdict = replace(verdict, vacuous=find_vacuity(formula, checker.holds))
-        verdict = verdict if verdict.vacuous else with_vacuity(self, prop, formula, verdict)
-        # A settled cluster has its leader from an election, so that is no flaw of the model.
-        has_elected = prop.function is termination and self._space.lead_in is not None and self._space.lead_in.labels
-        return replace(verdict, vacuous=None) if has_elected and verdict.is_met_initially else verdict
+        return verdict if verdict.vacuous else with_vacuity(self, prop, formula, verdict)
 
     @cached_property
     def _failover(self) -> Failover | None:
