@@ -13,6 +13,7 @@ from conclave import (
     Network,
     Optional,
     Param,
+    Range,
     Var,
     check,
     invariant,
@@ -99,6 +100,35 @@ class Deaf(Beats):
         pass
 
 
+class Polling(Election):
+    """Node 1 polls in the middle between two heartbeats, as late as the first one was."""
+
+    n = Param(2)
+    latency = Param(10)
+    has_heard = Var(bool)
+    polls = Var(Range(4))
+    net = Network(Election.Node, carries=None)
+
+    @timeout(i=Election.Node, after=100)
+    def beat(self, i):
+        when(i == 0)
+        self.net.send(0, 1, None)
+
+    @receive(net)
+    def hear(self, i, sender, message):
+        self.has_heard = True
+        self.polls = max(self.polls, 1)
+
+    @timeout(i=Election.Node, after=lambda m, i: 50 if m.polls == 1 else 100)
+    def poll(self, i):
+        when(i == 1 and self.polls in (1, 2))
+        self.polls = 2 if self.has_heard else 3
+        self.has_heard = False
+
+    def is_leader(self, i):
+        return self.polls == 3 if i else self.polls > 0
+
+
 class Counting(Beats):
     """The number outgrows its first size on the way to the settled cluster."""
 
@@ -165,6 +195,12 @@ def test_all_searches_of_a_check_begin_in_one_cluster(monkeypatch) -> None:
     check(Beats, restarts=1, crashes=2, latency=0, slow_links=0, settled=True, properties="recovery", threads=1)
     assert {way[0] for way in ways} == {False, True}
     assert all(way[1:] == ways[0][1:] for way in ways)
+
+
+@pytest.mark.soundness
+def test_the_start_has_all_delays_that_fit_its_steps() -> None:
+    """The run to it delivers at once, which would give 150."""
+    assert check(Polling, crashes=1, slow_links=0, settled=True, properties="recovery").failover.time == 160
 
 
 def test_hulls_begin_there(monkeypatch) -> None:

@@ -42,7 +42,6 @@ from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.random_loops import draws_in_loop, needs_trap, refutable_by_one_run, repeats_ties
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.replayer import Replayer
-from conclave.semantics.traces.settling import beginning_of
 from conclave.semantics.traces.trace import Trace, with_waits
 from conclave.semantics.traces.trace_text import join_with_and
 
@@ -323,7 +322,7 @@ def _may_be_shown(verdict: Verdict) -> bool:
     """Return whether a changed run fits real times, and still passes a settled cluster if its search began at one."""
     if (trace := verdict.trace) is None:
         return True
-    has_beginning = not verdict.is_from_settled or beginning_of(trace) is not None
+    has_beginning = not verdict.is_from_settled or _beginning_of(trace) is not None
     return has_beginning and Replayer.of(trace.model).fits_real_times(trace)
 
 
@@ -382,7 +381,13 @@ def _add_false_parts(properties: Collection[Property], verdict: Verdict) -> Verd
 def _with_beginning(verdict: Verdict) -> Verdict:
     if verdict.trace is None or not verdict.is_from_settled:
         return verdict
-    return replace(verdict, trace=replace(verdict.trace, beginning=beginning_of(verdict.trace) or 0))
+    return replace(verdict, trace=replace(verdict.trace, beginning=_beginning_of(verdict.trace) or 0))
+
+
+def _beginning_of(trace: Trace) -> int | None:
+    from conclave.semantics.traces.settling import beginning_of
+
+    return beginning_of(trace)
 
 
 def _denormalize(verdict: Verdict) -> Verdict:
