@@ -528,6 +528,19 @@ _SETTING_AND_READING = {
     "standard library": ("import string; string.digits = '1'", "import string\nseen = string.digits"),
     "built-in": ("import builtins; builtins.WAIT = 1", "try: seen = WAIT\nexcept NameError: seen = 5"),
     "stub": ("sys.modules['extra'] = os", "try: import extra; seen = 1\nexcept ImportError: seen = 5"),
+    **{
+        f"{module}.{call}": (f"import {module}; {module}.{call}", f"import {module}\nseen = {module}.{reading}")
+        for module, call, reading in [
+            ("logging", "basicConfig(level=10)", "getLogger('lib.part').isEnabledFor(10)"),
+            ("logging", "getLogger('lib').setLevel(10)", "getLogger('lib.part').getEffectiveLevel()"),
+            ("logging", "getLogger('lib').addHandler(logging.NullHandler())", "getLogger('lib').handlers != []"),
+            ("logging", "disable(50)", "root.manager.disable"),
+            ("logging", "addLevelName(5, 'TRACE')", "getLevelName(5)"),
+            ("logging", "getLogger().addFilter(bool)", "root.filters != []"),
+            ("calendar", "setfirstweekday(6)", "firstweekday()"),
+            ("email.charset", "add_alias('mine', 'utf-8')", "Charset('mine').input_charset"),
+        ]
+    },
 }
 
 
@@ -597,6 +610,15 @@ def test_an_import_sees_the_default_timeout_of_its_process(jobs, tmp_path):
     head = f"import socket, sys; sys.path.append({str(tmp_path / 'site-packages')!r})\n"
     for wait in (1, 2):
         assert jobs.run(f"{head}socket.setdefaulttimeout({wait}); import patient; result = patient.WAIT") == wait
+
+
+def test_a_library_that_reads_no_setting_of_logging_stays_shared(jobs, tmp_path):
+    libraries = tmp_path / "site-packages"
+    libraries.mkdir()
+    (libraries / "quiet.py").write_text("import logging as l\nl.getLogger('quiet').addHandler(l.NullHandler())")
+    setting = "logging.basicConfig(level=10); logging.getLogger('app').setLevel(20); random.seed(1)"
+    jobs.run(f"import logging, random, sys\nsys.path.append({str(libraries)!r})\n{setting}\nimport quiet")
+    assert not jobs.modules.impure
 
 
 # The journal

@@ -1,16 +1,20 @@
 """Records what each shared import has read, to tell whether it would have seen what a process has set.
 
-Of the environment, ``sys.modules`` and the standard library, the single entries count. Of an installed library that the
-import uses, the whole state counts, since any of its functions may have read it.
+Of the environment, ``sys.modules`` and loggers, the single entries count. Of the standard library, each global counts
+that the import reads, or that a function which it calls names. Of an installed library that the import uses, the whole
+state counts, since any of its functions may have read it.
 """
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field
-from types import CodeType, FunctionType, ModuleType
+from functools import partial
+from itertools import accumulate
+from types import CodeType, FrameType, FunctionType, ModuleType
 from typing import Any
 
+from conclave.base.tracing import tracing
 from conclave.language.diagnostics.import_draws import is_stdlib
 from conclave.systems.actors.formatting import has_type
 from conclave.systems.actors.frames import UnreadableState
@@ -25,11 +29,17 @@ _WITHOUT_SETTINGS = (
     "importlib._bootstrap",
     "logging",
     "os",
+    "random",
     "threading",
     "weakref",
     "_weakrefset",
 )
-"""Modules whose instances change in any use of a library. The variables in ``os.environ`` count one by one."""
+"""Modules whose instances change in any use of a library. The variables in ``os.environ`` count one by one.
+
+A draw at import is never shared.
+"""
+_REGISTRIES = ("_handlerList", "_handlers")
+"""Globals of ``logging`` that each new handler adds itself to."""
 _members = vars(ModuleType)["__dict__"].__get__
 
 
@@ -39,6 +49,8 @@ class Footprint:
 
     modules: set[str] = field(default_factory=set)
     reads: set[tuple[int, object]] = field(default_factory=set)
+    globals: set[tuple[str, str]] = field(default_factory=set)
+    """The module and the name of each global of the standard library whose whole value counts."""
 
 
 class Footprints:
@@ -52,7 +64,8 @@ class Footprints:
         self._watched: type[ModuleType] = ModuleType
         """The class that modules have during an import."""
         self._totals: dict[str, Footprint] = {}
-        self._states: dict[frozenset[str], set[int]] = {}
+        self._states: dict[tuple[str, frozenset[str]], set[int]] = {}
+        self._watches = ExitStack()
 
     def __contains__(self, name: str) -> bool:
         return name in self._direct
@@ -69,6 +82,7 @@ class Footprints:
     def note_import(self, name: str) -> None:
         if self._importing:
             _convert([self._loaded.get(name)], ModuleType, self._watched)
+            self._watch_loggers()
             importer = self._importing[-1]
             self._direct[importer].modules.add(name)
             if not is_stdlib(importer):
@@ -89,16 +103,53 @@ class Footprints:
             footprint.modules.add(module)
         else:
             footprint.reads.add((id(members), name))
-            if name in members:
-                footprint.reads.add((id(members[name]), None))
+            footprint.globals.add((module, name))
+
+    def _note_call(self, builtins: dict[str, Any], frame: FrameType, *_: object) -> None:
+        """Count the globals that a function of the standard library names, unless it belongs to the import system."""
+        members = frame.f_globals
+        if members.get("__builtins__") is not builtins:
+            return
+        module = str(members.get("__name__"))
+        if "importlib" in module or not is_stdlib(module) or is_stdlib(self._importing[-1]):
+            return
+        footprint = self._direct[self._importing[-1]]
+        for name in frame.f_code.co_names:
+            if name in members and name not in _REGISTRIES:
+                footprint.reads.add((id(members), name))
+                footprint.globals.add((module, name))
+        if frame.f_code.co_qualname == "Manager.getLogger":
+            loggers = id(frame.f_locals["self"].loggerDict)
+            names = accumulate(str(frame.f_locals["name"]).split("."), "{}.{}".format)
+            footprint.reads.update((loggers, name) for name in names)
+
+    def _watch_loggers(self) -> None:
+        """Most libraries get a logger, but few read what a program has set in one."""
+
+        def get_attribute(owner: object, name: str) -> Any:
+            value = object.__getattribute__(owner, name)
+            reads = self._direct[self._importing[-1]].reads
+            reads.add((id(object.__getattribute__(owner, "__dict__")), name))
+            if type(value) is list:
+                reads.add((id(value), None))
+            return value
+
+        logging = _members(self._loaded["logging"]) if has_type(self._loaded.get("logging"), ModuleType) else {}
+        for cls in filter(None, map(logging.get, ("Filterer", "Manager"))):
+            if "__getattribute__" not in vars(cls):
+                cls.__getattribute__ = get_attribute
+                self._watches.callback(delattr, cls, "__getattribute__")
 
     @contextmanager
     def recording(self, library: str) -> Iterator[None]:
         """Record the imports in the block."""
         self._totals.clear()
         self._states.clear()
-        with self.importing(library), self._watching_variables(), self._watching_attributes(library):
-            yield
+        with self.importing(library), self._watching_variables(), self._watching_attributes(library), self._watches:
+            self._watch_loggers()
+            note_call = partial(self._note_call, _members(self._loaded["builtins"]))
+            with tracing(None if is_stdlib(library) else note_call):
+                yield
 
     @contextmanager
     def _watching_attributes(self, library: str) -> Iterator[None]:
@@ -146,6 +197,7 @@ class Footprints:
                 queue += direct.modules - total.modules
                 total.modules |= direct.modules
                 total.reads |= direct.reads
+                total.globals |= direct.globals
         return self._totals[name]
 
     def sees(self, name: str, changes: list[Change], imported: Collection[str]) -> bool:
@@ -164,18 +216,19 @@ class Footprints:
                     return True
 
         libraries = frozenset(one for one in footprint.modules if one in imported and not is_stdlib(one))
-        state = self._states.get(libraries) or self._state_of(libraries)
+        state = self._states.get((name, libraries)) or self._state_of(libraries, footprint.globals)
         if not state.isdisjoint(changed):
             return True
-        self._states[libraries] = state  # unchanged, and so the same for all processes
+        self._states[name, libraries] = state  # unchanged, and so the same for all processes
         return False
 
-    def _state_of(self, libraries: Collection[str]) -> set[int]:
-        """Return the ``id`` of each shared object that these modules reach without going through another one."""
+    def _state_of(self, libraries: Collection[str], variables: Iterable[tuple[str, str]]) -> set[int]:
+        """Return the ``id`` of each shared object that modules and globals reach without going through another one."""
         namespaces = {name: _members(one) for name, one in self._loaded.items() if has_type(one, ModuleType)}
         others = {id(self._loaded), *(id(members) for name, members in namespaces.items() if name not in libraries)}
         found = set()
-        queue = [namespaces[name] for name in libraries if name in namespaces]
+        queue: list[Any] = [namespaces[name] for name in libraries if name in namespaces]
+        queue += [namespaces.get(module, {}).get(name) for module, name in variables]
         for value in queue:  # the list grows during the loop
             key = id(value)
             if key in self._journal.shared and key not in found and key not in others and _may_hold_settings(value):
