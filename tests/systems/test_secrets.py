@@ -1,7 +1,9 @@
 """No output of a check of real code has a secret, and its saved runs replay with another value. All are made up."""
 
 import json
+import os
 import sys
+from unittest.mock import patch
 
 import pytest
 
@@ -164,3 +166,22 @@ def test_no_output_has_a_default_from_the_environment(write, tmp_path, capsys):
 
     suite.write_text(outputs[0].replace("<$CLUSTER>", SECRET))
     assert main(["check", "node.toml"]) == 0
+
+
+@pytest.mark.parametrize("typed", [f"password={SECRET}", f"url=redis://:{SECRET}@store"], ids=["name", "form"])
+def test_a_secret_on_the_command_line_reaches_the_code_but_no_output(tmp_path, monkeypatch, capsys, typed):
+    monkeypatch.chdir(tmp_path)
+    source = ACTOR.format("self.leader = self.me if message[1].count('-') == 4 else 0")
+    source = source.replace('VALUE = os.environ["CLUSTER"]', "from conclave import Param")
+    source = source.replace("VALUE", "self.password + self.url")
+    (tmp_path / "node.py").write_text(f"{source}    password = Param('')\n    url = Param('')\n")
+    with patch.dict(os.environ):
+        assert main(["run", "node.py", "n=2", typed, "--save", "out.json", "--report", "out.html"]) == 1
+    outputs = [*capsys.readouterr(), *(path.read_text() for path in tmp_path.glob("out.*"))]
+    assert "both lead" in outputs[0] and not any(SECRET[:7] in text for text in outputs)
+
+    assert main(["replay", "out.json"]) == 2
+    assert "type this parameter again" in capsys.readouterr().err
+    with patch.dict(os.environ):
+        assert main(["replay", "out.json", typed]) == 1
+    assert "still violated" in capsys.readouterr().out

@@ -8,8 +8,11 @@ import os
 import re
 from collections.abc import Iterator
 from functools import lru_cache
+from itertools import count
 
 MASK = "***"
+_TYPED = "CONCLAVE_SECRET_"
+_TYPED_MASK = rf"<\${_TYPED}\w+>"
 
 _CREDENTIAL = r"(?:password|passwd|pwd|secret|authorization|(?:access|api|auth|secret)[_-]?(?:key|token))"
 """A token alone is no credential here: elections have fencing tokens, and rings pass one."""
@@ -29,6 +32,32 @@ _FORMS = (
     r"\bauth=\('[^']*', '(?P<secret>[^']+)",
 )
 """Credentials in URLs, under a telling name, in a query or a connection string, and in the headers of HTTP."""
+
+
+def hidden_argument(argument: str) -> str:
+    """Move the secret of a command's ``name=value`` into the environment, and return the argument with its mask.
+
+    So it is masked like any value from there, and reaches the processes that the command starts.
+    """
+    parts = re.fullmatch(r"(?s)(?:--\w+=)?(\w+)=(.*)", argument)
+    if parts is None or re.fullmatch(f"{_TRIVIAL_VALUE}|{_TYPED_MASK}", value := parts[2].strip()):
+        return argument
+    if not re.search(rf"(?i){_CREDENTIAL}$", parts[1]) and not any(re.search(form, value) for form in _FORMS):
+        return argument
+    if hidden(value) == value:
+        names = (f"{_TYPED}{parts[1].upper()}{k or ''}" for k in count())
+        os.environ[next(name for name in names if name not in os.environ)] = value
+    return argument[: parts.start(2)] + hidden(value)
+
+
+def hidden(value: str) -> str:
+    """Return the mask of a secret that was typed, and any other value as it is."""
+    return next((f"<${name}>" for name in os.environ if name.startswith(_TYPED) and os.environ[name] == value), value)
+
+
+def revealed(text: str) -> str | None:
+    """The inverse of ``hidden``. Return None for the mask of a secret that another command has got."""
+    return os.environ.get(text[2:-1]) if re.fullmatch(_TYPED_MASK, text) else text
 
 
 def masked(text: str) -> str:
