@@ -14,6 +14,7 @@ BODY = "\n    def on_start(self): pass\n"
 SIBLINGS = {
     "base.py": BASE,
     "middle.py": "from base import Base as Middle\n",
+    "everything.py": "from conclave import *\n",
     "factory.py": FACTORY,
     "kit/__init__.py": "from .part import *\n",
     "kit/part.py": BASE,
@@ -41,6 +42,10 @@ MODELS = {
     "sys.path.append(__file__[:-7] + 'elsewhere')\nimport heir\nclass Node(heir.Heir): pass",
     "dynamic import": f"import importlib\nclass Node(importlib.import_module('base').Base):{BODY}",
     "shipped": "import conclave.models.bully as b\nclass Node(b.Bully): pass",
+    "own namesake of its base": f"from conclave import *\nActor = Actor\nclass Node(Actor):{BODY}",
+    "star through a sibling": f"from everything import Actor\nclass Node(Actor):{BODY}",
+    "computed path": "import sys, conclave\nsys.path += [__file__[:-7] + 'ELSEWHERE'.lower()]\n"
+    "import far\nclass Node(far.Base): pass",
     "all of a shipped file": "from conclave.models.bully import *\nclass Node(Bully): pass",
 }
 PROGRAMS = {
@@ -48,6 +53,9 @@ PROGRAMS = {
     "thread": "import threading\nclass Worker(threading.Thread): pass",
     "namesake": "from orm import Election, Model\nclass Lease(Model): pass\nclass Mine(Election): pass",
     "own namesake": "class Actor: pass\nclass Node(Actor): pass",
+    "own namesake beside Conclave": "import conclave\nclass Model: pass\nclass Lease(Model): pass",
+    "own namesake beside a star": "from conclave import *\nclass Model: pass\nclass Lease(Model): pass",
+    "namesake beside Conclave": "from conclave import check\nimport orm\nclass Lease(orm.Model): pass",
     "installed": "import pytest\nclass Item(pytest.Item): pass",
     "user of a model": "from base import Base\nimport orm\nclass Lease(orm.Model): pass\nprint(Base)",
     "user of Conclave": "from conclave import check\nresult = check('bully', n=2)",
@@ -81,6 +89,15 @@ def test_a_program_is_refused_without_running(write, tmp_path, kind):
         with pytest.raises(UsageError, match="defines no model"):
             find_model(name)
     assert models_in_file(path) == []
+    assert not (tmp_path / "state").exists()
+
+
+@pytest.mark.parametrize(
+    "source", ["from absent import Base", "from absent import *", "import absent\nBase = absent.B"]
+)
+def test_a_file_whose_base_is_missing_is_refused_without_running(write, tmp_path, source):
+    with pytest.raises(ModelMistake, match=r"comes from absent.*not found"):
+        find_model(str(write(f"open({str(tmp_path / 'state')!r}, 'w').close()\n{source}\nclass Lease(Base): pass")))
     assert not (tmp_path / "state").exists()
 
 

@@ -19,11 +19,16 @@ from importlib.util import find_spec
 from pathlib import Path
 from warnings import catch_warnings
 
+from conclave.base.errors import ModelMistake
 from conclave.checking.loading.sibling_modules import package_of
 from conclave.language.diagnostics.import_draws import is_stdlib
 
 _CLASS_MAKERS = {"make_dataclass", "new_class"}
 _DYNAMIC_IMPORTS = {"__import__", "import_module", "module_from_spec", "run_module", "run_path"}
+_MISSING_BASE = (
+    "install or correct what is imported; if the file is a model that finds this module at run time, add "
+    "import conclave to it"
+)
 
 
 @dataclass(frozen=True)
@@ -52,6 +57,7 @@ def may_define_model(path: Path) -> bool:
     """Return False if the sources of a file and of its imports show that none of its classes is a model.
 
     A file with a mistake counts as a model if it looks like one, so that loading it can name the mistake.
+    Raise ``ModelMistake`` if only a missing module could tell.
     """
     outline = _outline(path.read_bytes())
     if outline is None or model_files([path]):
@@ -65,13 +71,19 @@ def may_define_model(path: Path) -> bool:
         return True
 
     files = [path]
+    missing = []
     called = {name for function, _ in outline.calls for name in function}
-    for file, is_base in _imported_files(path, outline, bases | _with_parts(called, outline), bases, set()):
-        if file is not None:
-            files.append(file)
-        elif is_base:  # the file may change ``sys.path``
-            return True
-    return path in model_files(files)
+    for found in _imported_files([path], outline, bases | _with_parts(called, outline), bases, set()):
+        if isinstance(found, Path):
+            files.append(found)
+        else:
+            missing.append(found)
+    if path in model_files(files) or (missing and "conclave" in outline.imports):  # it may change ``sys.path``
+        return True
+    if missing:
+        problem = f"{path.name} is not run, since its base class comes from {missing[0]}, which is not found"
+        raise ModelMistake(problem, _MISSING_BASE)
+    return False
 
 
 def _with_parts(names: set[str], outline: _Outline) -> set[str]:
@@ -83,23 +95,28 @@ def _with_parts(names: set[str], outline: _Outline) -> set[str]:
 
 
 def _imported_files(
-    path: Path, outline: _Outline, names: set[str], bases: set[str], seen: set[tuple[Path, frozenset[str]]]
-) -> Iterator[tuple[Path | None, bool]]:
-    """Yield the files from which names may come, or None for a missing one, and whether it is for one of ``bases``."""
+    chain: list[Path], outline: _Outline, names: set[str], bases: set[str], seen: set[tuple[Path, frozenset[str]]]
+) -> Iterator[Path | str]:
+    """Yield the files from which names may come, and the dotted name of each missing source of ``bases``.
+
+    chain: the files that import each other, up to that of the outline.
+    """
+    path = chain[-1]
     for name, level, dotted in outline.sources:
         parts = dotted.split(".")
         if name not in {*names, "*"} or (not level and parts[0] == "conclave"):
             continue
         spec = None if level else _installed(parts[0])
-        folders = [*path.parents[level - 1 : level]] if level else _folders_with(spec, path)
+        folders = [*path.parents[level - 1 : level]] if level else _folders_with(spec, chain)
         stems = [folder.joinpath(*parts[:end]) for folder in folders for end in range(not level, len(parts) + 1)]
         stems += [stem / attribute for stem in stems if stem.is_dir() for attribute in names]
         files = [file for stem in stems for file in (Path(f"{stem}.py"), stem / "__init__.py") if file.is_file()]
-        if not files and not is_stdlib(dotted) and not (spec and spec.origin):
-            yield None, name in bases or (name == "*" and bool(bases))
+        is_base = name in bases or (name == "*" and bool(bases))
+        if is_base and not files and not is_stdlib(dotted) and not (spec and spec.origin):
+            yield dotted
 
         for file in files:
-            yield file, False
+            yield file
             inner = _outline(file.read_bytes()) or _Outline()
             wanted = _with_parts(
                 {parts[-1], *(names if name == "*" or parts[-1] not in _defined(inner) else ())}, inner
@@ -107,7 +124,7 @@ def _imported_files(
             if (file, frozenset(wanted)) not in seen:
                 seen.add((file, frozenset(wanted)))
                 is_on_own_path = name in bases and spec is None and any(_added_folders(path))
-                yield from _imported_files(file, inner, wanted, wanted if is_on_own_path else set(), seen)
+                yield from _imported_files([*chain, file], inner, wanted, wanted if is_on_own_path else set(), seen)
 
 
 def _defined(outline: _Outline) -> set[str]:
@@ -120,11 +137,12 @@ def _installed(top: str) -> ModuleSpec | None:
     return None
 
 
-def _folders_with(spec: ModuleSpec | None, importer: Path) -> list[Path]:
+def _folders_with(spec: ModuleSpec | None, chain: list[Path]) -> list[Path]:
     """Return the folders in which a file finds its siblings, and those in which a module is installed."""
+    importer = chain[-1]
     places = [] if spec is None else spec.submodule_search_locations or [spec.origin or ""]
     folders = [importer.parent, package_of(importer)[1], *(Path(place).parent for place in places)]
-    return folders if spec else [*folders, *_added_folders(importer)]
+    return folders if spec else [*folders, *(folder for file in chain for folder in _added_folders(file))]
 
 
 def _added_folders(importer: Path) -> Iterator[Path]:
@@ -162,7 +180,7 @@ def model_files(files: Iterable[Path]) -> list[Path]:
             del texts[path]
 
     # Then follow the definitions forwards, from Conclave's names to all that are built from them.
-    model_names = {*import_module("conclave").__all__}.union(*(o.from_conclave for o in outlines.values()))
+    model_names = {name for outline in outlines.values() for name in outline.from_conclave}
     derived = [pair for outline in outlines.values() for pair in outline.derived]
     model_names = _with_derived(model_names, derived)
     factories = _with_derived({name for outline in outlines.values() for name in outline.factories}, derived)
@@ -205,17 +223,20 @@ def _outline(text: bytes) -> _Outline | None:
             if any(map(_makes_class, parts)):
                 outline.factories.add(node.name)
                 results = [node]
-            outline.derived.append((node.name, names_in(results)))
+            outline.derived.append((node.name, identifiers_in(results)))
         elif isinstance(node, ast.For):
-            outline.derived.extend((name, names_in([node.iter])) for name in names_in([node.target]))
+            outline.derived.extend((name, identifiers_in([node.iter])) for name in identifiers_in([node.target]))
         elif isinstance(node, ast.Assign | ast.AnnAssign | ast.Expr) and node.value is not None:
             targets = getattr(node, "targets", None) or [getattr(node, "target", ast.Pass())]
-            outline.derived.extend((name, names_in([node.value])) for name in names_in(targets))
+            outline.derived.extend((name, identifiers_in([node.value])) for name in identifiers_in(targets))
             calls = [part for part in ast.walk(node.value) if isinstance(part, ast.Call)]
-            outline.bases.update(names_in(filter(_makes_class, calls)))
-            outline.calls.extend((names_in([call.func]), names_in([call])) for call in calls)
-    if "*" in outline.from_conclave:
-        outline.from_conclave.update(outline.bases)
+            outline.bases.update(identifiers_in(filter(_makes_class, calls)))
+            outline.calls.extend((identifiers_in([call.func]), identifiers_in([call])) for call in calls)
+
+    public = {*import_module("conclave").__all__}
+    own = {name for name, parts in outline.derived if name not in parts} | {name for name, _, _ in outline.sources}
+    unlisted = outline.bases | public if "*" in outline.from_conclave else outline.plain_bases & public
+    outline.from_conclave.update(unlisted - own)
     return outline
 
 
@@ -237,13 +258,13 @@ def _add_import(outline: _Outline, node: ast.Import | ast.ImportFrom) -> None:
 def _bases_of(node: ast.ClassDef) -> set[str]:
     """A class with rules that lacks its base class is a model with a mistake."""
     marks = [mark for member in node.body for mark in getattr(member, "decorator_list", ())]
-    return names_in([*(node.bases or marks), *node.decorator_list])
+    return identifiers_in([*(node.bases or marks), *node.decorator_list])
 
 
 def _makes_class(node: ast.AST) -> bool:
     if not isinstance(node, ast.Call):
         return isinstance(node, ast.ClassDef)
-    names = names_in([node.func])
+    names = identifiers_in([node.func])
     return bool(names & _CLASS_MAKERS) or ("type" in names and len(node.args) == 3)
 
 
@@ -255,7 +276,7 @@ def _statements(nodes: Iterable[ast.AST], is_top_level: bool = False) -> Iterato
                 yield from _statements(ast.iter_child_nodes(node), is_top_level)
 
 
-def names_in(nodes: Iterable[ast.AST]) -> set[str]:
+def identifiers_in(nodes: Iterable[ast.AST]) -> set[str]:
     """Return the identifiers and attribute names that occur in the syntax trees."""
     parts = [part for node in nodes for part in ast.walk(node)]
     names = {part.id for part in parts if isinstance(part, ast.Name)}

@@ -16,7 +16,7 @@ from types import FunctionType, ModuleType
 
 from conclave.base.errors import Position, UsageError
 from conclave.base.syntax import first_line
-from conclave.checking.loading.model_files import names_in
+from conclave.checking.loading.model_files import identifiers_in
 from conclave.checking.loading.sibling_modules import package_of, sibling_imports
 from conclave.language.classes.bytecode import calls_base, is_user_class
 from conclave.language.election import Election
@@ -214,7 +214,7 @@ def _step_only_functions(model: type[Model]) -> set[str]:
         for body in _class_bodies(model, module, tree):
             declared += [node for node in body if not _defines_method(model, node)]
 
-    observers = {*_OBSERVER_METHODS, *model.invariant_names, *model.temporal_names, *names_in(declared)}
+    observers = {*_OBSERVER_METHODS, *model.invariant_names, *model.temporal_names, *identifiers_in(declared)}
     return _call_closure(functions, {*model.rule_names}) - _call_closure(functions, observers)
 
 
@@ -230,7 +230,9 @@ def _call_closure(functions: Functions, names: set[str]) -> set[str]:
     reached: set[str] = set()
     while names := (names & functions.keys()) - reached:
         reached |= names
-        names = names_in(statement for name in names for function in functions[name] for statement in function.body)
+        names = identifiers_in(
+            statement for name in names for function in functions[name] for statement in function.body
+        )
     return reached
 
 
