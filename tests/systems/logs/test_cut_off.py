@@ -50,7 +50,7 @@ def test_the_leader_from_before_the_logs(tmp_path: Path) -> None:
     lines = {name: [line for line in log if line[11:19] > "15:53:33"] for name, log in lines_of("patroni").items()}
     lines["pg2"] = []
     found = explained_lines("patroni", lines, tmp_path)
-    assert found.is_explained and not found.doubts
+    assert found.is_explained and found.doubts == ("there is no log of pg2: add it",)
     assert [one.leader for one in found.leads] == ["pg2", "pg3"]
 
 

@@ -41,3 +41,10 @@ def test_zookeeper_at_level_info(tmp_path: Path) -> None:
     lines = {name: [x for x in log if not any(y in x for y in debug)] for name, log in lines_of("zookeeper").items()}
     (doubt,) = explained_lines("zookeeper", lines, tmp_path).doubts
     assert "s1, s2, s3 is at level INFO" in doubt and "FastLeaderElection to DEBUG" in doubt
+
+
+@pytest.mark.parametrize("rest", [[], ["2026-12-24 15:53:25,179 INFO: something else"]], ids=["empty", "unrelated"])
+@pytest.mark.parametrize(("system", "leader"), [("zookeeper", "s2"), ("patroni", "pg2"), ("consul", "n3")])
+def test_a_leader_whose_log_has_no_line_about_elections(tmp_path: Path, system: str, leader: str, rest) -> None:
+    doubts = explained_lines(system, lines_of(system) | {leader: rest}, tmp_path).doubts
+    assert any("there is no log of" in doubt for doubt in doubts)

@@ -125,7 +125,8 @@ class LogFiles:
 
         unidentified: tuple[str, ...] = ()
         used = {entry.line.file for lines in members.entries.values() for entry in lines}
-        if len(missing) <= len(unmatched) + len(matched) - len(used) and not _must_have_logged(logs, missing):
+        quiet = [name for name in (*matched, *unmatched) if name not in used and self.files[name].times]
+        if len(missing) <= len(quiet) and not _must_have_logged(logs, missing):
             missing, unidentified = (), missing  # they have logs, but without lines about elections
 
         unread = self._unread_lines(log_format, matched, unmatched)
@@ -242,10 +243,13 @@ def _mentions_of(log_format: LogFormat, files: Mapping[str, _LogFile], group: st
 
 
 def _must_have_logged(logs: Logs, members: Collection[str]) -> bool:
-    """Return whether one of ``members`` voted or was a candidate, which leaves a line in its log."""
-    if logs.evidence is None or ActKind.VOTE not in logs.evidence.always_logged:
+    """Return whether one of ``members`` led, voted or was a candidate, which leaves a line in its log."""
+    if logs.evidence is None:
         return False
-    return any(act.kind in (ActKind.COUNT, ActKind.VOTE) and act.other in members for _, act in logs.evidence.all_acts)
+    kinds = [ActKind.WIN, ActKind.FOLLOW, ActKind.RECALL, ActKind.IMPLY]
+    if ActKind.VOTE in logs.evidence.always_logged:
+        kinds += [ActKind.COUNT, ActKind.VOTE]
+    return any(act.kind in kinds and act.other in members for _, act in logs.evidence.all_acts)
 
 
 def _oldest_first(files: ByFile) -> tuple[ByFile, list[str]]:
