@@ -2,17 +2,20 @@
 
 import pytest
 
-from conclave import Election, Param, Range, Var, rule, when
+from conclave import Election, Param, Range, Var, check, rule, when
+from conclave.checking import budgets
+from conclave.checking.further import empty_uniqueness
 from conclave.checking.further.empty_uniqueness import has_leader_in_random_runs
 
 
 class Slow(Election):
     leads_at = Param(0)
-    count = Var(Range(1001))
+    last = Param(1000)
+    count = Var(Range(last + 1))
 
     @rule()
     def advance(self):
-        when(self.count < 1000)
+        when(self.count < self.last)
         self.count += 1
 
     def is_leader(self, i):
@@ -23,3 +26,13 @@ class Slow(Election):
 @pytest.mark.parametrize(("step", "is_found"), [(1000, True), (1001, False)])
 def test_a_late_leader_is_found(step, is_found):
     assert has_leader_in_random_runs(Slow(n=2, leads_at=step)) is is_found
+
+
+@pytest.mark.middle
+def test_a_leader_that_random_runs_miss_makes_no_proof_vacuous(monkeypatch):
+    monkeypatch.setattr(budgets, "SECOND_OPINION_STATES", 5)
+    monkeypatch.setattr(empty_uniqueness, "_LONG_STEPS", 200)
+    verdict = check(Slow, n=2, leads_at=10**7, last=10**7, properties="uniqueness", engine="induction").verdict(
+        "uniqueness"
+    )
+    assert verdict.sign == "?" and not verdict.vacuous and "perhaps vacuously" in verdict.reason

@@ -5,11 +5,11 @@ from contextlib import suppress
 from itertools import islice
 from random import Random
 
-from conclave.base.deadline import check_deadlines
+from conclave.base.deadline import Cause, check_deadlines
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.checking import budgets
 from conclave.checking.asking.search import Check
-from conclave.checking.evidence import Evidence, Vacuous
+from conclave.checking.evidence import Doubt, Evidence, Vacuous
 from conclave.checking.sizes.sizing import fit_sizes
 from conclave.language.election import Election, has_leaders
 from conclave.language.model import Model
@@ -19,7 +19,7 @@ from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.interpreter.swarm import random_run
 from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.verdict import UNIQUENESS
+from conclave.semantics.results.verdict import UNIQUENESS, Stop
 from conclave.specs.election import elected, has_equal_terms
 
 _FIRST_RUNS = 10
@@ -29,6 +29,10 @@ _LONG_STEPS = 5000
 _LONG_EVERY = 25
 """A few runs are long, since each tick of a timeout is a step."""
 NO_LEADER_SEEN = f"no node leads in {_RUNS} random runs of up to {_LONG_STEPS} steps"
+PERHAPS_VACUOUS = Stop(
+    Cause.INCONCLUSIVE,
+    f"it is proved, but perhaps vacuously: {NO_LEADER_SEEN}; a complete search with --engine {EXPLORER} decides that",
+)
 
 
 def empty_uniqueness(check: Check) -> Iterator[Evidence]:
@@ -52,7 +56,7 @@ def empty_uniqueness(check: Check) -> Iterator[Evidence]:
         if explored.is_proof:
             return
     if not has_leader_in_random_runs(model):
-        yield Vacuous(UNIQUENESS, NO_LEADER_SEEN)
+        yield Doubt([UNIQUENESS], PERHAPS_VACUOUS)
 
 
 def has_leader_in_random_runs(model: Model) -> bool:

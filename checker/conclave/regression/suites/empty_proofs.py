@@ -14,7 +14,7 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.adapters.every_n.small_instances import MAX_NODES, search_instance
 from conclave.checking.dispatch import dispatch
-from conclave.checking.further.empty_uniqueness import NO_LEADER_SEEN, has_leader_in_random_runs
+from conclave.checking.further.empty_uniqueness import NO_LEADER_SEEN, PERHAPS_VACUOUS, has_leader_in_random_runs
 from conclave.language.data.variant import copy_model
 from conclave.language.election import Election
 from conclave.language.model import Model
@@ -53,7 +53,10 @@ def with_empty_proofs_marked(request: Request, result: Run, engine: str) -> Run:
     verdicts = {verdict.property: verdict for verdict in result.verdicts}
     for claim in claims:
         if not claim.vacuous and (vacuous := test.vacuous.get(claim.property)):
-            verdicts[claim.property] = replace(claim, vacuous=vacuous)
+            is_guess = claim.is_proof and vacuous == NO_LEADER_SEEN
+            verdicts[claim.property] = (
+                claim.as_unknown(PERHAPS_VACUOUS) if is_guess else replace(claim, vacuous=vacuous)
+            )
     for error in test.errors:
         if error.property not in verdicts or verdicts[error.property].outcome is not Outcome.MODEL_ERROR:
             verdicts[error.property] = error
