@@ -234,3 +234,47 @@ class Boss(Actor):
 """
     status, output = diff_after({"boss.py": actor}, ("0  # again", "self.me"))
     assert status == 1 and "uniqueness: holds → violated" in output, output
+
+
+BEATS = """
+from conclave import Election, Map, Network, Range, Record, Var, invariant, rule, when
+
+class Beats(Election, survives=""):
+    claims = ("uniqueness",)
+    net = Network(Election.Node, carries=bool, capacity=2)
+    is_back = Map(Election.Node, bool)
+    is_sent = Var(bool)
+    leads = Map(Election.Node, bool)
+    note = Var(Record(count=Range(3)))
+
+    @rule(i=Election.Node)
+    def take(self, i):
+        self.leads[i] = False if self.is_back[i] else i == 0
+        self.note.count = 2 if self.is_back[i] else 0
+
+    @rule()
+    def beat(self):
+        when(not self.is_sent)
+        self.is_sent = True
+        self.net.send(0, 1, True)
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+    def wake(self, i):
+        self.is_back[i] = True
+"""
+BEYOND_THE_SUITE = {
+    "part of an expression": ("False if", "True if", "restarts=1"),
+    "field of a record": ("Range(3)", "Range(2)", "restarts=1"),
+    "option of a network": ("capacity=2", "capacity=2, losses=0", "losses=1"),
+    "survives": ('survives=""', 'survives="crashes=1"', "survives has changed"),
+}
+
+
+@pytest.mark.parametrize("name", BEYOND_THE_SUITE)
+def test_a_change_that_only_a_fault_reaches_fails_although_its_line_has_run(name: str) -> None:
+    before, after, words = BEYOND_THE_SUITE[name]
+    suite = 'model = "seat.py"\n[[configuration]]\nparameters.n = 2'
+    status, output = diff_after({"seat.py": BEATS, "seat.toml": suite}, (before, after))
+    assert status == 1 and words in output, output

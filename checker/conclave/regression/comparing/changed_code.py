@@ -29,8 +29,8 @@ from conclave.systems.actors.actor import Actor
 
 _NAME = re.compile(r"[^\W\d]\w*")
 _BLOCKS = ("body", "orelse", "handlers", "finalbody", "cases")
-_DECLARED = ("of", "domain", "low", "high", "most", "capacity", "initial", "values")
-"""The attributes of a declaration that hold its ranges and initial values, but no names."""
+_UNDECLARED = ("name", "position")
+"""The attributes of a declaration that say only where it stands."""
 
 
 class Statement(NamedTuple):
@@ -54,6 +54,13 @@ def statements_of(model: Model) -> list[Statement]:
         with suppress(ModelMistake):  # without a source, nothing that is compiled calls it
             statements += _statements(source_of(function), owner, type(model))
     return statements
+
+
+def declarations_of(model: Model) -> list[str]:
+    """Return the author's types, variables, defaults and class constants, without their names."""
+    classes = filter(is_users, (base for cls in AuthorCode.of(model).source_classes() for base in cls.__mro__))
+    members = (value for cls in classes for name, value in vars(cls).items() if not name.startswith("__"))
+    return sorted(filter(None, (_constant(value) for value in members if not isinstance(value, FunctionType))))
 
 
 def changed_statements(
@@ -163,7 +170,7 @@ class _Normalizer(ast.NodeTransformer):
     def _with_value(self, node: ast.Name | ast.Attribute) -> ast.AST:
         value = self._value(node)
         if isinstance(value, Parameter):
-            return ast.Name(f"{value.name}={_constant(value.default)}")
+            return ast.Name(f"{value.name}={_constant(value)}")
         text = _constant(value)
         return self.generic_visit(node) if text is None else ast.Name(text)
 
@@ -191,12 +198,15 @@ def _constant(value: object) -> str | None:
         return str(value)
     if isinstance(value, str):
         return str([*map(ord, value)])  # a word might be taken for a name that has changed
+    if isinstance(value, Parameter):
+        return _constant(value.default)
     if isinstance(value, FunctionType):
-        return value.__name__
+        code = value.__code__
+        return _constant([*code.co_code, *code.co_consts]) if value.__name__ == "<lambda>" else value.__name__
     if is_dataclass(value) and not isinstance(value, type):
         return _constant([getattr(value, field.name, None) for field in fields(value)])
     if isinstance(value, Domain | Initial):
-        declared = {name: part for name, part in vars(value).items() if name in _DECLARED}
+        declared = {name: part for name, part in vars(value).items() if name not in _UNDECLARED}
         return f"{type(value).__name__}{_constant([*declared.values()])}"
     if isinstance(value, dict | list | tuple | set | frozenset):
         parts = [str(_constant(part)) for part in (value.items() if isinstance(value, dict) else value)]

@@ -2,8 +2,8 @@
 
 First come those of the command line, or else of the suites of both versions, or else the defaults and the faults that
 the model says it ``survives``. If all are the same although code has changed (``changed_code.py``), further ones
-follow: with those faults, with the changed defaults that the suite overrides, and with each fault or switch that runs
-a changed statement which has not run yet (``coverage.py``). What none of them runs is unknown.
+follow: with those faults, with the changed defaults that the suite overrides, and with each single fault or switch.
+A changed statement that none of them runs (``coverage.py``) is unknown.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -22,7 +22,7 @@ from conclave.language.faults.survived import survived_faults
 from conclave.language.lemmas import needs_history
 from conclave.language.model import Model
 from conclave.language.parameter_text import parse_parameters, shown_parameters
-from conclave.regression.comparing.changed_code import Statement, changed_statements, statements_of
+from conclave.regression.comparing.changed_code import Statement, changed_statements, declarations_of, statements_of
 from conclave.regression.comparing.changed_models import NotCompared, SkipReason
 from conclave.regression.comparing.coverage import Line, covered_lines
 from conclave.regression.comparing.difference import VersionChange
@@ -118,6 +118,7 @@ class VersionPair:
         if all(one.change.is_none for one in compared):
             yield from self._for_defaults(compared)
             yield from self._for_unrun_code(compared)
+            yield from self._for_survives()
 
     # The configurations that are asked for.
 
@@ -175,39 +176,45 @@ class VersionPair:
             except UsageError as mistake:
                 yield NotCompared(SkipReason.UNKNOWN, f"{self._name}: {reason}", str(mistake).partition("\n")[0])
 
+    def _for_survives(self) -> Iterator[NotCompared]:
+        """Equal versions are no longer equally right if they are meant to survive other faults."""
+        old, new = (survived_faults(version.model) or {} for version in (self._old, self._new))
+        if old != new and not self._options.parameters:
+            before, after = (" ".join(self._assignments(faults)) for faults in (old, new))
+            title = f'{self._name}: survives has changed from "{before}" to "{after}"'
+            yield NotCompared(SkipReason.UNKNOWN, title, f"conclave faults {self._new.name} checks the new faults")
+
     def _for_unrun_code(self, compared: Sequence[_Compared]) -> Iterator[VersionChange | NotCompared]:
         changed = unrun = self._changed_statements(compared)
-        if not any(changed):
+        old, new = (declarations_of(request.model) for request in compared[0].requests)
+        if not any(changed) and old == new:
             return
         for one in compared:
             unrun = self._still_unrun(unrun, one.requests, one.change.difference.reached)
         base = max(compared, key=lambda one: one.requests[1].model.parameters.get("n", 0))
-        switched_off = self._still_unrun(unrun, base.requests)
-        reason = f"for the change in {_functions(unrun if any(unrun) else changed)}"
+        reason = f"for the change in {_functions(unrun if any(unrun) else changed) or 'a declaration'}"
         survived = [faults for faults in self._survived() if not any(_has(one, faults) for one in compared)]
 
-        additions = self._additions(base.requests[1].model) if any(unrun) else []
-        for added in dict.fromkeys([*survived, *additions]):
+        # Each fault counts, even if the changed lines have run: it may reach other values, or other parts of them.
+        for added in dict.fromkeys([*survived, *self._additions(base.requests[1].model)]):
             case = replace(base.case, added=(*base.case.added, *added), configuration=_unrestricted(base.case))
             try:
                 requests = self._requests(case, self._further_seconds)
-                # Each fault that switches code on counts: a crash runs ``forget``, but only a restart shows its effect.
-                is_due = self._still_unrun(switched_off, requests) != switched_off
-                if not is_due and added not in survived and self._still_unrun(unrun, requests) == unrun:
-                    continue
                 change = self._compare(case, requests, reason).change
-            except ConclaveError:  # the model refuses this fault
-                continue
+            except ConclaveError as refusal:
+                if not _accepts(self._old, case) and not _accepts(self._new, case):
+                    continue
+                yield NotCompared(SkipReason.UNKNOWN, self._title(case), str(refusal).partition("\n")[0])
+                return
             if requests[0].deadline.is_interrupted:
                 raise KeyboardInterrupt
-            if change.is_none:
-                rest = self._still_unrun(unrun, requests, change.difference.reached)
-                if is_due or added in survived or rest != unrun:
-                    yield change
-                unrun = rest
-            elif is_due or not change.is_unknown:
+            if not change.is_none:
                 yield change
                 return
+            rest = self._still_unrun(unrun, requests, change.difference.reached)
+            if added in survived or rest != unrun:
+                yield change
+            unrun = rest
 
         unrun = [[statement for statement in side if not statement.may_be_dead] for side in unrun]
         if any(unrun):
@@ -242,12 +249,13 @@ class VersionPair:
         return rest
 
     def _additions(self, model: Model) -> list[tuple[str, ...]]:
-        """Return each single fault of a model, and each of its switches turned."""
+        """Return each single fault of a model, and each of its switches turned, if the old version has them, too."""
         declared = type(model).declared_parameters
         faults = [in_units_of(model, fault).values for fault in faults_of(type(model))]
         switches = [{name: not value} for name, value in model.parameters.items() if isinstance(value, bool)]
         further = ({name: declared[name].show(value) for name, value in one.items()} for one in (*faults, *switches))
-        return list(filter(None, map(self._assignments, further)))
+        shared = (one for one in further if one.keys() <= self._old.model.declared_parameters.keys())
+        return list(filter(None, map(self._assignments, shared)))
 
     def _places(self, unrun: Sequence[Sequence[Statement]]) -> Iterator[str]:
         """Yield the first line of each function, in the new version if that has one."""
@@ -327,6 +335,13 @@ def _unrestricted(case: _Case) -> Configuration | None:
         return None
     plain = Configuration(config.suite, config.index, config.model, config.name, config.parameters)
     return replace(plain, bounded=config.bounded, races=config.races, settled=config.settled, chances=config.chances)
+
+
+def _accepts(version: ModelVersion, case: _Case) -> bool:
+    with suppress(ConclaveError):
+        version.instantiate(case.parameters, _latest(case.added))
+        return True
+    return False
 
 
 def _has(compared: _Compared, assignments: Sequence[str]) -> bool:
