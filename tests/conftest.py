@@ -3,6 +3,7 @@
 import gc
 import os
 import signal
+import socket
 import sys
 from collections.abc import Iterator
 from importlib.util import find_spec
@@ -82,6 +83,14 @@ def valid_json() -> Iterator[None]:
         if find_spec("jsonschema"):
             patch.setattr(main, "_call_subcommand", strict_schema.validating(main._call_subcommand))
         yield
+
+
+@pytest.fixture(autouse=True)
+def real_socket() -> Iterator[None]:
+    """The import of pysyncobj replaces this function by one for Windows, which Ray would then call."""
+    original = socket.inet_ntop
+    yield
+    socket.inet_ntop = original
 
 
 @pytest.fixture(autouse=True)
