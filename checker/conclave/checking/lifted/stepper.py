@@ -24,6 +24,7 @@ from conclave.language.formulas.formula import Atom, Formula
 from conclave.language.model import Model, Rule, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Argument, Step
+from conclave.language.timeouts.expansion import REPAIRS
 from conclave.language.timeouts.waits import has_fine_ticks, has_phases, has_waits, tick_of, ticks_of, wait
 from conclave.semantics.interpreter.growth import loop_key, outline_of, shape_of
 from conclave.semantics.interpreter.interpreter import Interpreter
@@ -38,8 +39,6 @@ LOOK_UP = 0.03
 """The work of using a known result, in executed steps."""
 _SUCCESSOR = 3
 """The further work of a step that is enabled."""
-_REPAIRS = {"trust_again": "wrong_suspicions", "resume": "pauses", "stop_hanging": "hangs"}
-"""The rules of the environment that end a fault, each with the parameter that allows the fault."""
 
 
 class OutOfWork(Exception):
@@ -347,8 +346,8 @@ def _values(step: Step | None) -> list[Plain] | None:
 
 def _is_switched_off(model: Model, rule: Rule) -> bool:
     """Return whether walks need not try a rule. Fairness and quiescence are still judged by all rules."""
-    parameter = rule.bound or _REPAIRS.get(rule.name, "")
-    return belongs_to_environment(rule) and model.parameters.get(parameter) == 0
+    switches = (rule.bound,) if rule.bound else REPAIRS.get(rule.name, ("",))
+    return belongs_to_environment(rule) and all(model.parameters.get(name) == 0 for name in switches)
 
 
 def failing_step(vertex: Vertex) -> Step | None:

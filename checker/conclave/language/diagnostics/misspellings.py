@@ -14,13 +14,13 @@ _LIKE_A_METHOD = 0.88
 _NAMING: dict[type, str] = {ast.Attribute: "attr", ast.Name: "id", ast.Constant: "value"}
 
 
-def names_in(file: str) -> frozenset[object]:
+def mentioned_in_file(file: str) -> frozenset[object]:
     """Return the attributes, names and constants that the code of a file mentions."""
-    return _names_in_tree(statements_in(file)[0])
+    return _mentioned_in_tree(statements_in(file)[0])
 
 
 @lru_cache(maxsize=32)
-def _names_in_tree(module: ast.AST) -> frozenset[object]:
+def _mentioned_in_tree(module: ast.AST) -> frozenset[object]:
     return frozenset(getattr(node, _NAMING[type(node)]) for node in ast.walk(module) if type(node) in _NAMING)
 
 

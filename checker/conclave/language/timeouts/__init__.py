@@ -7,7 +7,7 @@ A bound model has one ``Timing`` (``timing.py``), which all other code asks. Sta
 
 * A model with ``after=`` gets more parameters (``parameters.py``) and a clock, whose parts are in ``clock.py``.
   ``clock_binding.py`` builds it from ``durations.py`` and ``resolution.py``, and ``restart.py`` has ``restart_timer``.
-  ``python_draws.py`` finds a use of Python's ``random`` in a duration.
+  ``drawn_durations.py`` finds a use of Python's ``random`` in a duration.
   ``semantics/interpreter/clocked_steps.py`` computes the runs that the manual defines in "Timed runs".
 * In any other model, timeouts wait for a halt: see ``semantics/interpreter/timed_steps.py``.
 

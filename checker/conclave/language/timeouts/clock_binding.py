@@ -39,6 +39,7 @@ from conclave.language.timeouts.clock import (
     Timeout,
     timer_keys,
 )
+from conclave.language.timeouts.drawn_durations import RANGE_REMEDY, find_drawn_duration
 from conclave.language.timeouts.durations import (
     Duration,
     PossibleDurations,
@@ -61,7 +62,6 @@ from conclave.language.timeouts.parameters import (
     outage_limit,
     start_window,
 )
-from conclave.language.timeouts.python_draws import RANGE_REMEDY, find_draw
 from conclave.language.timeouts.resolution import (
     NamedTime,
     choose_resolution,
@@ -221,7 +221,7 @@ def _key_choices(rule: Rule) -> Iterator[tuple[Argument, ...]]:
 
 def _first_durations(model: Any, rule: Rule) -> Durations:
     """Return the durations for small numbers. Raise ``ModelMistake`` if Python draws them."""
-    draw = find_draw(model, mark_value(type(model), rule.name).after_position)
+    draw = find_drawn_duration(model, mark_value(type(model), rule.name).after_position)
     if draw is not None:
         problem = f"Python draws the duration of {rule.name}, so a check would cover only the value that it gets"
         raise ModelMistake(problem, f"{RANGE_REMEDY}, or write a number", draw)

@@ -123,10 +123,10 @@ def is_own_file(file: str) -> bool:
 
 def _is_mentioned(name: str, model: type[Model]) -> bool:
     """Return whether any file of the model's classes reads an attribute or a name, or has it as a string."""
-    from conclave.language.diagnostics.misspellings import names_in
+    from conclave.language.diagnostics.misspellings import mentioned_in_file
 
     files = {body_of(cls)[1] for cls in own_classes(model)}
-    return any(name in names_in(file) for file in files)
+    return any(name in mentioned_in_file(file) for file in files)
 
 
 def _is_function_in(member: object, file: str) -> bool:

@@ -11,7 +11,7 @@ from types import FunctionType
 from conclave.base.errors import ModelMistake
 from conclave.base.syntax import statements_in
 from conclave.language.classes.marks import MARK_KINDS
-from conclave.language.diagnostics.misspellings import differs_in_style, intended_method, names_in
+from conclave.language.diagnostics.misspellings import differs_in_style, intended_method, mentioned_in_file
 from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.systems.actors.actor import Actor, overrides
 from conclave.systems.actors.line_tracer import user_functions
@@ -44,7 +44,7 @@ def dead_methods(cls: type[Actor]) -> Iterator[ModelMistake]:
     """Yield an error for each method that is meant as a hook or a property, but has another name or indentation."""
     own = {base: functions for base in cls.__mro__ if (functions := user_functions(base))}
     files = {function.__code__.co_filename for functions in own.values() for function in functions}
-    mentioned = {name for file in files for name in names_in(file)}
+    mentioned = {name for file in files for name in mentioned_in_file(file)}
     hooks = {name: getattr(Actor, name) for name in _HOOKS if not overrides(cls, name)}
 
     for base, functions in own.items():

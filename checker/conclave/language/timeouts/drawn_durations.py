@@ -222,7 +222,7 @@ def _position(file: _File, call: ast.Call) -> Position:
     return Position(file.path, call.lineno, call.col_offset + 1)
 
 
-def find_draw(model: Any, declaration: Position | None) -> Position | None:
+def find_drawn_duration(model: Any, declaration: Position | None) -> Position | None:
     """Return where Python draws a number for the duration of the ``timeout`` that is called at ``declaration``."""
     try:
         return None if declaration is None else next(_Search(model).of_timeout(declaration), None)
