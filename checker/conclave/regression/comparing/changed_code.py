@@ -13,6 +13,7 @@ from contextlib import suppress
 from dataclasses import fields, is_dataclass
 from difflib import SequenceMatcher
 from enum import Enum
+from itertools import chain, groupby
 from numbers import Number
 from types import FunctionType, ModuleType
 from typing import NamedTuple
@@ -94,8 +95,13 @@ def _by_function(statements: Sequence[Statement], renamed: set[str]) -> dict[str
     def numbered(name: re.Match[str]) -> str:
         return numbers.setdefault(name[0], f"#{len(numbers)}") if name[0] in renamed else name[0]
 
+    def without_names(function: list[Statement]) -> list[str]:
+        return [_NAME.sub(lambda name: "#" if name[0] in renamed else name[0], one.text) for one in function]
+
+    # The numbers must not depend on the order of the functions in the file.
+    ordered = sorted((list(group) for _, group in groupby(statements, lambda one: one.function)), key=without_names)
     functions: dict[str, list[Statement]] = {}
-    for statement in statements:
+    for statement in chain.from_iterable(ordered):
         function = _NAME.sub(numbered, statement.function)
         functions.setdefault(function, []).append(statement._replace(text=_NAME.sub(numbered, statement.text)))
     return functions
@@ -120,6 +126,8 @@ def _statements(source: FunctionSource, owner: type, model: type[Model]) -> Iter
 
     if body := list(walk(source.body, "")):
         marks = " ".join(map(normalize.text, [*getattr(tree, "decorator_list", ()), tree.args]))
+        for k, parameter in enumerate(source.parameters):  # as in @rule(i=Node)
+            marks = marks.replace(f"keyword({parameter!r}", f"keyword(@{k}")
         lines = range(tree.lineno, (tree.end_lineno or tree.lineno) + 1)
         yield Statement(name, source.file, lines, f"{name} {marks}", all(one.may_be_dead for one in body))
         yield from body
@@ -206,8 +214,9 @@ def _constant(value: object) -> str | None:
     if is_dataclass(value) and not isinstance(value, type):
         return _constant([getattr(value, field.name, None) for field in fields(value)])
     if isinstance(value, Domain | Initial):
-        declared = {name: part for name, part in vars(value).items() if name not in _UNDECLARED}
-        return f"{type(value).__name__}{_constant([*declared.values()])}"
+        declared = (part for name, part in vars(value).items() if name not in _UNDECLARED)
+        unnamed = [[*part.values()] if part is getattr(value, "fields", ...) else part for part in declared]
+        return f"{type(value).__name__}{_constant(unnamed)}"
     if isinstance(value, dict | list | tuple | set | frozenset):
         parts = [str(_constant(part)) for part in (value.items() if isinstance(value, dict) else value)]
         return f"({', '.join(sorted(parts) if isinstance(value, set | frozenset) else parts)})"

@@ -196,7 +196,8 @@ class VersionPair:
         survived = [faults for faults in self._survived() if not any(_has(one, faults) for one in compared)]
 
         # Each fault counts, even if the changed lines have run: it may reach other values, or other parts of them.
-        for added in dict.fromkeys([*survived, *self._additions(base.requests[1].model)]):
+        additions = self._additions(base.requests[1].model) if any(unrun) or not self._options.parameters else []
+        for added in dict.fromkeys([*survived, *additions]):
             case = replace(base.case, added=(*base.case.added, *added), configuration=_unrestricted(base.case))
             try:
                 requests = self._requests(case, self._further_seconds)
