@@ -60,7 +60,8 @@ def statements_of(model: Model) -> list[Statement]:
 def declarations_of(model: Model) -> list[str]:
     """Return the author's types, variables, defaults and class constants, without their names."""
     classes = filter(is_users, (base for cls in AuthorCode.of(model).source_classes() for base in cls.__mro__))
-    members = (value for cls in classes for name, value in vars(cls).items() if not name.startswith("__"))
+    own = (member for cls in classes for member in vars(cls).items() if not hasattr(Model, member[0]))
+    members = (value for name, value in own if not name.startswith("__"))
     return sorted(filter(None, (_constant(value) for value in members if not isinstance(value, FunctionType))))
 
 
@@ -210,12 +211,16 @@ def _constant(value: object) -> str | None:
         return _constant(value.default)
     if isinstance(value, FunctionType):
         code = value.__code__
-        return _constant([*code.co_code, *code.co_consts]) if value.__name__ == "<lambda>" else value.__name__
+        return (
+            _constant([code.co_code.hex(), code.co_consts, code.co_names])
+            if value.__name__ == "<lambda>"
+            else value.__name__
+        )
     if is_dataclass(value) and not isinstance(value, type):
         return _constant([getattr(value, field.name, None) for field in fields(value)])
     if isinstance(value, Domain | Initial):
-        declared = (part for name, part in vars(value).items() if name not in _UNDECLARED)
-        unnamed = [[*part.values()] if part is getattr(value, "fields", ...) else part for part in declared]
+        declared = {name: part for name, part in vars(value).items() if name not in _UNDECLARED}
+        unnamed = [[*part.values()] if name == "fields" else part for name, part in declared.items()]
         return f"{type(value).__name__}{_constant(unnamed)}"
     if isinstance(value, dict | list | tuple | set | frozenset):
         parts = [str(_constant(part)) for part in (value.items() if isinstance(value, dict) else value)]
