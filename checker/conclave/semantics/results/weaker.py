@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 from enum import Enum
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from conclave.base.exact import Time
 from conclave.base.numerals import plural
@@ -11,8 +11,10 @@ from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.timeouts.parameters import LONGEST_STALL, SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.units import time_unit_of
-from conclave.semantics.results.outage import Failover
 from conclave.semantics.results.reasons import brief_reason
+
+if TYPE_CHECKING:
+    from conclave.semantics.results.outage import Failover
 
 _OF_TIMING = (LONGEST_STALL, SLOW_LINKS, EARLY_TIMEOUTS)
 
@@ -58,7 +60,7 @@ class Trial(NamedTuple):
     amount: int
     bounds: str = ""
     """The conditions of the bounds that have cut its runs short; from a settled cluster, all limits of the proof."""
-    failover: Failover | None = None
+    failover: "Failover | None" = None
     unit: str | None = None
     """That of the failover time."""
 
