@@ -9,7 +9,8 @@ A bound model is determined by its class, its parameters, its open sizes (``size
 To add a variant, add a field, and read it with ``variant_of``. Copies, caches and worker processes then respect it.
 """
 
-from collections.abc import Mapping
+from collections.abc import Hashable, Mapping
+from contextvars import ContextVar
 from dataclasses import dataclass, replace
 from fractions import Fraction
 from typing import Any, NamedTuple, Self, TypeVar
@@ -21,6 +22,8 @@ M = TypeVar("M")
 SIZES = "__sizes__"
 VARIANT = "__variant__"
 """Keys of the enlarged sizes and of the variant, among the arguments of a model's class and in ``model.parameters``."""
+
+_COPIED_MEMO: ContextVar[dict[Hashable, Any]] = ContextVar("memo of the original")
 
 
 class LeafCeiling(NamedTuple):
@@ -181,7 +184,19 @@ def copy_model(
     kept_sizes = original.parameters.get(SIZES, {}) if keeps_sizes else {}
     arguments[SIZES] = {**kept_sizes, **(sizes or {})}
     arguments[VARIANT] = variant or variant_of(model)
-    return (cls or type(model))(**arguments)
+    token = _COPIED_MEMO.set(memo_of(model))
+    try:
+        copy = (cls or type(model))(**arguments)
+        memo_of(copy)
+    finally:
+        _COPIED_MEMO.reset(token)
+    return copy
+
+
+def memo_of(model: object) -> dict[Hashable, Any]:
+    """Return a table that a model shares with all its copies, also while they are being bound."""
+    memo: dict[Hashable, Any] = vars(model).setdefault("__memo__", _COPIED_MEMO.get({}))
+    return memo
 
 
 def with_clocks(model: M, clocks: ClockSetting | None) -> M:

@@ -7,8 +7,8 @@ each duration that a run really meets.
 
 import operator
 from collections import UserList
-from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Callable, Hashable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
 from fractions import Fraction
 from itertools import count, islice, product
 from math import inf, prod
@@ -23,6 +23,7 @@ from conclave.language.classes.referenced_names import names_in, reachable
 from conclave.language.data import types
 from conclave.language.data.expressions import Expression, evaluate
 from conclave.language.data.types import Plain, Type
+from conclave.language.data.variant import SIZES, VARIANT, memo_of
 from conclave.language.params import UNLIMITED, PerNodeParameter
 from conclave.language.steps import Argument
 
@@ -153,9 +154,14 @@ def possible_durations(
             raise UnsteadyDuration
         return duration
 
-    found = _in_all_states(model, compute, numbers)
+    def listed(numbers: Sequence[int]) -> PossibleDurations:
+        if parse is not parse_duration:  # open parameters record what is asked about them
+            return _in_all_states(model, compute, numbers, set())
+        return _listed_once(model, (type(model), after, tuple(arguments), repeats), compute, numbers)
+
+    found = listed(numbers)
     if not found.durations and not found.is_complete:  # ``(100, m.wait[i])`` is reversed for all small numbers
-        found.durations = set(sorted(_in_all_states(model, compute, large_numbers(model, after)).durations)[:1])
+        found = replace(found, durations=set(sorted(listed(large_numbers(model, after)).durations)[:1]))
     if not found.durations and numbers[0] == 0:
         compute()  # it fails in every state
     return found
@@ -190,16 +196,45 @@ def longest_named_time(model: Any, limit: int) -> int:
     return max(number for number in numbers if number <= limit)
 
 
-def _in_all_states(model: Any, compute: Callable[[], Duration], numbers: Sequence[int]) -> PossibleDurations:
+def _listed_once(
+    model: Any, timer: Hashable, compute: Callable[[], Duration], numbers: Sequence[int]
+) -> PossibleDurations:
+    """Like ``_in_all_states``, unless a copy of the model with the same parameters has tried the same states."""
+
+    parameters = {name: value for name, value in model.parameters.items() if name not in (SIZES, VARIANT)}
+
+    def inputs(reads: set["Location"]) -> object:
+        read_types = [_type_at(model, location) for location in sorted(reads)]
+        first = [entry(model._state[name], indices) for name, *indices in sorted(reads)]
+        return first, [*map(_is_listed, read_types)], _samples(read_types, numbers)
+
+    known = memo_of(model).setdefault((timer, tuple(numbers)), [])
+    found: PossibleDurations
+    for given, reads, tried, found in known:
+        if given == parameters and tried == inputs(reads):
+            return found
+    reads = set()
+    found = _in_all_states(model, compute, numbers, reads)
+    known.append((parameters, reads, inputs(reads), found))
+    return found
+
+
+def _samples(read_types: Sequence[Type], numbers: Sequence[int]) -> list[list[Plain]]:
+    return [list(islice(_sample(typ, numbers), _MAX_STATES + 1)) for typ in read_types]
+
+
+def _in_all_states(
+    model: Any, compute: Callable[[], Duration], numbers: Sequence[int], reads: set["Location"]
+) -> PossibleDurations:
+    """Add to ``reads`` what the function reads."""
     found = PossibleDurations()
-    reads: set[Location] = set()
     first_state = model._state
 
     # Other values may lead the function to other variables, so go on until it reads nothing new.
     while True:
         varied = sorted(reads)
         read_types = [_type_at(model, location) for location in varied]
-        samples = [list(islice(_sample(typ, numbers), _MAX_STATES + 1)) for typ in read_types]
+        samples = _samples(read_types, numbers)
         for values in islice(product(*samples), _MAX_STATES):
             state = dict(first_state)
             for (name, *indices), value in zip(varied, values, strict=True):
