@@ -1,4 +1,4 @@
-"""Where the time of a check goes, for ``conclave run --plan``. Each second counts for the innermost block."""
+"""Where the time of a check goes, for ``--plan`` and for an *unknown*. Each second counts for the innermost block."""
 
 import time
 from collections import defaultdict
@@ -44,11 +44,19 @@ def activity(name: str) -> Iterator[None]:
         yield
 
 
+def seconds_in(name: str) -> float:
+    """Return the time of an activity in the innermost recording, without its blocks that are under way."""
+    return _ACTIVITIES.get({}).get(name, Lap()).seconds
+
+
 @contextmanager
 def recording_activities() -> Iterator[dict[str, Lap]]:
+    """Record the activities of the block. An outer recording gets them at its end."""
     activities = defaultdict[str, Lap](Lap)
     token = _ACTIVITIES.set(activities)
     try:
         yield activities
     finally:
         _ACTIVITIES.reset(token)
+        for name, lap in activities.items():
+            _ACTIVITIES.get(defaultdict(Lap))[name].seconds += lap.seconds

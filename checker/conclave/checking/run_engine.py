@@ -20,6 +20,7 @@ from conclave.base.deadline import ENDINGS, Cause
 from conclave.base.errors import UsageError
 from conclave.base.outputs import check_output, deferring_failures
 from conclave.base.stack import on_large_stack
+from conclave.base.stopwatch import recording_activities
 from conclave.base.work import recording_backstops
 from conclave.checking.asking.backstops import with_notes_on
 from conclave.checking.asking.findings import Findings
@@ -82,7 +83,7 @@ def _check_under_supervisor(request: Request, name: str) -> Run:
     findings = Findings(request)
     with Supervisor.of(request).supervising() as supervisor:
         try:
-            with recording_backstops() as overdue:
+            with recording_backstops() as overdue, recording_activities():
                 if request.options.get("cluster"):
                     result = _check_on_cluster(findings.request, name, supervisor)
                 else:

@@ -89,7 +89,13 @@ def _statements(result: Run, verdict: Verdict, verbose: bool) -> tuple[str, str,
     evidence = brief_reason(of_live_runs[0]) if of_live_runs else str(trial or "")
     if answer is None:
         return brief_reason(verdict.reason), "", evidence
-    return brief_reason(verdict.reason), describe_answer(answer, delays), evidence if answer.holds else ""
+    fewer_nodes = strongest_answer([one for one in verdict.weaker if "n" in one.parameters])
+    answers = [answer] if fewer_nodes is None or "n" in answer.parameters or not answer.holds else [answer, fewer_nodes]
+    return (
+        brief_reason(verdict.reason),
+        "; ".join(describe_answer(one, delays) for one in answers),
+        evidence if answer.holds else "",
+    )
 
 
 @dataclass(frozen=True)

@@ -6,7 +6,7 @@ a small model more than its whole check. The alternatives are:
 * if compiling takes long, the interpreter (``adapters/explorer/tiers.py``);
 * with durations, a search that skips ignored messages (``adapters/explorer/dropping.py``);
 * with durations and a bound, the copy without bounds (``adapters/auto/unbounded_first.py``);
-* with zones, larger capacities if a timed run needs them (``sizes/sizing.py``);
+* with durations, larger sizes if a timed run needs them (``sizes/sizing.py``, ``adapters/explorer/outgrowing.py``);
 * with stalls, the answers of the easier scopes (``scopes/beside.py``).
 
 The decision falls in a callback, deep in the compiler or between two slices of a search. An exception carries it out,

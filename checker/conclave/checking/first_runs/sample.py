@@ -18,7 +18,7 @@ from conclave.language.data.sizes import INITIAL_SIZE, INT_SIZE, NEGATIVE_INT_SI
 from conclave.language.election import has_leaders
 from conclave.semantics.compiler.checks import may_interpret_first
 from conclave.semantics.compiler.size_limits import has_many_cells, too_many_initial
-from conclave.semantics.interpreter.number_slots import number_slots, slot_values
+from conclave.semantics.interpreter.number_slots import ints_in
 from conclave.semantics.interpreter.random_states import random_initial_state
 from conclave.semantics.interpreter.timer_waits import leadership
 from conclave.semantics.requests.request import Request
@@ -94,8 +94,10 @@ class FirstRunsSample:
         highest_node = nodes if type(nodes) is int and nodes > INITIAL_SIZE else 0
         for walk in self.walks:
             has_settled = not walk.faults and any(walk is settled for settled in self._settled)
-            held = {pair for vertex in walk.vertices for pair in slot_values(model, vertex.state)}
-            values = (value for slot, value in held if value >= number_slots(model)[slot].type.least)  # else it is None
+            held = zip(
+                model.variables.values(), zip(*(vertex.state for vertex in walk.vertices), strict=True), strict=True
+            )
+            values = {number for typ, contents in held for value in set(contents) for number in ints_in(typ, value)}
             yield from (value for value in values if has_settled or -INITIAL_SIZE <= value <= highest_node)
 
     def _new_walk(self) -> Walk:

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 from conclave import language
 from conclave.base.numerals import plural
 from conclave.base.text import Text
-from conclave.checking.asking.unknown import NO_STALLS, SMALLER
+from conclave.checking.asking.unknown import NO_STALLS, SMALLER, describe_preparation
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.lifted_bounds import chosen_bounds
 from conclave.language.data.types import MapType
@@ -130,7 +130,8 @@ def with_advice(problem: str, exploration: Exploration, *more: str) -> str:
         return with_remedies(problem, *more, SMALLER)
     if _has_slow_links(model) and SLOW_LINKS not in model.__given__:
         more = (*more, NO_STALLS)
-    return with_remedies(Text(problem, describe_largest(model, _sample_states(exploration))), *more, SMALLER)
+    cause = describe_preparation(exploration.request) or describe_largest(model, _sample_states(exploration))
+    return with_remedies(Text(problem, cause), *more, SMALLER)
 
 
 def _sample_states(exploration: Exploration) -> list[State]:

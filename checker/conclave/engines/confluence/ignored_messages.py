@@ -27,13 +27,13 @@ The same diagrams tell which messages are *idle*; ``engines/search/memory/kernel
 from collections.abc import Generator, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from functools import partial, reduce
+from functools import reduce
 from operator import or_, xor
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.base.thresholds import threshold
-from conclave.base.work import VISITED_NODE, spend
+from conclave.base.work import DIAGRAM_NODE, VISITED_NODE, spend
 from conclave.engines.bdd.diagrams import AND
 from conclave.engines.bdd.encoding import links_of
 from conclave.engines.confluence.abstract_steps import Abstraction, AbstractStep
@@ -149,9 +149,9 @@ class _Proof:
         local_bits = [bit for cell in local for bit in variables.of(cell)]
         is_possible = self._is_message[link] & variables.links[link].has_head
         in_range = variables.conjunction(map(self._abstraction.is_in_range, local))
-        steps = []
+        steps: list[_Move] = []
         for move in self._moves(link, local, in_range):
-            steps.append(move)
+            steps += [move] if move else []
             yield None
 
         hidden = variables.all_but(local_bits)
@@ -236,11 +236,11 @@ class _Proof:
         matters = variables.links[link].has_head & (has_effect | ~is_taken)
         return self._is_message[link] & ~matters.exists(hidden)
 
-    def _moves(self, link: int, local: set[int], in_range: Bdd) -> Iterator[_Move]:
-        """Yield what the steps that leave the message in transit do to the ``local`` cells."""
+    def _moves(self, link: int, local: set[int], in_range: Bdd) -> Iterator[_Move | None]:
+        """Yield what the steps that leave the message in transit do to the ``local`` cells, and None for a pause."""
         variables = self.variables
         # A step that receives from this link takes another message.
-        aside = partial(variables.renamed, cells=[link], source=0, target=SECOND)
+        aside = variables.assignment({link: variables.of(link, SECOND)})
         for source, step in self._steps:
             written = local & step.scalars.keys()
             if not written:
@@ -255,7 +255,12 @@ class _Proof:
             values = {bit: value for cell in pairs for bit, value in cell}
             if (move := self._projected(step, local, values, states)) is None:
                 states = aside(states)
-                move = states, variables.preimage({bit: aside(value) for bit, value in values.items()}, states)
+                for bit, value in values.items():
+                    values[bit] = aside(value)
+                    spend(DIAGRAM_NODE, value.node_count())  # the renamed nodes may exist already
+                    variables.check_effort()
+                    yield None
+                move = states, variables.preimage(values, states)
             is_possible, effect = move
             yield is_possible & effect(in_range), effect
 

@@ -119,6 +119,11 @@ class TimedWalker:
         return self._arrays["labels"][: self._run.length]
 
     @property
+    def edges(self) -> Int64Array:
+        """The addresses of its edges, which are valid until the next run."""
+        return self._arrays["edges"][: self._run.length]
+
+    @property
     def faults(self) -> int:
         """How many faults have struck in the last run, with its stalls."""
         return self._run.faults
@@ -136,6 +141,24 @@ class TimedWalker:
         """Take a random run, until it violates one of the ``wanted`` predicates or a step fails."""
         return self._walk(wanted, self._max_steps, self._max_steps)
 
+    def branch(self, earlier: Find, events: int) -> Find:
+        """Return a run that goes on at random after so many events of an earlier one. ``edges`` has only the rest."""
+        self._follow(earlier, earlier.script[:events])
+        run = self._run
+        prefix = self._last_run(run.found, earlier.start)
+        if not run.goes_on:
+            return prefix
+        run.set(max_steps=self._max_steps - prefix.steps, random=self._random.getrandbits(64))
+        self.space.kernels.take_timed_run(run, run.location, self._arrays["valuation"])
+        self._finish(earlier.start)
+        rest = self._last_run(run.found, earlier.start)
+        script = np.concatenate([prefix.script, rest.script])
+        return rest._replace(script=script, faults=prefix.faults + rest.faults, steps=prefix.steps + rest.steps)
+
+    def empty_run(self) -> Find:
+        """Return a run without events, from a random start."""
+        return Find(0, self._plan_run(0, self._max_steps, self._max_steps), np.empty((0, 2), np.int64), 0, 0)
+
     def shrink(self, find: Find, events: int) -> Find:
         """Return a run with the same violation, and with as few faults and steps as so many events can find."""
         end = self.work + events // 2
@@ -150,7 +173,7 @@ class TimedWalker:
     def schedule(self, find: Find) -> Schedule:
         """Return the edges of a run, which are valid until the next run."""
         self._follow(find, find.script)
-        edges = self._arrays["edges"][: self._run.length].tolist()
+        edges = self.edges.tolist()
         delays = self._arrays["delays"][: self._run.length].tolist()
         records = (self.space.record(Edge, edge) if edge else None for edge in edges)
         if self.space.lead_in is None:

@@ -1,11 +1,21 @@
 """The places in a state that hold numbers, whether in a variable, a record or a message."""
 
 from collections.abc import Callable, Iterator, Mapping
-from itertools import groupby
+from itertools import chain, groupby
 from typing import Any, NamedTuple
 
 from conclave.language.data.lifted_bounds import slot_name
-from conclave.language.data.types import BagType, FifoType, IntType, MapType, OptionalType, RecordType, Type
+from conclave.language.data.types import (
+    BagType,
+    FifoType,
+    IntType,
+    MapType,
+    OptionalType,
+    Plain,
+    RecordType,
+    SetType,
+    Type,
+)
 from conclave.language.model import Model, State
 from conclave.language.timeouts.timing import timing_of
 
@@ -158,6 +168,18 @@ def _changed(leaf: Any, slot: Slot, encoding: Encoding, change: Callable[[Slot, 
     if isinstance(leaf, tuple):
         return tuple(map(element, leaf))
     return element(leaf - 1) + 1 if leaf else 0  # a place of a bag
+
+
+def ints_in(typ: Type, value: Plain) -> Iterator[int]:
+    """Yield each ``int`` in a value, also those without a slot, as in a set or in the list of a message."""
+    if isinstance(typ, IntType) and typ.is_open:
+        yield value
+    elif isinstance(typ, RecordType):
+        yield from chain.from_iterable(map(ints_in, typ.types, value))
+    elif isinstance(typ, OptionalType) and value is not None:
+        yield from ints_in(typ.element_type, value)
+    elif isinstance(typ, MapType | SetType | BagType | FifoType):
+        yield from (number for part in value for number in ints_in(typ.element_type, part))
 
 
 def slot_values(model: Model, state: State) -> list[tuple[Slot, int]]:

@@ -50,7 +50,8 @@ class ProofAccount:
     """By the name of the proof."""
     failed_limit: float = 0.0
     """The work of the last attempt at the symmetry of zones that was cut short."""
-    _searched: float = 0.0
+    searched: float = 0.0
+    """The work of the current search."""
 
     @property
     def allowed(self) -> float:
@@ -62,12 +63,12 @@ class ProofAccount:
 
     def begin_search(self) -> None:
         self.earned += PREPARATION_SECONDS
-        self._searched = 0.0
+        self.searched = 0.0
 
     def note_search(self, seconds: float) -> None:
         """Record the work of the current search so far. It falls when that search begins again."""
-        self.earned += max(seconds - self._searched, 0.0)
-        self._searched = seconds
+        self.earned += max(seconds - self.searched, 0.0)
+        self.searched = seconds
 
     def charge(self, proof: str, seconds: float) -> None:
         self.spent[proof] = self.spent.get(proof, 0.0) + seconds
@@ -96,6 +97,8 @@ class Budget:
     has_many_zones: bool = False
     """Whether a search of zones has needed its reductions, so that the next one begins with them."""
     proofs: ProofAccount = field(default_factory=ProofAccount)
+    outgrown_seconds: float = 0.0
+    """By the clock, the searches that were repeated with larger sizes. Only the reason of an *unknown* reads it."""
     has_many_states: bool = False
     """Whether the model is too large for the interpreter, however long it takes to compile."""
 

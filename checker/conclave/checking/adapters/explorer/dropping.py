@@ -19,15 +19,14 @@ from conclave.checking.adapters.explorer.obsolete_proof import ObsoleteProof
 from conclave.checking.adapters.explorer.tiers import reporting_once
 from conclave.checking.asking.attempt import Attempt
 from conclave.checking.asking.log import logged_search, note_abandoned
-from conclave.checking.asking.unknown import all_unknown, ran_out_of_memory
+from conclave.checking.asking.unknown import failing_at, ran_out_of_memory
 from conclave.checking.verdicts.states import violation_verdict
 from conclave.engines.search.exploration import Exploration, transition_words
 from conclave.engines.search.restored_runs import FullLink, satisfies
 from conclave.engines.search.search import NoConcreteRun
-from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.verdict import STOPPED_AT_ERROR, Run, Verdict, VerdictBuilder
+from conclave.semantics.results.verdict import Run, Verdict
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.transitions.system import TransitionSystem
 
@@ -118,12 +117,7 @@ class DroppingCheck:
         try:
             return self._check(request, system=self._reduced)
         except FullLink as error:  # the caller asks again with longer links
-            assert error.trace.fault is not None
-            verdict = VerdictBuilder(EXPLORER, request.model).model_error(
-                NO_MODEL_ERROR, error.trace.fault, error.trace
-            )
-            unknown = all_unknown(request, EXPLORER, STOPPED_AT_ERROR)
-            return replace(unknown, verdicts=(verdict, *unknown.verdicts[1:]))
+            return failing_at(request, EXPLORER, error.trace)
         except NoConcreteRun:  # a run lies beyond the horizon, or the graph is no help
             note_abandoned("the answer needs the skipped messages")
         except ReplayError as error:

@@ -1,0 +1,63 @@
+"""What comes before a search does not get in its way, and a result says truly where time and states have come from."""
+
+import time
+from dataclasses import replace
+
+import pytest
+
+from conclave.base.deadline import Deadline
+from conclave.base.stopwatch import COMPILATION, REDUCTIONS, Lap, recording_activities
+from conclave.checking.asking.supervisor import Supervisor
+from conclave.checking.asking.unknown import all_unknown, describe_preparation, out_of_time
+from conclave.checking.dispatch import dispatch
+from conclave.checking.scopes.beside import SideSearches
+from conclave.checking.scopes.few_races import RACES
+from conclave.checking.scopes.random_runs import RANDOM_RUNS
+from conclave.command.show_unknown import unknown_text
+from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.weaker import WeakerAnswer
+from tests.checking.scopes.test_side_searches import Rounds
+
+
+@pytest.mark.parametrize(
+    ("compiling", "proving", "outgrown", "clause"),
+    [
+        (700, 100, 0, "; 70% of it went into compilation"),
+        (200, 400, 0, "; 40% of it went into proofs of reductions"),
+        (100, 0, 800, "; 80% of it went into searches with sizes that were too small"),
+        (200, 200, 300, ""),
+    ],
+)
+def test_an_unknown_blames_what_took_most_of_the_time(compiling, proving, outgrown, clause):
+    request = Request(Rounds(), budget=Budget(outgrown_seconds=outgrown)).with_question(is_single=True)
+    with recording_activities() as activities:
+        activities.update({COMPILATION: Lap(compiling), REDUCTIONS: Lap(proving)})
+        assert describe_preparation(request.until(Deadline(1, time.perf_counter() - 1000))) == clause
+        assert not describe_preparation(request.until(Deadline(None, time.perf_counter() - 1000)))
+
+
+def test_an_unknown_tells_the_answer_for_fewer_nodes_beside_a_closer_one():
+    request = Request(Rounds())
+    result = all_unknown(request, "explorer", out_of_time(request.deadline))
+    answers = WeakerAnswer({"n": 2}, True, ""), WeakerAnswer({"slow_links": 0}, True, "")
+    text = unknown_text(result, replace(result.verdicts[0], weaker=answers), [])
+    assert text.endswith("holds without stalls; holds with n=2")
+
+
+def test_each_zone_but_the_first_is_new_by_one_rule():
+    result = dispatch(Request(Rounds(), properties=["no model error"], prefers_zones=True), "explorer")
+    fresh = {rule.name: rule.fresh for rule in result.rules}
+    assert fresh["announce"] and fresh["hear"]
+    assert sum(fresh.values()) == result.figures.states - 1
+
+
+def test_a_side_search_of_the_same_steps_waits_for_their_compilation(monkeypatch):
+    request = Request(Rounds(), prefers_zones=True)
+    beside = SideSearches(request, "auto", None, dispatch, Supervisor(request, clock=lambda: 20.5))
+    monkeypatch.setattr(Supervisor, "launch", lambda *_: None)
+    beside._schedule(Progress("", activity="compiling"))
+    assert RANDOM_RUNS in beside._tasks and RACES not in beside._tasks
+    beside._schedule(Progress("", states=1))
+    assert RACES in beside._tasks
