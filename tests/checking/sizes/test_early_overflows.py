@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 import pytest
 
-from conclave import Election, Map, Network, Param, Range, Var, invariant, receive, timeout, when
+from conclave import Election, Map, Network, Param, Range, Uniform, Var, invariant, receive, timeout, when
 from conclave.checking import budgets
 from conclave.checking.adapters.explorer.zones import overflows
 from conclave.checking.asking.log import recording
@@ -29,7 +29,7 @@ class Ladder(Election):
     has_fallen = Var(bool)
     noise = Map(Election.Node, Range(4))
 
-    @timeout(by=None, choice=Range(4), after=1)
+    @timeout(by=None, choice=Uniform(Range(4)), after=1)
     def climb(self, choice):
         when(not self.has_fallen and self.height < 6)
         if choice != 0:

@@ -36,7 +36,8 @@ def climbs(walker: TimedWalker, cells: Collection[int], random: Random) -> Itera
                 states = space.column(Location.state, space.column(Edge.target, walker.edges))
                 words = ((space.read(states + 8 * word).view(np.uint64), mask) for word, mask in fields)
                 heights = np.sum([((values & mask) // (mask & -mask)) ** _POWER for values, mask in words], axis=0)
-                if (height := int(heights.max())) >= highest:
+                height = int(heights.max())
+                if height > highest or (height == highest and heights.argmax()):  # else it only prolongs a peak
                     end = len(run.script) - heights.size + int(heights.argmax()) + 1
                     peaks = [*(peaks if height == highest else ()), run._replace(script=run.script[:end])]
                     highest = height

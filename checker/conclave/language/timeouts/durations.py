@@ -7,7 +7,7 @@ each duration that a run really meets.
 
 import operator
 from collections import UserList
-from collections.abc import Callable, Hashable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from fractions import Fraction
 from itertools import count, islice, product
@@ -197,7 +197,7 @@ def longest_named_time(model: Any, limit: int) -> int:
 
 
 def _listed_once(
-    model: Any, timer: Hashable, compute: Callable[[], Duration], numbers: Sequence[int]
+    model: Any, timer: tuple[object, ...], compute: Callable[[], Duration], numbers: Sequence[int]
 ) -> PossibleDurations:
     """Like ``_in_all_states``, unless a copy of the model with the same parameters has tried the same states."""
 
@@ -208,8 +208,8 @@ def _listed_once(
         first = [entry(model._state[name], indices) for name, *indices in sorted(reads)]
         return first, [*map(_is_listed, read_types)], _samples(read_types, numbers)
 
+    known: list[tuple[object, set[Location], object, PossibleDurations]]
     known = memo_of(model).setdefault((timer, tuple(numbers)), [])
-    found: PossibleDurations
     for given, reads, tried, found in known:
         if given == parameters and tried == inputs(reads):
             return found
