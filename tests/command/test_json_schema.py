@@ -36,7 +36,9 @@ LOGS = Path(__file__).parents[1] / "systems" / "logs"
 
 WRITERS = {
     "run rule lines durations": "as_json:run_as_dict as_json:_statistics_as_dict ask_why:replies_as_dict",
-    "property extent limit assumption trial": "as_json:verdict_as_dict as_json:_clocks_as_dict semantics.results.weaker:Trial.as_dict",
+    "property extent limit assumption trial": (
+        "as_json:verdict_as_dict as_json:_clocks_as_dict semantics.results.weaker:Trial.as_dict"
+    ),
     "cutoff": "as_json:cutoffs_as_list",
     "position": "as_json:position_as_dict",
     "warning": "as_json:warning_as_dict",

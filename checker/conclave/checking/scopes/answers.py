@@ -115,7 +115,13 @@ class SideAnswers:
             strongest = tuple(one for k, one in enumerate(answers) if _is_strongest(one, answers[:k], answers))
             reason = verdict.reason if tried is None else map_parts(partial(_with_tried_remedy, tried), verdict.reason)
             yield Weaker(verdict.property, strongest, reason)
-        yield from self.tried
+        yield from (one for one in self.tried if not self._is_outdone(*one))
+
+    def _is_outdone(self, name: str, trial: Trial) -> bool:
+        """Without stalls, an answer for the cold start says more than one from a settled cluster."""
+        scopes = (answer.parameters.keys() for answer in self.weaker.get(name, ()))
+        is_answered = any(changed <= {SLOW_LINKS, LONGEST_STALL} for changed in scopes)
+        return is_answered and trial.kind is TrialKind.SETTLED_WITHOUT_STALL
 
     def _best_remedy(self, model: Model, unknown: set[str]) -> WeakerAnswer | None:
         """Return the answer to recommend: if possible, a violation of an unknown property.
