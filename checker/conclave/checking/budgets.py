@@ -103,6 +103,9 @@ ZONES_PER_HULL = 4.0
 """With so many zones for each location, the hulls get as much work as the exact search, and with more in proportion."""
 MAX_HULL_SHARE = 8.0
 HULL_SHARE_IF_SPURIOUS = 0.1
+EAGER_ZONES = 0.3
+"""If this part of its zones has an eager step, the search with eager steps gets the greatest share."""
+EAGER_SHARE_IF_RARE = 0.05
 HULL_QUESTION_WORK = 3.0
 HULL_QUESTION_FACTOR = 3
 """A question about the graph gets that work, and so many times that of its search."""

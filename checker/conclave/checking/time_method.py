@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from conclave.engines.smt.effort import BOUNDED, METHODS
 from conclave.language.classes.referenced_names import is_mentioned, names_in_user_code
 from conclave.language.data.variant import DRIFT_RULES, ClockSetting, variant_of, with_clocks
+from conclave.language.election import has_leaders
 from conclave.language.faults.clocks import Clocks, has_drift_steps
 from conclave.language.timeouts.rates import drift_rate_of
 from conclave.language.timeouts.timing import timing_of
@@ -27,6 +28,9 @@ WIDENED_BY_DRIFT = ClockSetting(replaces_drift=True)
 """The clocks of the copy that zones search for ``Drift.BUDGET``."""
 
 _OF_DRIFT = (*DRIFT_RULES, "spend_drift", "drifted", "drift_left")
+
+_NODES_FOR_EAGER_STEPS = 5
+"""With fewer nodes, coarse ticks usually end within seconds, and give an exact failover time."""
 
 
 class Primary(Enum):
@@ -162,7 +166,17 @@ def _preferred(request: Request, engine: str, is_fine: bool) -> Primary:
     if request.policy.prefers_zones is not None:
         return without_ticks if request.policy.prefers_zones else Primary.TICKS
     # Even coarse ticks use up the depth of a bounded search.
-    return without_ticks if is_fine or engine == BOUNDED else Primary.TICKS
+    return without_ticks if is_fine or engine == BOUNDED or needs_eager_steps(request) else Primary.TICKS
+
+
+def needs_eager_steps(request: Request) -> bool:
+    """Return whether so many nodes send that ticks are hopeless, and nothing is known to rule out eager steps."""
+    model = request.model
+    if not request.policy.may_use_hulls or not has_leaders(model) or len(model.Node) < _NODES_FOR_EAGER_STEPS:
+        return False
+    from conclave.engines.zones.locality import may_be_local
+
+    return may_be_local(model)
 
 
 def _fallback(request: Request) -> Fallback:

@@ -21,7 +21,7 @@ from conclave.semantics.results.covering import describe_limits
 from conclave.semantics.results.cutoffs import CutoffKind
 from conclave.semantics.results.election_properties import unclaimed_among
 from conclave.semantics.results.notes import AlmostSureNote, AssumptionNote, AuthorNote, DetailNote, TimeNote
-from conclave.semantics.results.scope_text import BY_HULLS, SKIPS_IGNORED, Method, describe_runs, summarize_runs
+from conclave.semantics.results.scope_text import DETAILS_OF_SEARCH, Method, describe_runs, summarize_runs
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 Phrases = dict[str, tuple[str, ...]]
@@ -171,7 +171,7 @@ def _runs(verdict: Verdict, result: Run, verbose: bool) -> Iterator[str]:
     if verbose or not any(cutoff.kind is CutoffKind.EARLY_TIMEOUTS for cutoff in verdict.bounded_by):
         yield next((one.condition for one in assumed if one.condition), extent.setting.early_timeouts)
     if verbose or not verdict.is_beside_explorer or not extent.is_confirmed:
-        yield from (_MethodPhrase(one) for one in extent.details if verbose or one not in (SKIPS_IGNORED, BY_HULLS))
+        yield from (_MethodPhrase(one) for one in extent.details if verbose or one not in DETAILS_OF_SEARCH)
 
 
 def _listed_assumptions(proof: Verdict) -> list[Assumption]:

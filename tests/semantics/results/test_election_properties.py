@@ -135,7 +135,7 @@ def test_suites_ignore_unclaimed_properties(tmp_path: Path) -> None:
     (configuration,) = read_suite(file).configurations
     assert check_one(configuration, SuiteOptions(1 << 28)).differences == ()
     checked = check_one(configuration, SuiteOptions(1 << 28, ("termination",)))
-    assert checked.as_expected and checked.run is not None and checked.run.violated
+    assert [entry.subject for entry in checked.differences] == ["termination"]  # once it is named, it counts
     file.write_text(text + 'expect = { termination = "violated" }\n')
     (configuration,) = read_suite(file).configurations
     assert (

@@ -68,6 +68,7 @@ class Zone(Struct):
     level: int  # -1 once it is covered
     number: int  # in the graph; for a covered zone, the address of the zone that covers it
     covers: Longs  # by successor: the zone that has covered it, as from ``covering_zone``; 0 if it is not taken
+    # With a lookahead, the edge of each successor follows these.
 
 
 class PassedList(Struct):
@@ -94,6 +95,8 @@ class ZoneSet(Struct):
         Longs  # by label: where a location's description says whether the delivery is pending; 0 if it always is
     )
     takes_races: Bytes  # by location
+    lookahead: int  # its ``Lookahead``, if it has the edges of ``kernels_eager.py``; or 0
+    takes_eager_steps: int
     is_excluded: Bytes  # by the number of a representative
     first_excluded: int  # so are all from this number on
     is_symmetric: int
@@ -114,6 +117,8 @@ class ZoneSet(Struct):
     reached: int  # the number of their locations
     transitions: int
     work: int
+    expanded: int  # with a lookahead: the zones that it has expanded
+    eager_zones: int  # those of them that have had an eager step
 
     longest_outage: int
     worst: int  # its location

@@ -46,7 +46,7 @@ from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.limits import FROM_SETTLED, limit_of_races, without_bars
 from conclave.semantics.results.reasons import COLD_START, Rerun, detail, with_remedies
 from conclave.semantics.results.refutation import confirm_violation
-from conclave.semantics.results.scope_text import BY_HULLS, SKIPS_IGNORED, Extent, Method
+from conclave.semantics.results.scope_text import BY_HULLS, SKIPS_IGNORED, WITH_EAGER_STEPS, Extent, Method
 from conclave.semantics.results.verdict import (
     STOPPED_AT_ERROR,
     Outcome,
@@ -79,7 +79,6 @@ class ZoneFindings:
         self._conditions = conditions
         self._states = request.selection.states
         self._space = search.space
-        self.search = search.from_start(initial_locations(search.space))
         self.verdicts: dict[str, Verdict] = {}
         self.undecided: list[str] = []
         self.lasting_leader: Verdict | None = None
@@ -87,6 +86,10 @@ class ZoneFindings:
         """The graph, once the search is complete and audited."""
         self._violating: dict[str, int] = {}
         """For each violated invariant, the location to which a run was sought last."""
+        self._begin(search)
+
+    def _begin(self, search: ZoneSearch) -> None:
+        self.search = search.from_start(initial_locations(search.space))
         self._tested = 0
         self._unreached = np.empty(0, np.int64)
         """The violating locations that only another search of the same space has reached."""
@@ -185,7 +188,7 @@ class ZoneFindings:
         runs = ZoneRuns(ZoneGraph(self.search), self._model, self._conditions, self._is_last)
         if self._is_last:
             self._prepare_figure(runs, background)
-            self._audit(walks)
+            self._audit(runs.zones, walks)
         self.runs = runs
         builder = self.builder
         for name, early in self.verdicts.items():  # these were found while the search was under way
@@ -256,11 +259,11 @@ class ZoneFindings:
         finally:
             self.search.abandon()
 
-    def _audit(self, walks: Ahead[list[Visit]]) -> None:
+    def _audit(self, zones: ZoneGraph, walks: Ahead[list[Visit]]) -> None:
         with activity(AUDIT):
             is_folded = self._space.automaton.is_folded
             zones_per_run = _ZONES_PER_AUDIT * (4 if is_folded else 1)  # its runs are longer, and have long links
-            count = AUDITS[min(self.search.fields.stored // zones_per_run, len(AUDITS) - 1)]
+            count = AUDITS[min(zones.zones.size // zones_per_run, len(AUDITS) - 1)]
             audit_zones(self.search, walks.results(count))
         if self._request.tactics.gaps is not None:
             from conclave.engines.audit.gaps import audit_gaps
@@ -316,6 +319,8 @@ class ZoneFindings:
         details = [SKIPS_IGNORED] if system.ignored else []
         if self.search.approximation is Approximation.HULLS:
             details.append(BY_HULLS)
+        if self.search.eager is not None:
+            details.append(WITH_EAGER_STEPS)
         of_start = () if self._space.lead_in is None else (FROM_SETTLED,)
         extent = Extent(Method.PARTIAL, self.search.fields.stored, details=tuple(details), limits=of_start, unit="zone")
         if self.runs is not None:
@@ -341,7 +346,7 @@ def in_scope(zones: ZoneGraph, scope: Scope) -> BoolArray:
     busy = space.labels_of(lambda move: move.kind is not Kind.IDLING and not is_checked_if_enabled(move.rule, scope))
     phases = space.automaton.phases
     if phases is None or phases.boundary is None:
-        return zones.is_expanded & ~has_timer & ~zones.enabling(busy)
+        return zones.is_expanded & ~has_timer & ~zones.enabling(busy) & ~zones.has_bars()
 
     # The boundary of a Truncation never rests. So a state does if nothing else happens in a whole round of its phases.
     crossings = space.labels_of(lambda move: move.kind is Kind.CROSSING)

@@ -75,8 +75,16 @@ def _gain(exact: ZoneSearch) -> float:
 class HullFindings(ZoneFindings):
     """The search of hulls on the locations of an exact search. Its ``verdicts`` lack what it leaves open."""
 
-    def __init__(self, request: Request, model: Model, conditions: Conditions, exact: ZoneFindings) -> None:
-        super().__init__(request, model, conditions, ZoneSearch(exact.search.space, approximation=Approximation.HULLS))
+    def __init__(
+        self,
+        request: Request,
+        model: Model,
+        conditions: Conditions,
+        exact: ZoneFindings,
+        search: ZoneSearch | None = None,
+    ) -> None:
+        search = search or ZoneSearch(exact.search.space, approximation=Approximation.HULLS)
+        super().__init__(request, model, conditions, search)
         self._exact = exact
         self.is_over = False
         self._spurious: set[str] = set()
@@ -89,11 +97,13 @@ class HullFindings(ZoneFindings):
         space = self._space
         if self.is_over or space.memory > space.fields.limit - space.fields.free:
             return False
-        exact = self._exact.search
-        share = min(_gain(exact), threshold(budgets.MAX_HULL_SHARE, low=100.0))
+        return self.search.seconds < self._share() * self._exact.search.seconds
+
+    def _share(self) -> float:
+        """Return its work as a multiple of that of the exact search."""
         if self._spurious - self._exact.verdicts.keys():  # the exact search is needed in any case
-            share = budgets.HULL_SHARE_IF_SPURIOUS
-        return self.search.seconds < share * exact.seconds
+            return budgets.HULL_SHARE_IF_SPURIOUS
+        return min(_gain(self._exact.search), threshold(budgets.MAX_HULL_SHARE, low=100.0))
 
     def are_enough(self) -> bool:
         """Return whether the exact search may end. It gets some more work if it may have a sharper answer."""
@@ -102,7 +112,11 @@ class HullFindings(ZoneFindings):
             needed.add(NO_STARVED_TIMEOUT.name)
         if self.runs is None or not needed <= self.verdicts.keys() | self._exact.verdicts.keys():
             return False
-        return self._are_sharp or self._exact.search.seconds > self._exact_work_at_end + budgets.WORK_AFTER_HULLS
+        return self._are_sharp or self._exact.search.seconds > self._exact_work_at_end + self._work_afterwards
+
+    @property
+    def _work_afterwards(self) -> float:
+        return budgets.WORK_AFTER_HULLS
 
     @cached_property
     def _are_sharp(self) -> bool:

@@ -21,7 +21,7 @@ from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
 from conclave.engines.zones.loops import LoopQuery
 from conclave.engines.zones.schedule import schedule_to, stay_in
-from conclave.engines.zones.search import BATCH, Approximation, ZoneSearch, has_outage, initial_locations
+from conclave.engines.zones.search import BATCH, ZoneSearch, has_outage, initial_locations
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.data.variant import variant_of
 from conclave.language.isolation import restarts_outage
@@ -42,7 +42,7 @@ class Outages:
         space = self._space = zones.space
         self._zones = zones
         self._model = model
-        self._has_hulls = zones.search.approximation is Approximation.HULLS
+        self._has_hulls = zones.search.has_unreal_paths
         self.real_graphs: Callable[[], Iterable[ZoneGraph]] = tuple
         """Returns graphs with only real runs, in which one may attain the longest outage of the hulls."""
         self._goes_on = space.labels_of(lambda move: not restarts_outage(model, move.rule))

@@ -1,0 +1,128 @@
+"""Proves the properties of an election by hulls with eager steps (``engines/zones/kernels_lookahead.py``).
+
+Each run of the model has a reordered twin that follows a path of this graph. The twin has the same leaders at the same
+times, and in each node it follows whomever the run follows. So the argument of ``hulls.py`` carries over for these:
+
+* Uniqueness, termination, *leader within* and the failover time read only the leaders, and who is up.
+  So does validity, if the right to lead is in a node's ``View``.
+* Recovery also asks of each node that it follows nobody else from some time on.
+* A quiescent state has no step to reorder, so it is in the graph, up to the variables of nodes that are down.
+* *No dead end* follows from recovery with a lasting leader, unless a step that is no fault can prevent elections.
+* An invariant that reads nothing which a node's step writes.
+
+A twin needs finitely many eager steps for each step of its run, so the graph must have no cycle of eager steps.
+A run may also loop within one instant and be fair, while its twin is not. So such a loop counts whether it is fair or
+not (``loops.py``), and the exact search decides what it means.
+
+All else stays open, and so does every claim that something never happens, other than the properties.
+"""
+
+from collections.abc import Callable
+from functools import partial
+
+from conclave.base.stopwatch import AUDIT, activity
+from conclave.checking import budgets
+from conclave.checking.adapters.explorer.zones.ahead import Ahead
+from conclave.checking.adapters.explorer.zones.findings import AUDITS, ZoneFindings
+from conclave.checking.adapters.explorer.zones.hulls import HullFindings
+from conclave.checking.adapters.explorer.zones.temporal import Conditions
+from conclave.checking.asking.background import Background
+from conclave.checking.time_method import needs_eager_steps
+from conclave.engines.zones.audit import Visit, random_walk
+from conclave.engines.zones.eager_audit import audit_eager_steps
+from conclave.engines.zones.graph import ZoneGraph
+from conclave.engines.zones.locality import Locality
+from conclave.engines.zones.lookahead import EagerSteps
+from conclave.engines.zones.search import Approximation, ZoneSearch
+from conclave.language.election import has_lasting_cuts
+from conclave.language.model import Model
+from conclave.language.properties import Property, TemporalProperty
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
+from conclave.specs import election
+from conclave.specs.operation import leader_within
+
+_KEPT = (
+    election.uniqueness,
+    election.termination,
+    election.recovery,
+    election.agreement,
+    election.no_dead_leader,
+    election.no_stuck_state,
+    leader_within,
+)
+
+
+class EagerFindings(HullFindings):
+    """The search of hulls with eager steps, in a space of its own. It takes turns with an exact search."""
+
+    def __init__(
+        self, request: Request, model: Model, conditions: Conditions, exact: ZoneFindings, locality: Locality
+    ) -> None:
+        # It has the memory that the graph of the exact search would need.
+        space = exact.search.space.with_bars(request.memory // 4)
+        search = ZoneSearch(space, approximation=Approximation.HULLS, eager=EagerSteps(space, locality))
+        super().__init__(request, model, conditions, exact, search)
+        self._locality = locality
+
+    @property
+    def is_promising(self) -> bool:
+        """Whether it is under way, and most of its zones have an eager step."""
+        fields = self.search.fields
+        is_young = self.search.seconds < budgets.WORK_BEFORE_HULLS
+        return not self.is_over and (is_young or fields.eager_zones >= budgets.EAGER_ZONES * fields.expanded)
+
+    def _share(self) -> float:
+        return budgets.MAX_HULL_SHARE if self.is_promising else budgets.EAGER_SHARE_IF_RARE
+
+    @property
+    def _work_afterwards(self) -> float:
+        return 0 if needs_eager_steps(self._request) else super()._work_afterwards
+
+    def advance(self, walks: Ahead[list[Visit]], background: Background) -> None:
+        """Search for a slice. If the hulls end without all that they might prove, begin again without them."""
+        super().advance(walks, background)
+        if self.is_over and self.search.approximation is Approximation.HULLS and self._may_prove_more():
+            self.begin_without_hulls()
+
+    def begin_without_hulls(self) -> None:
+        self.is_over = False
+        self._spurious.clear()
+        self._begin(ZoneSearch(self._space, eager=self.search.eager))
+
+    def _may_prove_more(self) -> bool:
+        known = self.verdicts.keys() | self._exact.verdicts.keys()
+        return any(prop.name not in known and self._keeps(prop) for prop in self._request.selection.properties)
+
+    def decide(self, walks: Ahead[list[Visit]], background: Background) -> None:
+        if not ZoneGraph(self.search).has_cycle_of_eager_steps():
+            super().decide(Ahead(AUDIT, partial(random_walk, self.search, self._model)), background)
+
+    def _audit(self, zones: ZoneGraph, walks: Ahead[list[Visit]]) -> None:
+        with activity(AUDIT):
+            audit_eager_steps(zones, walks.results(AUDITS[0]))
+
+    def _record(self, prop: Property | TemporalProperty, decide: Callable[[], Verdict]) -> None:
+        assert self.runs is not None
+        if prop.function is election.uniqueness and election.has_equal_terms in self.runs.unreached:
+            return  # two nodes may share a term only in an order that is left out
+        if prop.function is election.no_dead_end:
+            if self._recovery_implies_way_out():
+                super()._record(prop, lambda: self.builder.build(prop, Outcome.HOLDS))
+        elif self._keeps(prop):
+            super()._record(prop, decide)
+
+    def _keeps(self, prop: Property | TemporalProperty) -> bool:
+        if prop.function is election.validity:
+            return self._locality.shows_validity
+        if isinstance(prop, TemporalProperty) or prop.function in _KEPT:
+            return prop.function in _KEPT or prop is NO_STARVED_TIMEOUT
+        predicate = self._space.system.predicates[self._states.index(prop)]
+        return not prop.is_about_steps and all(map(self._locality.is_invisible, (predicate.value, predicate.error)))
+
+    def _recovery_implies_way_out(self) -> bool:
+        model = self._locality.automaton.control.model
+        recovery = self.verdicts.get("recovery")
+        is_lasting = recovery is not None and recovery.is_proof and not model.takes_turns()
+        return is_lasting and not has_lasting_cuts(model) and self._locality.only_faults_prevent_elections
