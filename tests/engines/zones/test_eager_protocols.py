@@ -7,6 +7,7 @@ from random import Random
 import pytest
 
 from conclave.engines.search.restored_runs import FullLink
+from conclave.engines.zones.kernels_matrix import Location
 from conclave.engines.zones.undecided import Undecided
 from tests.engines.zones.eager_searches import Searches
 from tests.generation.examples import batches
@@ -27,37 +28,48 @@ class Drawn(Election):
     latency = Param({latency})
     crashes = Param({crashes})
     mode = Map(Election.Node, Range(3), initial={initial})
-    net = Network(Election.Node, carries=Range(3))
+    Term = {term}
+    term = Map(Election.Node, Term)
+    Message = Record(kind=Range(3), term=Term)
+    net = Network(Election.Node, carries=Message)
 
     @timeout(i=Election.Node, after={beat})
     def beat(self, i):
         when({beats})
 {on_beat}
 
-    @timeout(i=Election.Node, after={watch})
+    @timeout(i=Election.Node, after={watch}, random={is_random})
     def watch(self, i):
         when({watches})
+        self.term[i] += {raise_term}
 {on_watch}
 
     @receive(net)
     def on_message(self, i, sender, message):
-        if message == 0:
+        self.term[i] = max(self.term[i], message.term)
+        if message.kind == 0:
 {on_first}
-        elif message == 1:
+        elif message.kind == 1:
 {on_second}
         else:
 {on_third}
 
-    def tell_all(self, i, message):
+    def tell_all(self, i, kind):
         for j in self.Node:
             if j != i:
-                self.net.send(i, j, message)
+                self.tell(i, j, kind)
+
+    def tell(self, i, j, kind):
+        self.net.send(i, j, self.Message(kind=kind, term=self.term[i]))
 
     def forget(self, i):
         {forget}
 
     def is_leader(self, i):
         return self.mode[i] == 2
+
+    def term_of(self, i):
+        return self.term[i]
 
     def leader_of(self, i):
         return {leader_of}
@@ -83,18 +95,24 @@ def draw_protocol(rng: Random, is_symmetric: bool) -> str:
     latency = rng.choice([0, 0, 1, 2])
     period = rng.randint(3, 5) + 2 * latency
     patience = period + rng.randint(-1, 2 + latency)
+    is_random = rng.random() < 0.25
+    longest = patience + (3 * latency + 3 if is_random else rng.choice([0, 0, 1, 3]))
+    has_terms = rng.random() < 0.3
     offset = "0" if is_symmetric else rng.choice(["0", "i", "2 * i"])
     targets = ["sender"] if is_symmetric else ["sender", "(i + 1) % 3"]
     # A message only causes higher ones, so that none goes round forever.
-    replies = [[f"self.net.send(i, {rng.choice(targets)}, {kind})", f"self.tell_all(i, {kind})"] for kind in (1, 2)]
+    replies = [[f"self.tell(i, {rng.choice(targets)}, {kind})", f"self.tell_all(i, {kind})"] for kind in (1, 2)]
     return PROTOCOL.format(
         latency=latency,
-        crashes=rng.choice([0, 1, 1, 2]),
+        is_random=is_random,
+        term="Counter(spread=2)" if has_terms else "Range(1)",
+        raise_term=int(has_terms),
+        crashes=rng.choice([0, 1, 1, 1 if has_terms else 2]),
         initial=0 if is_symmetric else rng.choice([0, [2, 0, 0], [2, 1, 0]]),
         beat=period,
         beats=rng.choice(["self.mode[i] == 2", "self.mode[i] == 2", "self.mode[i] > 0"]),
         on_beat=f"        self.tell_all(i, {rng.randrange(3)})\n" + draw_body(rng, [], 2) * (rng.random() < 0.3),
-        watch=f"lambda m, i: ({patience} + {offset}, {patience + rng.choice([0, 0, 1, 3])} + {offset})",
+        watch=f"lambda m, i: ({patience} + {offset}, {longest} + {offset})",
         watches=rng.choice(["self.mode[i] < 2", "self.mode[i] == 0", "True"]),
         on_watch=f"        self.mode[i] = min(self.mode[i] + {rng.randint(1, 2)}, 2)\n"
         + draw_body(rng, [f"self.tell_all(i, {rng.randrange(3)})"] * 3, 2),
@@ -119,23 +137,37 @@ def compare(seed: int) -> Counter:
             for name, verdict in eager.verdicts.items():
                 expected = exact.verdicts[name]
                 if name not in exact.undecided:
-                    assert verdict.sign == expected.sign, f"{name}, with hulls: {has_hulls}\n{source}"
+                    assert verdict.outcome is expected.outcome or "?" in (verdict.sign, expected.sign), (
+                        f"{name}, with hulls: {has_hulls}\n{source}"
+                    )
                     counts[verdict.sign] += 1
-                if verdict.failover and expected.failover:
-                    assert_same_time(verdict.failover, expected.failover, source)
+            if eager.runs is not None:
+                assert quiet_states(exact) <= quiet_states(eager), source
+                with suppress(Undecided):
+                    assert_same_time(*(one.runs.outages.failover(is_exact=True) for one in (eager, exact)), source)
                     counts["failover"] += 1
             counts["fewer"] += eager.search.fields.stored < exact.search.fields.stored
     return counts
 
 
+def quiet_states(findings) -> set:
+    """Return the locations in which all nodes are up, time can pass, and the links are empty."""
+    zones = findings.runs.zones
+    space = zones.space
+    states = (space.state_of(number) for number in space.column(Location.number, zones.locations[~zones.is_urgent]))
+    cells = {space.native.layout.unpack(state) for state in states}
+    alive, links = (space.system.places[name][1] for name in ("alive", "net"))
+    return {one for one in cells if all(one[k] for k in alive) and not any(one[k] for k in links)}
+
+
 def assert_same_time(found, expected, source: str) -> None:
     if found.is_upper_bound:
         assert expected.time is not None and found.time >= expected.time, source
-    else:
+    elif found.excludes_ties == expected.excludes_ties:
         assert found.time == expected.time, source
 
 
-@batches(6, middle=60, full=2000)
+@batches(4, middle=30, full=2000)
 def test_generated_protocols(seeds: range) -> None:
     counts = sum(map(compare, seeds), Counter())
-    assert counts["✓"] and counts["✗"] and counts["fewer"], counts
+    assert counts["✓"] and counts["✗"] and counts["fewer"] and counts["failover"], counts

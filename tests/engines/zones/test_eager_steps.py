@@ -165,7 +165,7 @@ class NextTerms(Trio):
     """Two leaders raise their terms, and the lower one may do so first."""
 
     sends = ((), (), ((0, 3), (1, 2)))
-    x = Map(Election.Node, Range(8), initial=[2, 1, 0])
+    x = Map(Election.Node, Range(8), initial=[2, 1, 1])
     leads = Map(Election.Node, bool, initial=[True, True, False])
 
     def term_of(self, i):
@@ -530,9 +530,13 @@ def test_a_doomed_node_is_not_quiescent():
                 self.net.send(2, 1, 0)
 
         def leader_of(self, i):
-            return 0
+            return 0 if i != 2 or self.x[i] == 1 else None
 
-    assert Searches(Acknowledges(), ["agreement"]).eager().runs.zones.has_bars().any()
+        def can_elect(self):
+            return self.is_alive(0)
+
+    eager = Searches(Acknowledges(), ["agreement"]).eager()
+    assert eager.runs.zones.has_bars().any() and eager.verdicts["agreement"].is_proof
 
 
 @pytest.mark.parametrize("name", ["is_in_order", "validity"])

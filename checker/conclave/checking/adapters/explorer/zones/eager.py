@@ -10,6 +10,9 @@ times, and in each node it follows whomever the run follows. So the argument of 
 * *No dead end* follows from recovery with a lasting leader, unless a step that is no fault can prevent elections.
 * An invariant that reads nothing which a node's step writes.
 
+Random timers are never eager, so the twin has the same ties. No step in a window exceeds the spread of a counter, and
+the lowest counter never falls, so the twin of a run within that bound is within it, too.
+
 A twin needs finitely many eager steps for each step of its run, so the graph must have no cycle of eager steps.
 A run may also loop within one instant and be fair, while its twin is not. So such a loop counts whether it is fair or
 not (``loops.py``), and the exact search decides what it means.
