@@ -8,6 +8,7 @@ import pytest
 
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.zones.kernels_matrix import Location
+from conclave.engines.zones.search import invariant_of
 from conclave.engines.zones.undecided import Undecided
 from tests.engines.zones.eager_searches import Searches
 from tests.generation.examples import batches
@@ -154,8 +155,10 @@ def quiet_states(findings) -> set:
     """Return the locations in which all nodes are up, time can pass, and the links are empty."""
     zones = findings.runs.zones
     space = zones.space
-    states = (space.state_of(number) for number in space.column(Location.number, zones.locations[~zones.is_urgent]))
-    cells = {space.native.layout.unpack(state) for state in states}
+    cells = set()
+    for zone, location in zip(zones.zones[~zones.is_urgent], zones.locations[~zones.is_urgent], strict=True):
+        if (-space.dbm_of(zone)[0] < invariant_of(space, location))[1:].all():
+            cells.add(space.native.layout.unpack(space.state_of(space.record(Location, location).number)))
     alive, links = (space.system.places[name][1] for name in ("alive", "net"))
     return {one for one in cells if all(one[k] for k in alive) and not any(one[k] for k in links)}
 

@@ -27,6 +27,9 @@ A search may have an ``Approximation`` (``search.py``). With one convex *hull* f
 perhaps more; with few races (``races.py``), it has only real runs, but not all.
 ``checking/adapters/explorer/zones/hulls.py`` uses both, and says which proofs carry over.
 
+A search may also take *eager steps*, and then has each run in some order.
+``checking/adapters/explorer/zones/eager.py`` says which proofs that keeps.
+
 The files:
 
 * The automaton: ``clocks.py`` says which clocks a location has, and ``automaton.py`` gives each step its guard.
@@ -40,6 +43,9 @@ The files:
 * ``Timer`` and ``Instant``: ``comparisons.py`` finds what a model asks of them, and ``phases.py`` makes clocks of that.
   Any other use raises an exception of ``undecided.py``, at the line that ``places.py`` finds.
   ``ways_out.py`` proves that their loops are no dead ends, and ``instant_clocks.py`` says on which clock each one ages.
+* Eager steps: ``locality.py`` divides the automaton among its nodes, and ``lookahead.py`` makes tables of that.
+  ``kernels_effects.py`` takes a step of one node alone, ``kernels_lookahead.py`` has the rule, and
+  ``kernels_eager.py`` has the edges. ``eager_audit.py`` tests the result.
 * A stall of any length: ``folding.py`` says how links fold, and ``kernels_folding.py`` does it.
 * Random runs with a single valuation, which only refute: ``kernels_runs.py`` takes them, and ``runs.py`` shrinks them.
   ``kernels_lassos.py`` and ``lassos.py`` do so for runs with a loop, on which ``run_formulas.py`` evaluates LTL.
