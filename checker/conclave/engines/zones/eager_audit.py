@@ -67,7 +67,9 @@ def _audit_eager_step(zones: ZoneGraph, vertex: int, label: int) -> None:
     before = ZoneGraph(search)
     for transition in range(0, before.edges.size, before.edges.size // _TRANSITIONS_PER_STEP + 1):
         edge = space.record(Edge, before.edges[transition])
-        first, second = (_after(space, edge.source, *order) for order in ((label, edge.label), (edge.label, label)))
+        first, second = (
+            _after(space, int(edge.source), *order) for order in ((label, edge.label), (edge.label, label))
+        )
         if space.fields.obstacle:  # a link is too short for this order
             search.abandon()
         elif first is not None and second is not None and first != second:
@@ -84,5 +86,6 @@ def _after(space: ZoneSpace, address: int, *labels: int) -> int | None:
         enabled = space.array(location.labels, location.fanout, np.int32).tolist()
         if label not in enabled:
             return None
-        address = space.record(Edge, space.kernels.edge_of(space.fields, address, enabled.index(label), 0)).target
+        edge = space.record(Edge, space.kernels.edge_of(space.fields, address, enabled.index(label), 0))
+        address = int(edge.target)
     return address

@@ -125,7 +125,7 @@ class EagerFindings(HullFindings):
         return not prop.is_about_steps and all(map(self._locality.is_invisible, (predicate.value, predicate.error)))
 
     def _recovery_implies_way_out(self) -> bool:
-        model = self._locality.automaton.control.model
+        model = self._locality.model
         recovery = self.verdicts.get("recovery")
         is_lasting = recovery is not None and recovery.is_proof and not model.takes_turns()
         return is_lasting and not has_lasting_cuts(model) and self._locality.only_faults_prevent_elections
