@@ -87,7 +87,9 @@ SIZING_STATES = 3_000_000
 """State limit of a search that only determines sizes, for which the user waits a few seconds at most."""
 WORK_BEFORE_SIZING_RUNS = 2.5
 ZONE_WORK_BEFORE_SIZING_RUNS = 12.0
-"""After so much work on ticks or zones, 5 to 10 s, timed runs take a second or two to test the sizes of a search."""
+"""After so much work on ticks or zones, 5 to 10 s, timed runs take a second or two to test the sizes of a search.
+They do so again whenever that work doubles.
+"""
 TICK_STATES = 5_000_000
 """The limit for what zones leave undecided: some seconds. After a violation, it is a tenth of that."""
 MAX_FOLDED_ZONES = 150_000

@@ -63,16 +63,18 @@ class Stairs(Ladder):
 
 def test_climbs_find_an_overflow_that_plain_runs_miss(monkeypatch):
     request = Request(Ladder())
-    trace = overflows.overflowing_run_of_ticks(request, drops_messages=False)
+    trace = overflows.overflowing_run_of_ticks(request, drops_messages=False, trial=1)
     assert (trace.fault.size.name, trace.fault.needed) == (INT_SIZE, 5)
-    monkeypatch.setattr(overflows, "_failures_of_climbs", lambda _: [])
-    assert overflows.overflowing_run_of_ticks(request, drops_messages=False) is None
+    monkeypatch.setattr(overflows, "_failures_of_climbs", lambda *_: [])
+    assert overflows.overflowing_run_of_ticks(request, drops_messages=False, trial=1) is None
 
 
-@pytest.mark.parametrize(("work", "is_predicted"), [(0, True), (1000, False)])
+@pytest.mark.parametrize(("work", "is_predicted"), [(0.0001, True), (1000, False)])
 def test_a_long_search_of_ticks_does_not_wait_for_its_overflow(monkeypatch, work, is_predicted):
     monkeypatch.setattr(budgets, "WORK_BEFORE_SIZING_RUNS", work)
     monkeypatch.setattr(memory_search, "FIRST_MILESTONE", 10)
+    monkeypatch.setattr(overflows, "_CLIMBING_EVENTS", 0)
+    monkeypatch.setattr(overflows, "_EVENTS", 2000)
     with recording() as log:
         result = dispatch(Request(Stairs(), prefers_zones=False, threads=1).with_question(is_single=True), "explorer")
     assert result.holds

@@ -19,25 +19,28 @@ def check_unless_outgrown(request: Request, check: Callable[[Request], Run]) -> 
     """Return the result of ``check``, or the overflow of an ``int``. That of a capacity goes to the listener."""
     budget = request.tactics.budget
     search = Attempt()
-    predicted: list[Trace | None] = []
+    trials = {0}
+    predicted: Trace | None = None
 
     def watch(progress: Progress) -> None:
+        nonlocal predicted
         request.report_progress(progress)
-        is_long = progress.transitions and budget.proofs.searched >= budgets.WORK_BEFORE_SIZING_RUNS
-        if predicted or not is_long or progress.is_between_milestones:
+        trial = int(budget.proofs.searched / budgets.WORK_BEFORE_SIZING_RUNS).bit_length()
+        if trial in trials or not progress.transitions or progress.is_between_milestones:
             return
         from conclave.checking.adapters.explorer.zones.overflows import overflowing_run_of_ticks
 
-        predicted.append(None)
+        trials.add(trial)
+        predicted = None
         with suppress(OutOfTime), interruptible(request.deadline):
-            predicted[0] = overflowing_run_of_ticks(request, budget.drops_messages)
-        if (trace := predicted[0]) is not None:
-            assert isinstance(trace.fault, Overflow) and request.listener.on_overflow is not None
-            if not trace.fault.size.keyword:
-                search.abandon(f"{trace.fault.size.name} outgrew its size in a random run")
-            request.listener.on_overflow(trace)
+            predicted = overflowing_run_of_ticks(request, budget.drops_messages, trial)
+        if predicted is not None:
+            assert isinstance(predicted.fault, Overflow) and request.listener.on_overflow is not None
+            if not predicted.fault.size.keyword:
+                search.abandon(f"{predicted.fault.size.name} outgrew its size in a random run")
+            request.listener.on_overflow(predicted)
 
     with search:
         return check(request.with_listener(on_progress=watch))
-    assert predicted[0] is not None
-    return failing_at(request, EXPLORER, predicted[0])
+    assert predicted is not None
+    return failing_at(request, EXPLORER, predicted)

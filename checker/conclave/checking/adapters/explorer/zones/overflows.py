@@ -38,7 +38,7 @@ _EVENTS_PER_LOCATION = 40
 """A new location costs as much as so many events, so the climbs take one or two seconds with any number of nodes."""
 
 
-def overflowing_run_of_ticks(request: Request, drops_messages: bool) -> Trace | None:
+def overflowing_run_of_ticks(request: Request, drops_messages: bool, trial: int) -> Trace | None:
     """Return a run that exceeds an open size of a search of ticks. That takes a compilation for the timed runs."""
     if method_of_timed_runs(request).obstacles:
         return None
@@ -48,14 +48,17 @@ def overflowing_run_of_ticks(request: Request, drops_messages: bool) -> Trace | 
         model = gaps.real if gaps else with_dead_counters_of(control.model, request.model)
         # These runs keep all messages, so they say nothing about the links of a search that drops some.
         ignored = model.networks if drops_messages else ()
-        return overflowing_run(Automaton(control), model, request.memory, may_climb=True, ignored=ignored)
+        return overflowing_run(Automaton(control), model, request.memory, trial, ignored)
     return None
 
 
 def overflowing_run(
-    searched: ZoneSpace | Automaton, model: Model, memory: int, may_climb: bool, ignored: Container[str] = ()
+    searched: ZoneSpace | Automaton, model: Model, memory: int, trial: int, ignored: Container[str] = ()
 ) -> Trace | None:
-    """Return a run that exceeds an open size. It begins where the searches of a space do, and drops what they drop."""
+    """Return a run that exceeds an open size. It begins where the searches of a space do, and drops what they drop.
+
+    trial: the seed. After the first, which is 0, the runs also drive the numbers up.
+    """
     automaton = searched.automaton if isinstance(searched, ZoneSpace) else searched
     has_real_numbers = automaton.system.gaps is None
     sizes = {size for size in open_sizes(model) if size.keyword or (size.is_int and has_real_numbers)}
@@ -64,14 +67,14 @@ def overflowing_run(
         return None
     memory = min(memory, budgets.TIMED_RUNS_BYTES)
     shared = (searched.native, searched.lead_in) if isinstance(searched, ZoneSpace) else ()
-    walker = TimedWalker(automaton, memory, TIMED_STEPS, Random(0), check_deadlines, *shared)
+    walker = TimedWalker(automaton, memory, TIMED_STEPS, Random(trial), check_deadlines, *shared)
     failures = []
     events = threshold(_EVENTS, low=2000)
     while walker.work < events:
         if (find := walker.walk(0)) is not None:
             failures.append(find)
-    if not failures and may_climb and any(size.is_int for size in sizes):
-        failures = _failures_of_climbs(walker)
+    if not failures and trial and any(size.is_int for size in sizes):
+        failures = _failures_of_climbs(walker, Random(trial))
     if not failures:
         return None
 
@@ -80,7 +83,7 @@ def overflowing_run(
     return trace if is_full else None
 
 
-def _failures_of_climbs(walker: TimedWalker) -> list[Find]:
+def _failures_of_climbs(walker: TimedWalker, random: Random) -> list[Find]:
     """Return the first run that fails while the ``int`` variables are driven up, if any."""
     system = walker.space.system
     leaves = {
@@ -90,7 +93,7 @@ def _failures_of_climbs(walker: TimedWalker) -> list[Find]:
     }
     cells = {system.places[name][1][leaf] for name, leaf in leaves} - system.constants.keys()
     locations = known = 0
-    for find in climbs(walker, sorted(cells), Random(0)) if cells else ():
+    for find in climbs(walker, sorted(cells), random) if cells else ():
         if find is not None:
             return [find]
         locations += max(walker.space.fields.count - known, 0)  # the walker forgets them now and then
