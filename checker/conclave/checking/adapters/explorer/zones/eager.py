@@ -53,7 +53,6 @@ _KEPT = (
     election.agreement,
     election.no_dead_leader,
     election.no_stuck_state,
-    leader_within,
 )
 
 
@@ -117,6 +116,8 @@ class EagerFindings(HullFindings):
             super()._record(prop, decide)
 
     def _keeps(self, prop: Property | TemporalProperty) -> bool:
+        if prop.function is leader_within:  # with ties, it depends on whether chance can avoid them in every state
+            return not self._space.automaton.clocks.ties
         if prop.function is election.validity:
             return self._locality.shows_validity
         if isinstance(prop, TemporalProperty) or prop.function in _KEPT:

@@ -7,7 +7,7 @@ A loop without a leader makes the time unbounded. Otherwise it is the highest va
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from dataclasses import replace
-from functools import lru_cache
+from functools import lru_cache, partial
 
 import numpy as np
 
@@ -17,7 +17,7 @@ from conclave.engines.liveness.graph.csr import BoolArray
 from conclave.engines.search.memory.allocation import reserve
 from conclave.engines.zones.automaton import Kind, Move
 from conclave.engines.zones.following import run_of
-from conclave.engines.zones.graph import ZoneGraph
+from conclave.engines.zones.graph import ZoneGraph, without_stamps
 from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
 from conclave.engines.zones.loops import LoopQuery
 from conclave.engines.zones.schedule import schedule_to, stay_in
@@ -139,8 +139,12 @@ class Outages:
         stack = reserve(space.max_locations * Location.bytes, np.uint8)  # a matrix for each zone that there can be
         untied = ZoneGraph(self.search(self.untied, 0))  # with this limit, the time counts from each moment
         asked = np.isin(untied.locations, zones.locations[is_open])
+        dbm_of = space.dbm_of
+        if zones.search.eager is not None:  # only such moments are sure to be real
+            asked &= untied.are_quiet()
+            dbm_of = partial(without_stamps, space)
         late = np.column_stack((untied.locations, untied.zones))[asked].tolist()
-        rest_of = lru_cache(1)(space.dbm_of)  # each test of a zone goes on with what the last has left of its DBM
+        rest_of = lru_cache(1)(dbm_of)  # each test of a zone goes on with what the last has left of its DBM
 
         timely = ZoneSearch(space, region=zones.region(is_open), outage_limit=longest)
         done = np.zeros_like(edges)
