@@ -4,20 +4,38 @@ Each search finds that cluster for itself (``engines/zones/settled.py``), and ea
 """
 
 from conclave.base.errors import UsageError
+from conclave.base.exact import exact
+from conclave.checking.questions import with_finer_tick
 from conclave.checking.time_method import Drift, time_method
 from conclave.language.data.variant import variant_of
 from conclave.language.election import has_leaders
+from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import has_fine_ticks, has_phases
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 
+_PARTS_OF_TICK = 10
 _OPTIONS = {"exhaustive", "no_symmetry"}
 
 
 def from_settled(request: Request) -> Request:
     """Return the same question, about the runs from a settled cluster."""
     return request.with_policy(is_settled=True, prefers_zones=True)
+
+
+def with_room_for_ties(request: Request) -> Request:
+    """Return the request with a finer tick, if its random timers may have fewer ticks to choose from than rivals.
+
+    Zones cannot tell then that chance ends the ties, and from a settled cluster no search of ticks takes over.
+    """
+    model = request.model
+    timing = timing_of(model)
+    can_tie = any(timer.timeout.can_tie for timer in timing.timers.values())
+    if not can_tie or has_fine_ticks(model) or has_phases(model) or model.parameters[RESOLUTION] != AUTOMATIC:
+        return request
+    return request.about(with_finer_tick(model, exact(timing.resolution) / _PARTS_OF_TICK))
 
 
 def refusal_to_settle(request: Request, engine: str) -> str:
@@ -48,4 +66,4 @@ def with_zones_for_settled(request: Request, engine: str) -> Request:
     """Return a request that prefers zones, for its settled start. Raise ``UsageError`` if it cannot have them."""
     if not request.question.is_follow_up and (refusal := refusal_to_settle(request, engine)):
         raise UsageError(refusal)
-    return from_settled(request)
+    return from_settled(with_room_for_ties(request))

@@ -20,7 +20,7 @@ from conclave.checking.scopes.answers import SideAnswers, describe_answers
 from conclave.checking.scopes.easier import SHORTER_STALLS
 from conclave.checking.scopes.sequence import EasierScope
 from conclave.checking.scopes.side_search import CheckScope, Need, Report, SideSearch, Situation
-from conclave.checking.settled_start import from_settled, refusal_to_settle
+from conclave.checking.settled_start import from_settled, refusal_to_settle, with_room_for_ties
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.units import time_unit_of
 from conclave.semantics.requests.request import Request
@@ -69,7 +69,7 @@ def _answer(request: Request, kind: TrialKind, check: CheckScope, allowance: All
         asking_all(_NAME),
     ):
         model = request.model if kind is TrialKind.SETTLED else EasierScope({SLOW_LINKS: 0}).model(request.model)
-        return check(from_settled(request).about(model).until(deadline), FoldedSearch())
+        return check(from_settled(with_room_for_ties(request.about(model))).until(deadline), FoldedSearch())
     return None
 
 
