@@ -196,6 +196,10 @@ def longest_named_time(model: Any, limit: int) -> int:
     return max(number for number in numbers if number <= limit)
 
 
+_Listing = tuple[object, set["Location"], object, PossibleDurations]
+"""The parameters, what the function has read, the values that were tried there, and the result."""
+
+
 def _listed_once(
     model: Any, timer: tuple[object, ...], compute: Callable[[], Duration], numbers: Sequence[int]
 ) -> PossibleDurations:
@@ -208,8 +212,7 @@ def _listed_once(
         first = [entry(model._state[name], indices) for name, *indices in sorted(reads)]
         return first, [*map(_is_listed, read_types)], _samples(read_types, numbers)
 
-    known: list[tuple[object, set[Location], object, PossibleDurations]]
-    known = memo_of(model).setdefault((timer, tuple(numbers)), [])
+    known: list[_Listing] = memo_of(model).setdefault((timer, tuple(numbers)), [])
     for given, reads, tried, found in known:
         if given == parameters and tried == inputs(reads):
             return found
