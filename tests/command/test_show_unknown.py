@@ -73,11 +73,11 @@ def test_the_reason_and_the_strongest_findings_are_said_once() -> None:
     result = unknown(weaker=(WITH_TWO_NODES, WITHOUT_STALLS), tried=tried)
     assert lines_of(result) == [
         "? uniqueness unknown: out of time",
-        "holds without stalls (up to term 3); no violation in 500 random runs with a stall",
+        "holds without stalls (up to term 3); holds with n=2; no violation in 500 random runs with a stall",
         "? termination unknown, for the same reason",
-        "holds without stalls (up to term 3); no violation in 500 random runs with a stall",
+        "holds without stalls (up to term 3); holds with n=2; no violation in 500 random runs with a stall",
         "? recovery unknown, for the same reason",
-        "holds without stalls (up to term 3); no violation in 500 random runs with a stall",
+        "holds without stalls (up to term 3); holds with n=2; no violation in 500 random runs with a stall",
         "? 6 further checks are unknown, too",
     ]
     whole = " ".join(lines_of(result, verbose=True))
