@@ -28,6 +28,7 @@ class Drawn(Election):
     slow_links = Param(0)
     latency = Param({latency})
     crashes = Param({crashes})
+    restarts = Param({restarts})
     mode = Map(Election.Node, Range(3), initial={initial})
     Term = {term}
     term = Map(Election.Node, Term)
@@ -66,6 +67,9 @@ class Drawn(Election):
     def forget(self, i):
         {forget}
 
+    def wake(self, i):
+{on_wake}
+
     def is_leader(self, i):
         return self.mode[i] == 2
 
@@ -99,6 +103,7 @@ def draw_protocol(rng: Random, is_symmetric: bool) -> str:
     is_random = rng.random() < 0.25
     longest = patience + (3 * latency + 3 if is_random else rng.choice([0, 0, 1, 3]))
     has_terms = rng.random() < 0.3
+    crashes = rng.choice([0, 1, 1, 1 if has_terms else 2])
     offset = "0" if is_symmetric else rng.choice(["0", "i", "2 * i"])
     targets = ["sender"] if is_symmetric else ["sender", "(i + 1) % 3"]
     # A message only causes higher ones, so that none goes round forever.
@@ -108,7 +113,9 @@ def draw_protocol(rng: Random, is_symmetric: bool) -> str:
         is_random=is_random,
         term="Counter(spread=2)" if has_terms else "Range(1)",
         raise_term=int(has_terms),
-        crashes=rng.choice([0, 1, 1, 1 if has_terms else 2]),
+        crashes=crashes,
+        restarts=int(crashes > 0 and rng.random() < 0.4),
+        on_wake=draw_body(rng, replies[0][1:], 2),
         initial=0 if is_symmetric else rng.choice([0, [2, 0, 0], [2, 1, 0]]),
         beat=period,
         beats=rng.choice(["self.mode[i] == 2", "self.mode[i] == 2", "self.mode[i] > 0"]),

@@ -297,6 +297,53 @@ class SendsWhenDown(SlipsWhenDown):
         return self.has_rung[i]
 
 
+class WakesWithOneWrite(Trio):
+    """Node 2 crashes between two messages, and keeps what it has heard."""
+
+    crashes = Param(1)
+    restarts = Param(1)
+    sends = (((2, 1), (2, 2)), (), ())
+
+
+class WakesInTime(Trio):
+    """The rival of message 1 comes from a node that has yet to hear, crash and restart."""
+
+    crashes = Param(1)
+    restarts = Param(1)
+    sends = (((1, 1), (2, 3)), (), ())
+
+    def hear(self, i, message):
+        self.has_rung[i] = self.has_rung[i] or (message == 1 and self.x[i] == 2)
+        self.x[i] = message
+
+    def wake(self, i):
+        if self.x[i] == 3:
+            self.net.send(i, 1, 2)
+
+    def is_bad(self, i):
+        return self.has_rung[i]
+
+
+class HearsAfterItsRestart(Trio):
+    """Node 1 passes a message on to node 2, which may restart first, but only after node 0 has told it, too."""
+
+    crashes = Param(1)
+    restarts = Param(1)
+    sends = (((1, 0), (2, 2)), (), ())
+
+    def hear(self, i, message):
+        if i == 1:
+            self.net.send(1, 2, 3)
+        elif message == 2 and self.x[i] == 0:
+            self.x[i] = 2
+        elif message == 3 and self.x[i] == 4:
+            self.x[i] = 1
+
+    def wake(self, i):
+        if self.x[i] == 2:
+            self.x[i] = 4
+
+
 class DiesBetweenAnswers(Trio):
     """Node 1 leads if it has an answer, and node 0 if it has none."""
 
@@ -433,6 +480,9 @@ WITNESSES = [
     SlipsInBetween,
     SlipsWhenDown,
     SendsWhenDown,
+    WakesWithOneWrite,
+    WakesInTime,
+    HearsAfterItsRestart,
     DiesBetweenAnswers,
     LateStamp,
     LatestStart,
@@ -599,8 +649,6 @@ def tells_at_its_end(self, i):
 OTHER_FEATURES = {
     **{one.__name__: hearing(one) for one in (reads_another_node, writes_another_node, restarts_the_timer_of_another)},
     **{one.__name__: hearing(one) for one in (counts_a_link, empties_a_link, sends_for_another)},
-    "asks who is up": hearing(asks_who_is_up, crashes=1),
-    "a crash sends": hearing(keeps, crashes=1, forget=tells_at_its_end),
     "can_elect reads a node": hearing(keeps, can_elect=lambda self: self.x[2] != 1),
     "is_leader reads another node": hearing(keeps, is_leader=lambda self, i: self.x[2] == i),
     "term_of reads another node": hearing(keeps, term_of=lambda self, i: self.x[2] * i),
@@ -609,7 +657,6 @@ OTHER_FEATURES = {
         keeps, last=Var(Range(3)), act=lambda self, i: setattr_last(self, i), is_bad=lambda self, i: self.last == 1
     ),
     **{name: hearing(keeps, **{name: 1}) for name in ("losses", "duplicates", "partitions", "pauses", "slow_links")},
-    "restarts": hearing(keeps, crashes=1, restarts=1),
     "partial sends": hearing(keeps, crashes=1, partial_sends=True),
     "any order": hearing(keeps, order="any"),
 }
@@ -623,6 +670,14 @@ def setattr_last(model, i):
 @pytest.mark.parametrize("name", OTHER_FEATURES)
 def test_a_feature_that_is_not_allowed_turns_eager_steps_off(name):
     assert Searches(OTHER_FEATURES[name](), ["uniqueness"]).locality is None
+
+
+@pytest.mark.parametrize("model", [hearing(asks_who_is_up), hearing(keeps, forget=tells_at_its_end)])
+def test_a_crash_that_other_nodes_notice_has_to_come_first(model):
+    searches = Searches(model(crashes=1), ["uniqueness"])
+    zones = searches.eager().runs.zones
+    (has_crash_left,) = zones.values([zones.space.system.terms.and_(*searches.locality.alive)])
+    assert zones.is_eager().any() and not has_crash_left[zones.sources[zones.is_eager()]].any()
 
 
 def test_a_declared_capacity_turns_eager_steps_off():

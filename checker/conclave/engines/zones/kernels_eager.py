@@ -10,7 +10,15 @@ A location of such a search ends with a bit for each slot, which says whether it
 
 from __future__ import annotations
 
-from conclave.engines.zones.kernels_effects import CRASHES_LEFT, EDGE_KEY, IS_CALM, is_delivery, memo
+from conclave.engines.zones.kernels_effects import (
+    CRASHES_LEFT,
+    EDGE_KEY,
+    IS_CALM,
+    RESTARTS_LEFT,
+    is_delivery,
+    is_up,
+    memo,
+)
 from conclave.engines.zones.kernels_locations import Edge, allocate, fill_edge
 from conclave.engines.zones.kernels_lookahead import Lookahead
 from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location, constrain
@@ -35,6 +43,10 @@ def read_bars(ahead: Lookahead, location: Location) -> None:
     call_check(system.survey, location.state, int(system.surveyed))
     ahead.crashes_left = system.surveyed[CRASHES_LEFT]
     ahead.is_calm = system.surveyed[IS_CALM]
+    ahead.returning = Word(0)
+    for node in range(system.nodes):
+        if system.surveyed[RESTARTS_LEFT] != 0 and (ahead.crashes_left != 0 or not is_up(system.surveyed, node)):
+            ahead.returning |= Word(1) << Word(node)
     bits = Words(location.state + 8 * space.step_words)
     for slot in range(space.slots):
         ahead.bars[slot] = int(bits[slot >> 6] >> Word(slot & 63) & Word(1))
