@@ -137,24 +137,23 @@ def compare(seed: int) -> Counter:
     counts = Counter()
     source = draw_protocol(Random(seed), is_symmetric=seed % 3 == 0)
     searches = Searches(load_class(source)(), is_symmetric=seed % 3 == 0)
-    with suppress(Undecided, FullLink):
-        if (exact := searches.exact()) is None:
-            return counts
-        for has_hulls in (True, False):
-            eager = searches.eager(has_hulls)
-            for name, verdict in eager.verdicts.items():
-                expected = exact.verdicts[name]
-                if name not in exact.undecided:
-                    assert verdict.outcome is expected.outcome or "?" in (verdict.sign, expected.sign), (
-                        f"{name}, with hulls: {has_hulls}\n{source}"
-                    )
-                    counts[verdict.sign] += 1
-            if eager.runs is not None:
-                assert quiet_states(exact) <= quiet_states(eager), source
-                with suppress(Undecided):
-                    assert_same_time(*(one.runs.outages.failover(is_exact=True) for one in (eager, exact)), source)
-                    counts["failover"] += 1
-            counts["fewer"] += eager.search.fields.stored < exact.search.fields.stored
+    try:
+        exact = searches.exact()
+        found = [] if exact is None else [searches.eager(has_hulls) for has_hulls in (True, False)]
+    except (Undecided, FullLink):  # too many zones, or too many messages
+        return counts
+    for eager in found:
+        for name in eager.verdicts.keys() - exact.undecided:
+            verdict, expected = (one.verdicts[name] for one in (eager, exact))
+            assert verdict.outcome is expected.outcome or "?" in (verdict.sign, expected.sign), f"{name}
+{source}"
+            counts[verdict.sign] += 1
+        if eager.runs is not None:
+            assert quiet_states(exact) <= quiet_states(eager), source
+            with suppress(Undecided):
+                assert_same_time(*(one.runs.outages.failover(is_exact=True) for one in (eager, exact)), source)
+                counts["failover"] += 1
+        counts["fewer"] += eager.search.fields.stored < exact.search.fields.stored
     return counts
 
 

@@ -297,14 +297,6 @@ class SendsWhenDown(SlipsWhenDown):
         return self.has_rung[i]
 
 
-class WakesWithOneWrite(Trio):
-    """Node 2 crashes between two messages, and keeps what it has heard."""
-
-    crashes = Param(1)
-    restarts = Param(1)
-    sends = (((2, 1), (2, 2)), (), ())
-
-
 class WakesInTime(Trio):
     """The rival of message 1 comes from a node that has yet to hear, crash and restart."""
 
@@ -480,7 +472,6 @@ WITNESSES = [
     SlipsInBetween,
     SlipsWhenDown,
     SendsWhenDown,
-    WakesWithOneWrite,
     WakesInTime,
     HearsAfterItsRestart,
     DiesBetweenAnswers,

@@ -270,8 +270,10 @@ class VersionChange:
 
     @property
     def is_unknown(self) -> bool:
-        pairs = (pair for _, *pair in self.verdicts())
+        pairs = [pair for _, *pair in self.verdicts()]
         decided = any(all(v is None or v.outcome is not Outcome.UNKNOWN for v in pair) for pair in pairs)
+        if self.old.lacked_resources or self.new.lacked_resources:  # then the limits of a proof depend on the time
+            decided = decided and any(_has_other_outcome(*pair) for pair in pairs)
         has_run = self.difference.only_old or self.difference.only_new
         return not (self.is_none or decided or has_run or self.figures)
 

@@ -37,6 +37,8 @@ from conclave.semantics.results.engine_names import EVERY_N, EXPLORER
 
 _FURTHER_SECONDS = 30.0
 """For a configuration that the user has not asked for, unless there is a time limit."""
+_SPARE_DIVISOR = 6
+"""Nobody has asked for a further fault if all changed lines have run. So it gets less time, and may stay undecided."""
 
 Parameters = Sequence[str] | Mapping[str, Any]
 """As on the command line, or as in a suite."""
@@ -199,8 +201,9 @@ class VersionPair:
         additions = self._additions(base.requests[1].model) if any(unrun) or not self._options.parameters else []
         for added in dict.fromkeys([*survived, *additions]):
             case = replace(base.case, added=(*base.case.added, *added), configuration=_unrestricted(base.case))
+            is_needed = added in survived or any(unrun)
             try:
-                requests = self._requests(case, self._further_seconds)
+                requests = self._requests(case, self._further_seconds / (1 if is_needed else _SPARE_DIVISOR))
                 change = self._compare(case, requests, reason).change
             except ConclaveError as refusal:
                 if not _accepts(self._old, case) and not _accepts(self._new, case):
@@ -209,6 +212,8 @@ class VersionPair:
                 return
             if requests[0].deadline.is_interrupted:
                 raise KeyboardInterrupt
+            if change.is_unknown and not is_needed:
+                continue
             if not change.is_none:
                 yield change
                 return
