@@ -145,8 +145,7 @@ def compare(seed: int) -> Counter:
     for eager in found:
         for name in eager.verdicts.keys() - exact.undecided:
             verdict, expected = (one.verdicts[name] for one in (eager, exact))
-            assert verdict.outcome is expected.outcome or "?" in (verdict.sign, expected.sign), f"{name}
-{source}"
+            assert verdict.outcome is expected.outcome or "?" in (verdict.sign, expected.sign), f"{name}\n{source}"
             counts[verdict.sign] += 1
         if eager.runs is not None:
             assert quiet_states(exact) <= quiet_states(eager), source
