@@ -7,6 +7,7 @@ from conclave.checking.adapters.explorer.zones.eager import EagerFindings
 from conclave.checking.adapters.explorer.zones.findings import ZoneFindings
 from conclave.checking.adapters.explorer.zones.temporal import Conditions
 from conclave.checking.asking.background import Background
+from conclave.checking.verdicts.goals import final_goal
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.zones.audit import random_walk
 from conclave.engines.zones.automaton import Automaton
@@ -26,12 +27,13 @@ ROOM = 6
 class Searches:
     """The exact search of a model, and those with eager steps. ``locality`` is None if it can have none."""
 
-    def __init__(self, model, properties=(), is_symmetric=False):
+    def __init__(self, model, properties=(), is_symmetric=False, ends_at_goal=False):
         model = resized(model, {size.name: ROOM for size in open_sizes(model) if size.keyword})
-        self._request = request = Request(model, properties=properties, threads=1)
+        request = Request(model, properties=properties, threads=1)
+        self._request = request = request.with_policy(ends_at_goal=ends_at_goal)
         control = compile_for_search(request.about(control_copy(model)), request.selection.states)
         self._model = with_dead_counters_of(control.model, model)
-        automaton = Automaton(control)
+        automaton = Automaton(control, goal=final_goal(request))
         self._conditions = Conditions(automaton.control, request.selection.temporal)
         renamings = find_renamings(automaton, self._conditions.sets) if is_symmetric else [identity(automaton)]
         self.space = ZoneSpace(automaton, compile_native(automaton.system, optimized=False), 256 << 20, renamings)

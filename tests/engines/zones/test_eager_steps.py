@@ -6,6 +6,7 @@ The violation needs the order that an eager step would leave out: a search tries
 import pytest
 
 from conclave import (
+    Anything,
     Election,
     Map,
     Network,
@@ -14,11 +15,14 @@ from conclave import (
     Timer,
     Var,
     check,
+    eventually,
     fault,
+    initial,
     invariant,
     receive,
     restart_timer,
     rule,
+    temporal,
     timeout,
     when,
 )
@@ -557,6 +561,93 @@ def test_a_cycle_of_eager_steps_proves_nothing():
 def test_a_loop_within_one_instant_is_left_to_the_exact_search():
     eager = Searches(LoopsUntilItRings(), ["uniqueness", "recovery"]).eager()
     assert "uniqueness" in eager.verdicts and "recovery" not in eager.verdicts
+
+
+class TwoPings(Trio):
+    """Nodes 0 and 1 may ask node 2 again at once. If they take turns, some message is always due."""
+
+    wait = (0, 3)
+    start = None
+    is_armed = Map(Election.Node, bool, initial=[True, True, False])
+
+    def on_ring(self, i):
+        self.net.send(i, 2, i)
+
+    def hear(self, i, message):
+        if i == 2:
+            self.net.send(i, message, 0)
+        else:
+            self.has_rung[i] = False
+
+
+class TwoAlarms(TwoPings):
+    """The same with a latency: some timeout of 0 is always due."""
+
+    latency = Param(1)
+
+    def on_ring(self, i):
+        self.has_started[i] = True
+
+    @timeout(i=Election.Node, after=0)
+    def reset(self, i):
+        when(self.has_started[i])
+        self.has_started[i] = self.has_rung[i] = False
+
+
+@pytest.mark.parametrize("model", [TwoPings, TwoAlarms])
+def test_eager_steps_hide_no_loop_in_which_something_is_always_due(model):
+    searches = Searches(model(), ["uniqueness", "recovery"])
+    assert searches.exact().undecided == ["recovery"]
+    assert searches.eager().verdicts.keys() >= {"uniqueness"} and "recovery" not in searches.eager().verdicts
+
+
+@pytest.mark.parametrize("hook", ["is_leader", "is_rightful"])
+def test_a_hook_that_fails_only_after_a_crash_is_not_proved(hook):
+    def fails(self, i):
+        assert self.is_alive(0) or self.x[i] != 2
+        return self.leads[i] or hook == "is_rightful"
+
+    def collects(self, i, message):
+        if i == 1:
+            self.net.send(1, 2, message)
+        else:
+            self.x[i] |= message
+
+    members = {"crashes": 1, "sends": (((2, 1), (1, 2)), (), ()), "leads": Map(Election.Node, bool, initial=True)}
+    searches = Searches(hearing(collects, **members, **{hook: fails})(), ["validity"])
+    assert searches.exact().verdicts["validity"].sign == "!"
+    assert not any(one.is_proof for name, one in searches.eager().verdicts.items() if name == "validity")
+
+
+class MayLeadAtFirst(Relayed):
+    """Node 1 leads in the first initial state. In the other, it leads only if message 2 comes last."""
+
+    is_late = Var(bool, initial=Anything)
+    leads = Map(Election.Node, bool, initial=Anything)
+
+    @initial
+    def has_one_leader_at_most(self):
+        return all(self.leads[i] == (i == 1 and not self.is_late) for i in self.Node)
+
+    def is_bad(self, i):
+        return self.x[i] == 2
+
+    def is_last(self):
+        return self.x[1] == 2
+
+    @temporal
+    def hears_it(self):
+        return eventually(self.is_last)
+
+
+@pytest.mark.parametrize("name", ["termination", "hears it"])
+def test_a_goal_that_a_node_alone_cannot_judge_turns_eager_steps_off(name):
+    assert Searches(MayLeadAtFirst(), [name], ends_at_goal=True).locality is None
+
+
+def test_a_search_up_to_the_first_leader_has_eager_steps():
+    eager = Searches(DiesBetweenAnswers(crashes=0), ["termination"], ends_at_goal=True).eager()
+    assert eager.search.fields.eager_zones and eager.verdicts["termination"].is_proof
 
 
 def test_a_doomed_node_is_not_quiescent():

@@ -14,8 +14,8 @@ Random timers are never eager, so the twin has the same ties. No step in a windo
 the lowest counter never falls, so the twin of a run within that bound is within it, too.
 
 A twin needs finitely many eager steps for each step of its run, so the graph must have no cycle of eager steps.
-A run may also loop within one instant and be fair, while its twin is not. So such a loop counts whether it is fair or
-not (``loops.py``), and the exact search decides what it means.
+A run may also loop within one instant and be fair, while its twin is not. Or something is due all along it, but not in
+its twin. So such a loop counts in either case (``loops.py``), and the exact search decides what it means.
 
 All else stays open, and so does every claim that something never happens, other than the properties.
 """
@@ -123,7 +123,7 @@ class EagerFindings(HullFindings):
         if isinstance(prop, TemporalProperty) or prop.function in _KEPT:
             return prop.function in _KEPT or prop is NO_STARVED_TIMEOUT
         predicate = self._space.system.predicates[self._states.index(prop)]
-        return not prop.is_about_steps and all(map(self._locality.is_invisible, (predicate.value, predicate.error)))
+        return not prop.is_about_steps and self._locality.is_invisible(predicate)
 
     def _recovery_implies_way_out(self) -> bool:
         model = self._locality.model
