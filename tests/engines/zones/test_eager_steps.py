@@ -3,6 +3,9 @@
 The violation needs the order that an eager step would leave out: a search tries lower nodes and senders first.
 """
 
+from contextlib import suppress
+
+import numpy as np
 import pytest
 
 from conclave import (
@@ -27,7 +30,10 @@ from conclave import (
     when,
 )
 from conclave.engines.audit.discrepancy import AuditError
+from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.locality import Locality
+from conclave.engines.zones.search import Region
+from conclave.engines.zones.undecided import Undecided
 from tests.engines.zones.eager_searches import Searches
 
 pytestmark = [pytest.mark.soundness, pytest.mark.filterwarnings("ignore::conclave.errors.ConclaveWarning")]
@@ -648,6 +654,33 @@ def test_a_goal_that_a_node_alone_cannot_judge_turns_eager_steps_off(name):
 def test_a_search_up_to_the_first_leader_has_eager_steps():
     eager = Searches(DiesBetweenAnswers(crashes=0), ["termination"], ends_at_goal=True).eager()
     assert eager.search.fields.eager_zones and eager.verdicts["termination"].is_proof
+
+
+def test_a_loop_through_a_leader_that_only_a_further_search_meets_is_no_outage(monkeypatch):
+    class Blinks(Trio):
+        """Each node leads for an instant after every second start. Renamings make up a cycle of starts alone."""
+
+        starts = (2, 2, 2)
+        sends = tuple(tuple((j, 0) for j in range(3) if j != i) for i in range(3))
+        wait = 0
+        end = 4
+        leads = Map(Election.Node, bool)
+
+        def act(self, i):
+            self.has_started[i] = False
+
+        def is_bad(self, i):
+            self.is_armed[i] = True
+            return True
+
+        def on_ring(self, i):
+            self.leads[i] = self.is_armed[i] = self.has_rung[i] = self.is_over[i] = False
+
+    outages = Searches(Blinks(), ["validity"], is_symmetric=True).eager().runs.outages
+    assert outages.failover(is_exact=True).time == 4
+    monkeypatch.setattr(ZoneGraph, "region", lambda *_: Region(np.empty(0, np.int64), is_inside=False))
+    with suppress(Undecided):
+        assert outages.failover(is_exact=True).time == 4
 
 
 def test_a_doomed_node_is_not_quiescent():

@@ -20,7 +20,7 @@ from conclave.engines.zones.following import run_of
 from conclave.engines.zones.graph import ZoneGraph, without_stamps
 from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
 from conclave.engines.zones.loops import LoopQuery
-from conclave.engines.zones.schedule import schedule_to, stay_in
+from conclave.engines.zones.schedule import Schedule, schedule_to, stay_in
 from conclave.engines.zones.search import BATCH, ZoneSearch, has_outage, initial_locations
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.data.variant import variant_of
@@ -62,7 +62,7 @@ class Outages:
         timing = self._space.automaton.timing
         idle = self.is_leaderless & zones.enabling(self._space.labels_of(lambda move: move.kind is Kind.IDLING))
         is_stretched = has_drifting_timers(self._model)  # ``checking/drift/`` takes no run from such zones
-        if is_stretched and (idle.any() or LoopQuery(self.untied, is_fair=False).find(zones, self.is_leaderless)):
+        if is_stretched and (idle.any() or self._endless_outage(self.untied)):
             return Failover(None)
         if idle.any():
             schedule = schedule_to(zones.search, stay_in(self._space, int(zones.locations[idle][0])))
@@ -70,7 +70,7 @@ class Outages:
             return Failover(
                 None, True, replace(trace, remark="Nothing is due, so any time may pass before the next step.")
             )
-        if loop := LoopQuery(self.untied, is_fair=False).find(zones, self.is_leaderless):
+        if loop := self._endless_outage(self.untied):
             return Failover(None, True, with_waits(run_of(self._space, self._model, loop).trace()))
 
         search, excludes_ties = self._deciding_search()
@@ -93,6 +93,14 @@ class Outages:
         if self._ties.any():  # the questions about ties need the time of a run
             raise Undecided("no run is known to attain the slowest failover of the hulls")
         return Failover(time, is_exact=False, is_upper_bound=True, attained=attained * timing.resolution)
+
+    def _endless_outage(self, labels: BoolArray) -> Schedule | None:
+        """Return a lasso whose loop has no leader. With eager steps, a further search may meet one unawares."""
+        lasso = LoopQuery(labels, is_fair=False).find(self._zones, self.is_leaderless)
+        targets = [int(edge.target) for _, edge in (lasso.loop if lasso else ()) if edge is not None]
+        if not has_outage(self._space, np.array(targets, np.int64)).all():
+            raise Undecided("the zones have a loop that could be neither confirmed nor ruled out")
+        return lasso
 
     def _longest_known(self, search: ZoneSearch, excludes_ties: bool) -> tuple[int, Trace | None]:
         """Return the longest outage that has a run, and that run. Only for hulls may the search have a longer one."""
@@ -176,7 +184,7 @@ class Outages:
         graph = zones.graph
         if variant_of(self._model).asks_only_untied or (zones.search.omits_races and self._ties.any()):
             return self.search(self.untied), True
-        if self._ties.any() and LoopQuery(self._goes_on, is_fair=False).find(zones, self.is_leaderless):
+        if self._ties.any() and self._endless_outage(self._goes_on):
             return self.search(self.untied), True
 
         tied = self.search(self._goes_on)
