@@ -29,6 +29,7 @@ from conclave import (
     timeout,
     when,
 )
+from conclave.checking.asking.background import Background
 from conclave.engines.audit.discrepancy import AuditError
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.locality import Locality
@@ -681,6 +682,18 @@ def test_a_loop_through_a_leader_that_only_a_further_search_meets_is_no_outage(m
     monkeypatch.setattr(ZoneGraph, "region", lambda *_: Region(np.empty(0, np.int64), is_inside=False))
     with suppress(Undecided):
         assert outages.failover(is_exact=True).time == 4
+
+
+@pytest.mark.parametrize("is_full", [False, True])
+def test_eager_steps_without_memory_leave_the_check_to_the_other_searches(is_full):
+    eager = Searches(KeepsTheLast(), ["uniqueness"]).eager()
+    eager.begin_without_hulls()
+    assert eager.is_promising
+    space = eager.search.space
+    space.fields.limit = space.fields.free + (0 if is_full else space.memory // 2)
+    if is_full:
+        eager.advance(None, Background())
+    assert not eager.are_behind() and not eager.is_promising
 
 
 def test_a_doomed_node_is_not_quiescent():

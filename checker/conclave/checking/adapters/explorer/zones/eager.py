@@ -73,7 +73,7 @@ class EagerFindings(HullFindings):
         """Whether it is under way, and most of its zones have an eager step."""
         fields = self.search.fields
         is_young = self.search.seconds < budgets.WORK_BEFORE_HULLS
-        return not self.is_over and (is_young or fields.eager_zones >= budgets.EAGER_ZONES * fields.expanded)
+        return self._is_under_way and (is_young or fields.eager_zones >= budgets.EAGER_ZONES * fields.expanded)
 
     def _share(self) -> float:
         return budgets.MAX_HULL_SHARE if self.is_promising else budgets.EAGER_SHARE_IF_RARE
@@ -84,7 +84,11 @@ class EagerFindings(HullFindings):
 
     def advance(self, walks: Ahead[list[Visit]], background: Background) -> None:
         """Search for a slice. If the hulls end without all that they might prove, begin again without them."""
-        super().advance(walks, background)
+        try:
+            super().advance(walks, background)
+        except MemoryError:  # the other searches have their own space
+            self.is_over = True
+            return
         if self.is_over and self.search.approximation is Approximation.HULLS and self._may_prove_more():
             self.begin_without_hulls()
 

@@ -94,10 +94,13 @@ class HullFindings(ZoneFindings):
 
     def are_behind(self) -> bool:
         """Return whether the hulls have had less than their share of the work."""
+        return self._is_under_way and self.search.seconds < self._share() * self._exact.search.seconds
+
+    @property
+    def _is_under_way(self) -> bool:
+        """Whether it goes on. It stops once half of the memory is in use."""
         space = self._space
-        if self.is_over or space.memory > space.fields.limit - space.fields.free:
-            return False
-        return self.search.seconds < self._share() * self._exact.search.seconds
+        return not self.is_over and space.memory <= space.fields.limit - space.fields.free
 
     def _share(self) -> float:
         """Return its work as a multiple of that of the exact search."""
