@@ -3,7 +3,7 @@
 import pytest
 
 from conclave import Election, Map, Network, Param, Range, invariant, receive, timeout, when
-from conclave.base.deadline import check_deadlines
+from conclave.base.deadline import Deadline, check_deadlines
 from conclave.base.work import STORED_ZONE, spend, unmetered
 from conclave.base.worker import worker_processes
 from conclave.checking.adapters.explorer import dropping, obsolete_proof
@@ -172,3 +172,19 @@ def test_the_limit_of_ticks_ends_the_wait(delay_obsolete):
     delay_obsolete(2000)
     reduced = chatter(False, may_postpone=False)[0].figures.states
     assert chatter(False, max_states=reduced + 1)[0].is_complete
+
+
+@pytest.mark.parametrize("zones", [True, False])
+def test_a_turn_that_cannot_pause_is_given_up(delay_obsolete, monkeypatch, zones):
+    def endless(*arguments):
+        yield None
+        while True:
+            check_deadlines()
+
+    monkeypatch.setattr(ignored_messages, "find_ignored", endless)
+    monkeypatch.setattr(obsolete_proof, "_LONGEST_TURN_SECONDS", 0.1)
+    workers = worker_processes()
+    result, _, work = chatter(zones, deadline=Deadline(30))
+    assert result.holds
+    assert work > 0
+    assert worker_processes() == workers

@@ -4,7 +4,7 @@ from collections.abc import Generator, Iterator
 from contextlib import suppress
 from math import inf
 
-from conclave.base.deadline import interruptible
+from conclave.base.deadline import Deadline, OutOfTime, deadline_scope, interruptible
 from conclave.base.stopwatch import REDUCTIONS, activity
 from conclave.base.thresholds import threshold
 from conclave.base.work import Allowance, is_metered, spending
@@ -15,6 +15,7 @@ from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.formulas.formula import CtlFormula, Formula, Next, StepAtom, atoms_of
 from conclave.language.properties import TemporalProperty
 from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.requests.forecast import PROOF_SHARE
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.traces.starved_timeouts import none_starves
@@ -33,6 +34,7 @@ _MANY_LINKS = 7
 ``tests/durations/elections/prevote.py n=3``, but no time. Above 20, five nodes would keep them, too."""
 
 _TURN_WORK = 0.02
+_LONGEST_TURN_SECONDS = 5.0
 _COST_FACTOR = 3
 """The proof takes so many times the price of its nodes, since its operations are large and miss the caches."""
 _METERED_WORK = budgets.WIDENING_WORK / 2
@@ -57,13 +59,26 @@ class ObsoleteProof:
         self._advance_payment = 0.0
         with interruptible(self._request.deadline):
             while limit > 0:
-                work, links = next(self._turns, (0.0, ()))
+                work, links = self._next_turn(is_limited=limit < inf)
                 self._account.charge(OBSOLETE_MESSAGES, _COST_FACTOR * work)
                 limit -= _COST_FACTOR * work
                 if links is not None:
                     self.close()
                     return links
         return None
+
+    def _next_turn(self, is_limited: bool) -> tuple[float, Links | None]:
+        """Give the proof up if one operation, which cannot pause, holds up the search for too long."""
+        patience = Deadline(
+            max(_LONGEST_TURN_SECONDS, PROOF_SHARE * self._request.deadline.elapsed) if is_limited else None
+        )
+        try:
+            with deadline_scope(patience):
+                return next(self._turns, (0.0, ()))
+        except OutOfTime:
+            if not patience.is_over:
+                raise
+            return patience.elapsed, ()  # as a debt, so that a search with other sizes does not try again at once
 
     def close(self) -> None:
         """End its process, and free its diagrams."""
