@@ -9,6 +9,7 @@ import pytest
 
 from conclave import (
     Election,
+    Instant,
     Map,
     Network,
     Optional,
@@ -291,6 +292,22 @@ def test_a_leader_has_to_last(leaders, stays, expected) -> None:
     assert settled_stretch(leaders, stays, rest=5) == expected
 
 
+class Row(Election):
+    """Two nodes lead if their clocks are more than 500 apart."""
+
+    expires_at = Var(Instant)
+    until = Map(Election.Node, Instant)
+
+    @timeout(i=Election.Node, after=(4000, 5000))
+    def acquire(self, i):
+        if self.is_leader(i) or self.now(i) >= self.expires_at:
+            self.expires_at = self.now(i) + 15000
+            self.until[i] = self.expires_at - 500
+
+    def is_leader(self, i):
+        return self.now(i) < self.until[i]
+
+
 @pytest.mark.parametrize(
     ("model", "arguments", "message"),
     [
@@ -299,6 +316,8 @@ def test_a_leader_has_to_last(leaders, stays, expected) -> None:
         ("bully-timed", {"engine": "bmc"}, "--engine bmc"),
         ("bully-timed", {"options": {"checkpoint": "unused"}}, "--checkpoint"),
         ("bully-timed", {"drift_rate": 0.01}, "drift"),
+        ("bully-timed", {"links": "any"}, "one topology"),
+        (Row, {"n": 2, "pauses": 1, "skew": 501}, "one offset"),
     ],
 )
 def test_usage_errors(model, arguments, message) -> None:

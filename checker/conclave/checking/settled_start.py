@@ -9,6 +9,7 @@ from conclave.checking.questions import with_finer_tick
 from conclave.checking.time_method import Drift, time_method
 from conclave.language.data.variant import variant_of
 from conclave.language.election import has_leaders
+from conclave.language.faults.skew import skew_of
 from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_fine_ticks, has_phases
@@ -49,6 +50,11 @@ def refusal_to_settle(request: Request, engine: str) -> str:
         return "--settled needs a model of rules, and does not work with real code: leave it out"
     if not has_leaders(model):
         return "--settled waits for a leader: derive the model from Election, or leave --settled out"
+    # The initial state fixes these faults, and a settled cluster has only one.
+    if model.__any_topology__:
+        return "--settled would check only one topology: give cut_links= in place of links=any, or leave --settled out"
+    if skew_of(model):
+        return "--settled would check only one offset of each clock: leave out skew=, or --settled"
 
     method = time_method(from_settled(request))
     if method.drift is not Drift.AS_MODELED or variant_of(model).clocks is not None:
