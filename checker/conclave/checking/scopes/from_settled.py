@@ -18,6 +18,7 @@ from conclave.checking.evidence import Tried
 from conclave.checking.race_limit import can_stall
 from conclave.checking.scopes.answers import SideAnswers, describe_answers
 from conclave.checking.scopes.easier import SHORTER_STALLS
+from conclave.checking.scopes.random_runs import RANDOM_RUNS
 from conclave.checking.scopes.sequence import EasierScope
 from conclave.checking.scopes.side_search import CheckScope, Need, Report, SideSearch, Situation
 from conclave.checking.settled_start import from_settled, refusal_to_settle, with_room_for_ties
@@ -35,10 +36,13 @@ def _need(situation: Situation) -> Need:
     """If a cold start without stalls has its answer, this one adds little, and waits until an unknown is likely."""
     if situation.progress is None:
         return Need.NOW
-    begin = budgets.SECONDS_BEFORE_SETTLED
+    latest = budgets.LATEST_SHARE * (situation.time_limit or budgets.ENOUGH_SECONDS)
+    begin = 0.0
     if SHORTER_STALLS.name in situation.reporting:
-        begin = max(begin, budgets.LATEST_SHARE * (situation.time_limit or budgets.ENOUGH_SECONDS))
-    return Need.NOW if situation.elapsed > begin else Need.NONE
+        begin = latest
+    elif RANDOM_RUNS.name in situation.silent and situation.cores < budgets.CORES_FOR_ALL_SEARCHES:
+        begin = min(latest, budgets.SECONDS_FOR_FIRST_RUNS)  # they find most violations, so they get the core first
+    return Need.NOW if situation.elapsed > max(begin, budgets.SECONDS_BEFORE_SETTLED) else Need.NONE
 
 
 def _work(request: Request, check: CheckScope) -> Iterator[Report | Verdict]:
