@@ -191,7 +191,8 @@ class HullFindings(ZoneFindings):
         """Raise ``Undecided`` unless real runs put a property to the test in each way in which the hulls do."""
         assert self.runs is not None
         expected = self._occasions(self.runs, prop)
-        if all(self._occasions(real, prop) != expected for real in self._real_runs()):
+        # A verdict depends on these runs, so they may cost as much as its proof.
+        if all(self._occasions(real, prop) != expected for real in self._real_runs(self.search.seconds)):
             raise Undecided("the property may hold only vacuously")
 
     def _occasions(self, runs: ZoneRuns, prop: Property | TemporalProperty) -> object:
@@ -201,12 +202,13 @@ class HullFindings(ZoneFindings):
             return runs.occasions(prop, formula)
         return runs.unreached if prop.function is uniqueness else in_scope(runs.zones, prop.scope).any()
 
-    def _real_runs(self) -> Iterator[ZoneRuns]:
+    def _real_runs(self, further_work: float = 0.0) -> Iterator[ZoneRuns]:
         """Yield ever larger parts of the graph with few races, up to a budget."""
         search = self._few_races
         if self._real is not None:
             yield self._real
-        while (search.omits_races or not search.is_finished) and search.seconds < budgets.REAL_RUNS_WORK:
+        budget = budgets.REAL_RUNS_WORK + further_work
+        while (search.omits_races or not search.is_finished) and search.seconds < budget:
             if search.has_failed:
                 return
             if search.is_finished:
