@@ -28,6 +28,7 @@ from conclave.base.errors import UsageError
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking.asking.supervisor import Supervisor
 from conclave.checking.dispatch import dispatch
+from conclave.checking.first_runs.first_runs import take_first_runs
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes import beside
 from conclave.checking.scopes.from_settled import SETTLED
@@ -35,6 +36,7 @@ from conclave.checking.scopes.timed_runs import TimedRuns
 from conclave.command.main import main
 from conclave.engines.zones import settled
 from conclave.engines.zones.settled import NOBODY, settled_stretch
+from conclave.language.data.sizes import INT_SIZE
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.settling import beginning_of
@@ -272,6 +274,15 @@ def test_a_model_that_never_settles_gets_that_answer(capsys) -> None:
 def test_sizes_grow_on_the_way_and_a_missing_witness_is_no_violation() -> None:
     names = "has counted", "has not begun"
     assert signs(check(Counting, n=2, slow_links=0, settled=True, properties=names), names) == "◐?"
+
+
+def test_the_first_runs_give_the_size_of_int_but_no_violation() -> None:
+    cold, warm = (
+        take_first_runs(Request(Counting(n=2, slow_links=0), is_settled=is_settled), "auto")
+        for is_settled in (False, True)
+    )
+    assert cold.violations and not warm.violations
+    assert warm.sizes == cold.sizes and INT_SIZE in warm.sizes
 
 
 def test_a_rule_of_the_cold_start_is_not_called_dead() -> None:

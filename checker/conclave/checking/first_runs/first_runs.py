@@ -15,6 +15,7 @@ from conclave.checking.evidence import Carries, Evidence, RelatedAnswer, Simpler
 from conclave.checking.time_method import Drift, method_of_timed_runs
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.lifted_bounds import is_lifted, is_widened
+from conclave.language.data.sizes import INT_SIZE, open_sizes
 from conclave.language.data.variant import variant_of
 from conclave.language.election import has_leaders
 from conclave.semantics.interpreter.subject import Traits
@@ -72,7 +73,7 @@ def _are_worthwhile(request: Request, engine: str) -> bool:
     is_plain_search = engine in (AUTO, EXPLORER, SIMULATE) and not request.options and request.policy.races is None
     if not is_plain_search or request.question.is_follow_up or not Traits.of(model).has_editable_rules:
         return False
-    if request.policy.is_settled:  # these runs would find the bugs of a cold start
+    if request.policy.is_settled and all(size.name != INT_SIZE for size in open_sizes(model)):
         return False
     if is_lifted(model) or is_widened(model) or variant_of(model).clocks is not None:  # a copy within a check
         return False
@@ -87,13 +88,15 @@ def _are_worthwhile(request: Request, engine: str) -> bool:
 def _take(request: Request, found: FirstRuns) -> None:
     from conclave.checking.first_runs.sample import sample_of
 
+    # A settled start takes only the size of ``int``, since one that overflows early would seem to grow forever.
+    is_cold = not request.policy.is_settled
     with logged("random runs", request.model) as entry:
-        entry.answer = "no violation"
+        entry.answer = "no violation" if is_cold else "sizes"
         if (sample := sample_of(request)) is None:
             entry.answer = "not possible"
             return
         for violation in sample.violations():
-            if is_finding(request, violation):
+            if is_cold and is_finding(request, violation):
                 found.violations.append(violation)
                 entry.answer = f"{len(found.violations)} {violation.sign}"
                 _report(request, found.violations)
@@ -102,7 +105,7 @@ def _take(request: Request, found: FirstRuns) -> None:
         entry.states = sum(lengths)
         entry.unit = "step"
         found.sizes = sample.used_sizes()
-        found.leaderless = lengths if has_leaders(request.model) and not sample.has_leader else ()
+        found.leaderless = lengths if is_cold and has_leaders(request.model) and not sample.has_leader else ()
 
 
 def _report(request: Request, violations: list[Verdict]) -> None:
