@@ -237,8 +237,13 @@ def test_reordering_moves_no_fault_into_the_beginning() -> None:
 
 
 def test_termination_needs_no_proof_that_ties_stop() -> None:
-    result = check("raft-timed", n=5, crashes=1, slow_links=0, settled=True, properties=MAIN)
+    result = check("raft-timed", n=5, crashes=1, slow_links=0, resolution=100, settled=True, properties=MAIN)
     assert signs(result) == "◐◐?"
+
+
+@pytest.mark.middle
+def test_random_timers_get_enough_ticks_to_end_their_ties() -> None:
+    assert signs(check("raft-timed", n=5, crashes=1, slow_links=0, settled=True, properties=MAIN)) == "◐◐◐"
 
 
 def test_the_terminal_and_the_page_fold_the_beginning(tmp_path, capsys) -> None:
