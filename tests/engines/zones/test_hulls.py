@@ -302,7 +302,7 @@ def test_a_graph_keeps_its_waiting_zones_while_the_search_goes_on() -> None:
 
 
 def check_with_open_properties(monkeypatch, left_open: dict[Approximation, str], n=5, **limits):
-    """Check heartbeats by both searches, each of which leaves one property undecided. Ticks decide nothing."""
+    """Check heartbeats by both searches, each of which leaves one property undecided. No other decides."""
     verdict = ZoneRuns.verdict
 
     def unless_left_open(runs, prop, formula, builder):
@@ -312,6 +312,7 @@ def check_with_open_properties(monkeypatch, left_open: dict[Approximation, str],
 
     monkeypatch.setenv(LOW_THRESHOLDS, "1")
     monkeypatch.setattr(ZoneRuns, "verdict", unless_left_open)
+    monkeypatch.setattr("conclave.engines.zones.lookahead.fits_lookahead", lambda _: False)
     model = run_path(str(HEARTBEAT))["Heartbeat"](n=n, crashes=1, slow_links=0, latency=51)
     request = Request(model, properties=["termination", "recovery"], threads=1, may_use_hulls=True, **limits)
     return check_with_zones(request, lambda rest: all_unknown(rest, "explorer", Stop(Cause.INCONCLUSIVE, "too large")))
