@@ -176,6 +176,7 @@ def test_a_model_can_notice_a_stall_at_an_ignored_message(condition: str) -> Non
 @pytest.mark.parametrize("engine", ["auto", "explorer"])
 def test_zones_keep_all_messages_if_the_user_names_the_explorer(engine: str, monkeypatch) -> None:
     monkeypatch.setattr("conclave.checking.adapters.explorer.zones.check.threshold", lambda usual, low: low)
+    monkeypatch.setattr("conclave.engines.zones.lookahead.fits_lookahead", lambda _: False)  # it would answer first
     durations = {"period": 100, "shortest": 1000, "longest": 2000, "latency": 5}
     run = check("raft-timed", n=3, slow_links=0, properties="uniqueness", bounded=True, engine=engine, **durations)
     assert run.verdict("uniqueness").extent.unit == "zone"
