@@ -105,6 +105,8 @@ ZONES_PER_HULL = 4.0
 """With so many zones for each location, the hulls get as much work as the exact search, and with more in proportion."""
 MAX_HULL_SHARE = 8.0
 HULL_SHARE_IF_SPURIOUS = 0.1
+WORK_BEFORE_EAGER_STEPS = 1.5
+"""With fewer than five nodes, the exact search often ends by then, and a zone with a lookahead costs several of its."""
 EAGER_ZONES = 0.3
 """If this part of its zones has an eager step, the search with eager steps gets the greatest share."""
 EAGER_SHARE_IF_RARE = 0.05
