@@ -31,15 +31,13 @@ TABLES = {
             f"{TIMED}/prevote.py n=5 latency=0.05",
             f"{TIMED}/prevote.py n=3 latency=0.05",
             "raft-timed n=5 latency=5 slow_links=0",
+            "lamport-timed n=5 slow_links=0",
             *(f"{TIMED}/{name}.py n=5" for name in ("bully", "vrrp")),
             *(f"{name}-timed n=5" for name in ("raft", "bully", "lamport", "ring", "chang-roberts", "randomized")),
             *(f"{name}-tolerant n=5" for name in ("ring", "chang-roberts", "randomized")),
         )
     ],
-    "races": [
-        f"{configuration} slow_links=0 {A_CRASH_AND_A_MINUTE}"
-        for configuration in ("lamport-timed n=5", f"{TIMED}/prevote.py n=5 latency=0.05")
-    ],
+    "races": [f"{TIMED}/prevote.py n=5 latency=0.05 slow_links=0 {A_CRASH_AND_A_MINUTE}"],
     "threads": [
         f"raft-timed n=5 latency=5 crashes=1 slow_links=0 {EXPLORER_ONLY} --no-symmetry --exhaustive --seconds 20 "
         f"--threads {threads}"
