@@ -282,8 +282,11 @@ def explain_load_error(path: Path, problem: BaseException) -> ConclaveError:
     if isinstance(cause, SystemExit):
         remedy = 'put what is to run as a script under if __name__ == "__main__":'
         return ModelMistake("loading the model ends the process", remedy, place)
-    if isinstance(cause, ImportError) and (cause.name or "").partition(".")[0] in ("checker", "Conclave"):
-        return ModelMistake(str(cause), "the package is called conclave: from conclave import ...", place)
+    if isinstance(cause, ImportError):
+        from conclave.checking.loading.model_files import remedy_for_misnamed_package
+
+        if remedy := remedy_for_misnamed_package(cause.name or ""):
+            return ModelMistake(str(cause), remedy, place)
     if isinstance(cause, ImportError) and (
         unknown := re.match(r"cannot import name '(\w+)' from 'conclave'", str(cause))
     ):

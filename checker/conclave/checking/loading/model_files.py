@@ -82,8 +82,14 @@ def may_define_model(path: Path) -> bool:
         return True
     if missing:
         problem = f"{path.name} is not run, since its base class comes from {missing[0]}, which is not found"
-        raise ModelMistake(problem, _MISSING_BASE)
+        raise ModelMistake(problem, remedy_for_misnamed_package(missing[0]) or _MISSING_BASE)
     return False
+
+
+def remedy_for_misnamed_package(module: str) -> str:
+    """Return the remedy if a missing module seems to mean Conclave, or else ""."""
+    is_meant = module.partition(".")[0] in ("checker", "Conclave")
+    return "the package is called conclave: from conclave import ..." if is_meant else ""
 
 
 def _with_parts(names: set[str], outline: _Outline) -> set[str]:
