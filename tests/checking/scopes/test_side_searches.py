@@ -109,7 +109,7 @@ class Lock(Election):
     @rule(digit=Range(4), by=None)
     def guess(self, digit):
         when(not self.has_failed and self.guessed < 12)
-        if digit == self.guessed % 4:
+        if digit == self.guessed // 3:  # a round of the first runs tries each digit only once
             self.guessed += 1
         else:
             self.has_failed = True
