@@ -178,7 +178,7 @@ def test_diff_gives_both_versions_the_same_widening(
     source = Path(MODEL).read_text().replace("n = Param(2)", 'n = Param(2)\n    claims = ("uniqueness",)')
     Path("old.py").write_text(source)
     Path("new.py").write_text(source.replace("Param(5)", f"Param({limit})"))
-    assert "same" in conclave("diff old.py new.py")
+    assert "same" in conclave("diff old.py new.py n=2")  # unasked, diff would add a crash, which shows the limit
 
 
 def test_a_mutant_that_does_the_same_names_the_limit(conclave: Command) -> None:
