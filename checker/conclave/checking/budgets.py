@@ -242,7 +242,7 @@ GOAL_PERIOD_SECONDS = 5.0
 """If it is not urgent, it runs for one second in so many. That costs a search on the same core a tenth."""
 SECONDS_BEFORE_SETTLED = 3.0
 """The search from a settled cluster then runs without a break, until it has spent its work."""
-SECONDS_FOR_FIRST_RUNS = 10.0
+SECONDS_FOR_TIMED_RUNS = 10.0
 """On busy cores, it waits up to this time for the first timed runs, which may have to compile the model."""
 SECONDS_BEFORE_RACES = 5.0
 """By then the first timed runs have ended, which find most bugs sooner."""

@@ -41,7 +41,7 @@ def _need(situation: Situation) -> Need:
     if SHORTER_STALLS.name in situation.reporting:
         begin = latest
     elif RANDOM_RUNS.name in situation.silent and situation.cores < budgets.CORES_FOR_ALL_SEARCHES:
-        begin = min(latest, budgets.SECONDS_FOR_FIRST_RUNS)  # they find most violations, so they get the core first
+        begin = min(latest, budgets.SECONDS_FOR_TIMED_RUNS)  # they find most violations, so they get the core first
     return Need.NOW if situation.elapsed > max(begin, budgets.SECONDS_BEFORE_SETTLED) else Need.NONE
 
 
