@@ -241,13 +241,12 @@ def test_a_model_states_an_assumption_in_one_text_or_two():
 
 
 def test_each_line_of_a_program_has_a_brief_form_with_its_values():
-    line = departures.HASH_SEEDS.format(count=3)
-    copy = pickle.loads(pickle.dumps(departures.summarized(line)))
+    line = departures.HASH_SEEDS.format(count=3).line
+    copy = pickle.loads(pickle.dumps(line))
     assert (copy, copy.brief) == (line, "3 seeds of hash() suffice")
-    for one in departures.DEPARTURES:
-        if one.treatment is departures.Treatment.NAMED:
-            assert len(departures.summarized(one.text).brief.split()) <= 10
-    assert departures.summarized("my server never fails") == "my server never fails"
+    for one in vars(departures).values():
+        if isinstance(one, departures.NamedDeparture):
+            assert len(one.brief.split()) <= 10
 
 
 def test_brief_forms_do_not_outdate_a_checkpoint(tmp_path):

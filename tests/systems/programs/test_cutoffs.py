@@ -40,13 +40,30 @@ def test_each_departure_that_is_a_limit_has_a_text_with_its_numbers(tmp_path):
     model = Rebinder.of(find_model(str(write_program(tmp_path, "pass")))(n=1)).for_search()
     world = model._constants.world
     world.has_used_all_ids = True
-    for departure, limit in cutoffs._LIMITS.items():
+    limits = [one for one in vars(departures).values() if isinstance(one, departures.NamedDeparture) and one.limit]
+    assert len(limits) >= 33
+    for departure in limits:
         world.assumptions = {departure.format(count=77, items="rows")}
-        assert [cutoff.text for cutoff in cutoffs.machine_cutoffs(model)] == [limit.text.format(count=77)]
+        assert [cutoff.text for cutoff in cutoffs.machine_cutoffs(model)] == [departure.limit.text.format(count=77)]
 
     world.assumptions = {departures.CLOCKS_AGREE, departures.NO_PREEMPTION}
     world.has_plain_times = True
     assert [cutoff.text for cutoff in cutoffs.machine_cutoffs(model)] == ["in ticks of 1 s"]
+
+
+@pytest.mark.soundness
+def test_a_limit_does_not_depend_on_the_words_of_its_line(tmp_path):
+    model = Rebinder.of(find_model(str(write_program(tmp_path, "pass")))(n=1)).for_search()
+    limit, other = departures.ENDS_OF_RANGES, departures.CLOCKS_AGREE
+    for departure, expected in (limit._replace(text=other.text), 1), (other._replace(text=limit.text), 0):
+        model._constants.world.assumptions = {departure}
+        assert len([*cutoffs.machine_cutoffs(model)]) == expected
+
+
+def test_suites_store_a_departure_by_its_name_and_numbers():
+    assert departures.LAST_TICK.format(place=" (a.py:3)", tick=12).subject == "last tick 12"
+    assert departures.TICKS.format(seconds="0.5").subject == "ticks 0.5"
+    assert departures.FEW_ORDERS.format(count=4, items="rows").subject == "few orders 4"
 
 
 @pytest.mark.soundness

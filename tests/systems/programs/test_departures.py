@@ -113,11 +113,12 @@ def test_verdicts_name_only_lines_of_the_table_and_each_of_them():
         for call in (node for node in ast.walk(ast.parse(text)) if isinstance(node, ast.Call)):
             if re.search(r"(assumptions|doubts)\.(add|update)$|\bassume$", ast.unparse(call.func)):
                 argument = ast.unparse(call.args[0])
-                assert "departures." in argument or argument in ("line", "assumption", "result.assumptions"), name
+                assert "departures." in argument or argument in ("departure", "result.assumptions"), name
 
     used = {name for path in SOURCES for name in re.findall(r"\bdepartures\.([A-Z_]+)\b", path.read_text())}
     marking = {one.text for one in DEPARTURES if one.treatment in (Treatment.NAMED, Treatment.UNKNOWN)}
-    assert {getattr(departures, name) for name in used} == marking
+    constants = [getattr(departures, name) for name in used]
+    assert {getattr(constant, "text", constant) for constant in constants} == marking
 
 
 def test_a_named_departure_says_what_a_user_can_do(tmp_path):
@@ -132,7 +133,7 @@ def test_a_named_departure_says_what_a_user_can_do(tmp_path):
 @pytest.mark.parametrize("server", [middle(RedisServer), middle(PostgresServer), ZooKeeperServer])
 def test_a_verdict_names_what_a_server_simplifies(tmp_path, server):
     pytest.importorskip({RedisServer: "fakeredis", PostgresServer: "pglast"}.get(server, "conclave"))
-    line = getattr(departures, f"{server.__name__.removesuffix('Server').upper()}_ALONE")
+    line = getattr(departures, f"{server.__name__.removesuffix('Server').upper()}_ALONE").line
     members = f"store = Party('store', actor=conclave.{server.__name__})"
     assert line in run(tmp_path, "time.sleep(1); self.leader = 0", members, "import conclave", n=1).assumptions
 
@@ -146,7 +147,7 @@ def test_a_verdict_says_that_the_ports_of_a_process_are_not_told_apart(tmp_path,
     self.leader = 0
     time.sleep(1)
     """
-    assert (departures.ANY_PORT in run(tmp_path, main, top="import socket", n=1).assumptions) == (len(ports) > 1)
+    assert (departures.ANY_PORT.line in run(tmp_path, main, top="import socket", n=1).assumptions) == (len(ports) > 1)
 
 
 def run(directory, main, members="", top="", checked="uniqueness", **parameters):
@@ -172,7 +173,7 @@ def flood():
 
 
 @pytest.mark.parametrize(
-    ("call", "line"),
+    ("call", "departure"),
     [
         ("logging.warning('x')", departures.LOGGING),
         middle("warnings.simplefilter('error')", departures.WARNINGS),
@@ -187,9 +188,9 @@ def flood():
     ],
 )
 @pytest.mark.usefixtures("short_audit")
-def test_a_departure_is_named_only_if_it_is_used(tmp_path, call, line):
+def test_a_departure_is_named_only_if_it_is_used(tmp_path, call, departure):
     main = f"if self.n == 2: {call}\ntime.sleep(1); self.leader = 0"
-    assert [line in run(tmp_path, main, top=USES, n=n).assumptions for n in (1, 2)] == [False, True]
+    assert [departure.line in run(tmp_path, main, top=USES, n=n).assumptions for n in (1, 2)] == [False, True]
 
 
 HOOKS = """
@@ -234,7 +235,7 @@ def test_random_options_lets_each_value_of_a_range_be_tried(tmp_path, options, e
     main = "time.sleep(1)\nif random.randint(1, 20) == 7 or self.me == 0: self.leader = self.me"
     result = run(tmp_path, main, top="import random", random_options=options)
     assert outcome(result) == expected
-    assert (departures.ENDS_OF_RANGES in result.assumptions) == (expected == "holds")
+    assert (departures.ENDS_OF_RANGES.line in result.assumptions) == (expected == "holds")
 
 
 @pytest.mark.parametrize(("wait", "expected"), [(0.002, "unknown"), middle(1, "holds")])

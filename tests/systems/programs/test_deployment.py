@@ -31,8 +31,8 @@ def outcome(result, name="uniqueness"):
     return result.verdict(name).outcome.value
 
 
-def assumes(result, line):
-    return any(line in note for note in result.notes)
+def assumes(result, departure):
+    return any(departure.line in note for note in result.notes)
 
 
 # SIGTERM
@@ -343,7 +343,7 @@ def test_the_time_zone_is_named_if_it_really_matters(tmp_path, expressions):
     for number, expression in enumerate(expressions, 1):
         cases.outcomes(number)
         matters = really_in_zone("UTC", expression) != really_in_zone("CET-1", expression)
-        assert (departures.UTC in cases.world.describe_assumptions()) == matters, expression
+        assert (departures.UTC in cases.world.departures_in_use()) == matters, expression
 
 
 def test_each_use_of_ipv6_is_named(tmp_path):

@@ -373,7 +373,7 @@ def write_doubler(directory, head, members=""):
 @pytest.mark.filterwarnings("ignore:the model has only one state")
 def test_the_scope_names_compiled_packages(install, tmp_path):
     run = check(write_doubler(tmp_path, install("leaky")), n=2)
-    assert run.holds and "the compiled package leaky only computes" in str(run.model._tables.behavior.world.assumptions)
+    assert run.holds and "the compiled package leaky only computes" in str(run.assumptions)
 
 
 @pytest.mark.middle

@@ -227,7 +227,7 @@ def test_a_time_is_a_number(cases, body):
 )
 def test_a_check_and_an_act_need_a_preemption_to_come_apart(cases, body):
     assert outcomes(cases, body) == {"1"}
-    assert "threads switch only where they wait (see preemptions=)" in cases.world.assumptions
+    assert "threads switch only where they wait (see preemptions=)" in {one.line for one in cases.world.assumptions}
     assert outcomes(cases, body, preemptions=1) == {"1", "2"}
 
 

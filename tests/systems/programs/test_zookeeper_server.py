@@ -326,7 +326,7 @@ def test_each_child_may_come_first(size):
         for path in ("/a", *(f"/a/{k}" for k in range(size))):
             client.ask(wire.Create(path, b"", OPEN, 0))
         children = tuple(client.ask(wire.GetChildren("/a", False))[2])
-        assert any("rotated or reversed" in line for line in driven.world.assumptions) == (size > 4)
+        assert any("rotated or reversed" in one.line for one in driven.world.assumptions) == (size > 4)
         return children
 
     orders = every_outcome(ZooKeeperServer, listed)

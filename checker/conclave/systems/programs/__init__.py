@@ -25,7 +25,7 @@
 A class with ``leader_within`` gets the rules of ``leaderless.py``, which count the ticks without a leader.
 ``directory.py`` is the party that holds a shared directory, and ``collector.py`` runs the finalizers of garbage.
 
-``departures.py`` lists all that the machine replaces or simplifies, with the lines that verdicts print.
+``departures.py`` lists all that the machine replaces or simplifies, and says which of that is a limit.
 ``tests/systems/programs/comparisons/`` holds the machine against real processes and servers; a new stand-in gets a
 template there.
 """

@@ -31,7 +31,6 @@ from conclave.systems.actors.local import Behavior, EventOutcomes, HiddenState, 
 from conclave.systems.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage
 from conclave.systems.actors.sandbox import capture_output, without_collector
 from conclave.systems.actors.walks import random_walk
-from conclave.systems.programs import departures
 from conclave.systems.programs.config import ProgramConfig
 from conclave.systems.programs.directory import DirectoryProcess, sharing_mistakes
 from conclave.systems.programs.formatting import format_option, format_packet, format_program
@@ -42,7 +41,7 @@ from conclave.systems.programs.machine.gaps import as_failure
 from conclave.systems.programs.machine.packets import Alarm, Reset
 from conclave.systems.programs.machine.peers import has_silence
 from conclave.systems.programs.machine.scheduler import Machine, Unshown
-from conclave.systems.programs.network_scope import describe_network, describe_outages
+from conclave.systems.programs.network_scope import departures_in_use
 from conclave.systems.programs.process import ProgramProcess, Remains
 from conclave.systems.programs.program import Program, SharedDirectory
 from conclave.systems.programs.runtime.guest import as_guest
@@ -165,9 +164,7 @@ class ProgramBehavior(Behavior):
         return is_store and is_private(path)
 
     def describe_assumptions(self) -> dict[str, str]:
-        scope = *describe_network(self.config), *describe_outages(self.config)
-        lines = [departures.HIDDEN_STATE, *self.world.describe_assumptions(), *scope]
-        return {departures.summarized(line): departures.subject_of(line) for line in lines}
+        return {departure.line: departure.subject for departure in departures_in_use(self.config)}
 
     def portability_notes(self) -> Sequence[str]:
         return ()

@@ -1,9 +1,10 @@
-"""What a verdict assumes of the network of programs."""
+"""What a verdict assumes of programs, above all of their network."""
 
 from collections.abc import Iterable, Iterator
 
 from conclave.systems.programs import departures
 from conclave.systems.programs.config import ProgramConfig, leader_within_of, needed_parties_of
+from conclave.systems.programs.departures import NamedDeparture
 from conclave.systems.programs.machine.endpoints import LOOPBACK
 from conclave.systems.programs.machine.hosts import PLACED
 from conclave.systems.programs.machine.peers import CONNECTS, has_link_faults, keeps_orphans, may_crash
@@ -12,7 +13,11 @@ from conclave.systems.programs.servers.server import Server
 from conclave.systems.programs.world import Machines, World
 
 
-def describe_network(config: ProgramConfig) -> Iterator[str]:
+def departures_in_use(config: ProgramConfig) -> list[NamedDeparture]:
+    return [departures.HIDDEN_STATE, *config.world.departures_in_use(), *_of_network(config), *_of_outages(config)]
+
+
+def _of_network(config: ProgramConfig) -> Iterator[NamedDeparture]:
     values = config.values
     has_tcp = CONNECTS in config.world.features
     if config.n > 1 and config.world.has_one_machine:
@@ -42,7 +47,7 @@ def describe_network(config: ProgramConfig) -> Iterator[str]:
         yield departures.NO_HALF_OPEN.format(exception=", unless that is PostgreSQL" if has_orphans else "")
 
 
-def describe_outages(config: ProgramConfig) -> Iterator[str]:
+def _of_outages(config: ProgramConfig) -> Iterator[NamedDeparture]:
     if leader_within_of(config) is None:
         return
     for name, members in needed_parties_of(config).items():

@@ -73,8 +73,8 @@ class World:
         """What the programs use of that which costs rules and variables in the model."""
         self._binders: defaultdict[tuple[str, int], set[tuple[int, str]]] = defaultdict(set)
         self._looked_up: set[tuple[str, int]] = set()
-        self.assumptions: set[str] = set()
-        """What a verdict assumes of the features in use: lines of ``departures.py``."""
+        self.assumptions: set[departures.NamedDeparture] = set()
+        """What a verdict assumes of the features in use."""
         self.doubts: set[str] = set()
         """The departures in use under which nothing holds, each with its remedy."""
         self.has_plain_times = False
@@ -126,8 +126,9 @@ class World:
             self._extended_tick = needed
             self._retune()
 
-    def describe_assumptions(self) -> list[str]:
-        parts = sorted(self.assumptions | ({departures.UTC} if ZONE in self.features else set()))
+    def departures_in_use(self) -> list[departures.NamedDeparture]:
+        used = self.assumptions | ({departures.UTC} if ZONE in self.features else set())
+        parts = sorted(used, key=lambda departure: departure.line)
         if self.is_absolute:
             place = ""
             if self.absolute_at:

@@ -92,12 +92,14 @@ def _nothing(*arguments: Any, **keywords: Any) -> None:
     return None
 
 
-def _assuming(line: str, function: Callable[..., Any], only_own: bool = True) -> Callable[..., Any]:
+def _assuming(
+    departure: departures.NamedDeparture, function: Callable[..., Any], only_own: bool = True
+) -> Callable[..., Any]:
     """Return a function whose departure the verdict names if the user's own code calls it, or if any code does."""
 
     def call(*arguments: Any, **keywords: Any) -> Any:
         if Machine.current is not None and (not only_own or is_users(sys._getframe(1).f_code.co_filename)):
-            Machine.current.world.assumptions.add(line)
+            Machine.current.world.assumptions.add(departure)
         return function(*arguments, **keywords)
 
     return call

@@ -529,9 +529,9 @@ def of_process() -> Machine:
     return machine
 
 
-def assume(assumption: str) -> None:
+def assume(departure: departures.NamedDeparture) -> None:
     if Machine.current is not None:
-        Machine.current.world.assumptions.add(assumption)
+        Machine.current.world.assumptions.add(departure)
 
 
 def refuse(problem: str, remedy: str) -> NoReturn:

@@ -67,7 +67,7 @@ class Step(NamedTuple):
     durations: frozenset[int]
     longest_compared: int
     compared_numbers: frozenset[tuple[float, float]]
-    assumptions: frozenset[str]
+    assumptions: frozenset[departures.NamedDeparture]
 
 
 @lru_cache(maxsize=2**14)

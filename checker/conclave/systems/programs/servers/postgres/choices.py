@@ -3,6 +3,8 @@
 from collections.abc import Sequence
 from typing import Any
 
+from conclave.systems.programs.departures import NamedDeparture
+
 COUNTS_LOCKS = "counts of advisory locks"
 FRESH_PIDS = "process ids of PostgreSQL"
 FEATURES = frozenset({COUNTS_LOCKS, FRESH_PIDS})
@@ -29,7 +31,7 @@ class Choices:
 
     def __init__(self, features: frozenset[str], answers: tuple[Any, ...] | None) -> None:
         self.features = features
-        self.assumptions: set[str] = set()
+        self.assumptions: set[NamedDeparture] = set()
         self._answers = None if answers is None else list(answers)
 
     def require(self, feature: str) -> None:
