@@ -34,6 +34,7 @@ from conclave.systems.actors.snapshot import (
     HEAP_TYPE,
     WRAPPERS,
     dict_reader,
+    exception_state,
     layout,
     pickled_state,
 )
@@ -192,7 +193,7 @@ def _contents(base: Any, value: Any) -> Iterable[Any]:
     if base in CONTENTS:
         return [CONTENTS[base](value)]
     if issubclass(base, BaseException):
-        return value.args, value.__cause__, value.__context__, getattr(value, "errno", None)
+        return exception_state(base, value)
     if base.__name__ in (*WRAPPERS, "async_generator_athrow") or base in _TRANSPARENT_ITERATORS:
         return gc.get_referents(value)
     return pickled_state(base, value)
