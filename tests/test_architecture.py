@@ -14,7 +14,7 @@ import networkx
 import pytest
 
 from tests.layers import CONTENT, LAYERS, PACKAGE, PACKAGES
-from tests.trusted_core import CORE_FOR_SYSTEMS, DOORS, TOOL_ENTRIES, TOOLS, TRUSTED_CORE, UNTRUSTED
+from tests.trusted_core import CORE_FOR_SYSTEMS, DOORS, TOOL_ENTRIES, TOOLS, is_trusted, part_of
 
 TOP = Path(__file__).parent.parent
 
@@ -154,13 +154,6 @@ def test_imports_point_one_way() -> None:
     assert [f"{low} imports {high}" for low, high in upward if modules()[high].file not in DOORS] == []
 
 
-def part_of(file: str) -> str | None:
-    """Return "core", the name of a tool, "untrusted", or None for the rest. The longest prefix decides."""
-    parts = {"core": TRUSTED_CORE, "untrusted": UNTRUSTED, **TOOLS}
-    fitting = [(len(path), part) for part, paths in parts.items() for path in paths if file.startswith(path)]
-    return max(fitting)[1] if fitting else None
-
-
 def names_imported(by: Callable[[str], bool], parts: Iterable[str]) -> dict[str, set[str]]:
     """Return for each file of these parts the names in it that are imported ``by`` some file."""
     wanted = {*parts}
@@ -177,10 +170,8 @@ def test_every_module_of_the_checker_is_in_the_core_or_a_tool_or_untrusted() -> 
 
 
 def test_trusted_code_reaches_untrusted_code_only_through_the_doors() -> None:
-    def is_trusted(file: str) -> bool:
-        return part_of(file) in ("core", *TOOLS) and not file.startswith("systems/")
-
-    assert names_imported(is_trusted, ["untrusted"]) == {file: {*door.names.split()} for file, door in DOORS.items()}
+    imported = names_imported(lambda file: is_trusted(file) and not file.startswith("systems/"), ["untrusted"])
+    assert imported == {file: {*door.names.split()} for file, door in DOORS.items()}
 
 
 def test_the_core_enters_the_tools_only_at_the_listed_modules() -> None:

@@ -49,6 +49,17 @@ TOOLS = {
 UNTRUSTED = ("refuting/", "explaining/")
 
 
+def part_of(file: str) -> str | None:
+    """Return "core", the name of a tool, "untrusted", or None for the rest. The longest prefix decides."""
+    parts = {"core": TRUSTED_CORE, "untrusted": UNTRUSTED, **TOOLS}
+    fitting = [(len(path), part) for part, paths in parts.items() for path in paths if file.startswith(path)]
+    return max(fitting)[1] if fitting else None
+
+
+def is_trusted(file: str) -> bool:
+    return part_of(file) in ("core", *TOOLS)
+
+
 class Door(NamedTuple):
     """The names that trusted code may import from an untrusted module, and why their results strengthen no verdict."""
 

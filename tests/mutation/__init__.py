@@ -1,5 +1,6 @@
 """Mutation testing of the code that proofs trust: ``python -m tests.mutation --help``.
 
-``areas.py`` names that code and its tests, and ``mutants.py`` draws conditions from it.
-``checkout.py`` runs the tests in a temporary copy: once with a ``probe.py`` around each condition, and then per mutant.
+``mutants.py`` draws conditions from the files that ``tests/trusted_core.py`` lists, and ``checkout.py`` freezes a copy.
+``recording.py`` runs its tests once, with a ``probe.py`` around each drawn condition.
+``trials.py`` then runs, for each mutant, only a few of the tests that it may affect.
 """

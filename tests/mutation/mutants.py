@@ -1,20 +1,18 @@
-"""Finds the conditions of a source file, and breaks them.
+"""Finds the conditions of the trusted files, and breaks them.
 
 A condition is one of Python, or one that the code builds for the compiled model, as with ``terms.and_``.
 """
 
 import ast
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from copy import deepcopy
-from fnmatch import fnmatch
-from functools import partial
+from functools import reduce
 from hashlib import sha256
-from itertools import chain, zip_longest
 from pathlib import Path
 from typing import NamedTuple
 
-from tests.mutation.areas import AREAS
+from tests.trusted_core import is_trusted
 
 _OTHER_ORDER = {ast.Lt: ast.LtE, ast.LtE: ast.Lt, ast.Gt: ast.GtE, ast.GtE: ast.Gt}
 _OTHER_FUNCTION = {"any": "all", "all": "any", "lt": "le", "le": "lt"}
@@ -24,83 +22,85 @@ class Mutant(NamedTuple):
     """A broken condition. ``name`` outlasts changes of other lines, and ``node`` counts as ``ast.walk`` does."""
 
     name: str
-    area: str
     file: str
     line: int
     node: int
     old: str
     new: str
 
-    @property
-    def is_in_kernel(self) -> bool:
-        return Path(self.file).name.startswith("kernels_")
-
     def __str__(self) -> str:
         return f"{self.name} {self.file}:{self.line}: {self.old}  ->  {self.new}"
 
 
-def mutants_of(package: Path, area: str) -> Iterator[Mutant]:
-    for pattern in AREAS[area].sources:
-        files, _, functions = pattern.partition("::")
-        for path in sorted(package.glob(files)):
-            file = path.relative_to(package).as_posix()
-            yield from mutants_in(path.read_text(encoding="utf-8"), area, file, functions or "*")
+def trusted_files(package: Path) -> list[str]:
+    paths = package.rglob("*.py", recurse_symlinks=True)
+    return sorted(filter(is_trusted, (path.relative_to(package).as_posix() for path in paths)))
 
 
-def mutants_in(source: str, area: str, file: str, functions: str = "*") -> Iterator[Mutant]:
+def mutants_in(source: str, file: str) -> Iterator[Mutant]:
     numbers = {node: number for number, node in enumerate(ast.walk(ast.parse(source)))}
-    chosen = (node for node in numbers if isinstance(node, ast.FunctionDef) and fnmatch(node.name, functions))
-    owners = {node: function.name for function in chosen for node in ast.walk(function)}
+    functions = (node for node in numbers if isinstance(node, ast.FunctionDef))
+    owners = {node: function.name for function in functions for node in ast.walk(function)}
     repeats = Counter[str]()
     for node, function in owners.items():
         for condition, new in _replacements(node):
             old = ast.unparse(condition)
-            identity = f"{Path(file).name} {function} {old} {new}"
+            identity = f"{file} {function} {old} {new}"
             repeats[identity] += 1
-            yield Mutant(
-                _digest(identity, repeats[identity]), area, file, condition.lineno, numbers[condition], old, new
-            )
+            yield Mutant(_digest(identity, repeats[identity]), file, condition.lineno, numbers[condition], old, new)
 
 
 def drawn(mutants: Iterable[Mutant], seed: int) -> list[Mutant]:
-    """Return one mutant of each condition, in a random order in which the areas take turns."""
-    by_area: dict[str, dict[tuple[str, int], Mutant]] = {area: {} for area in AREAS}
+    """Return one mutant of each condition, in a random order."""
+    by_condition: dict[tuple[str, int], Mutant] = {}
     for mutant in sorted(mutants, key=lambda mutant: _digest(mutant.name, seed)):
-        by_area[mutant.area].setdefault((mutant.file, mutant.node), mutant)
-    rounds = zip_longest(*(conditions.values() for conditions in by_area.values()))
-    return [*filter(None, chain(*rounds))]
+        by_condition.setdefault((mutant.file, mutant.node), mutant)
+    return [*by_condition.values()]
 
 
 def broken(source: str, mutant: Mutant) -> str:
-    return _rewritten(source, {mutant.node: lambda _: mutant.new})
+    """Replace one condition. All else keeps its text and its line, since messages quote them."""
+    node = [*ast.walk(ast.parse(source))][mutant.node]
+    assert isinstance(node, ast.expr) and node.end_lineno and node.end_col_offset
+    lines = source.encode().splitlines(keepends=True)  # columns count bytes
+    before = b"".join(lines[: node.lineno - 1]) + lines[node.lineno - 1][: node.col_offset]
+    after = lines[node.end_lineno - 1][node.end_col_offset :] + b"".join(lines[node.end_lineno :])
+    line_breaks = "\n" * (node.end_lineno - node.lineno)
+    return f"{before.decode()}({mutant.new}{line_breaks}){after.decode()}"
 
 
-def with_probes(source: str, mutants: Iterable[Mutant]) -> str:
-    """Return source that behaves the same, and records which mutants might not."""
-    by_node: dict[int, list[Mutant]] = {}
+def with_probes(source: str, mutants: Iterable[Mutant]) -> ast.Module:
+    """Return a module that behaves the same, with the same lines, and records which mutants might not."""
+    module = ast.parse(source)
+    nodes = [*ast.walk(module)]
+    by_node: dict[ast.AST, list[Mutant]] = {}
     for mutant in mutants:
-        by_node.setdefault(mutant.node, []).append(mutant)
-    return _rewritten(source, {node: partial(_probed, own) for node, own in by_node.items()})
+        by_node.setdefault(nodes[mutant.node], []).append(mutant)
 
-
-def _probed(mutants: list[Mutant], condition: str) -> str:
-    for mutant in mutants:
-        is_constant = mutant.new.rpartition(".")[2] in ("True", "False", "true", "false")
-        constant = mutant.new if is_constant else None
-        condition = f"__import__('mutation_probe').probe({mutant.name!r}, ({condition}), {constant})"
-    return condition
-
-
-def _rewritten(source: str, edits: Mapping[int, Callable[[str], str]]) -> str:
-    tree = ast.parse(source)
-    by_node = {node: edits[number] for number, node in enumerate(ast.walk(tree)) if number in edits}
-
-    class Rewriter(ast.NodeTransformer):
+    class Prober(ast.NodeTransformer):
         def visit(self, node: ast.AST) -> ast.AST:
             self.generic_visit(node)
-            return ast.parse(by_node[node](ast.unparse(node)), mode="eval").body if node in by_node else node
+            return reduce(_probed, by_node.get(node, ()), node) if isinstance(node, ast.expr) else node
 
-    return ast.unparse(Rewriter().visit(tree))
+    Prober().visit(module)
+    # A docstring and the imports from __future__ must stay first.
+    first = next(at for at, one in enumerate(module.body) if not isinstance(one, ast.Expr | ast.ImportFrom))
+    module.body.insert(first, ast.Import([ast.alias("mutation_probe", "__probe__")]))
+    return ast.fix_missing_locations(module)
+
+
+def _probed(condition: ast.expr, mutant: Mutant) -> ast.expr:
+    def call(function: str, *arguments: ast.expr) -> ast.expr:
+        callee = ast.Attribute(ast.Name("__probe__"), function)
+        return ast.copy_location(ast.Call(callee, [ast.Constant(mutant.name), *arguments]), condition)
+
+    if mutant.new.rpartition(".")[2] in ("True", "False", "true", "false"):
+        return call("unless_constant", condition, ast.parse(mutant.new, mode="eval").body)
+    if isinstance(condition, ast.Compare) and len(condition.ops) == 1:
+        # The probe cannot see both operands unless it compares them itself.
+        order = ast.Constant(type(condition.ops[0]).__name__)
+        return call("if_equal", condition.left, order, *condition.comparators)
+    return call("always", condition)
 
 
 def _replacements(node: ast.AST) -> Iterator[tuple[ast.expr, str]]:

@@ -3,20 +3,35 @@
 The copy imports this file as ``mutation_probe``. The records go to files beside it, so that workers can add theirs.
 """
 
+import operator
 import os
 from functools import cache
-from pathlib import Path
 from typing import Any
+
+_FOLDER = os.path.dirname(__file__)
+_ORDERS = {"Lt": operator.lt, "LtE": operator.le, "Gt": operator.gt, "GtE": operator.ge}
 
 _started: dict[str, float] = {}
 
 
-def probe(mutant: str, value: Any, constant: object) -> Any:
-    """Return the value of a condition. Record the running test, unless the mutant's constant is that value."""
-    if (bool(value) if isinstance(constant, bool) else value) is not constant:
-        test, _, _ = os.environ.get("PYTEST_CURRENT_TEST", "").rpartition(" ")
-        _record("affected", test, mutant)
+def always(mutant: str, value: Any) -> Any:
+    """Return the value of a condition, and record the running test."""
+    test, _, _ = os.environ.get("PYTEST_CURRENT_TEST", "").rpartition(" ")
+    _record("affected", test, mutant)
     return value
+
+
+def unless_constant(mutant: str, value: Any, constant: object) -> Any:
+    """Like ``always``, but record nothing if the mutant's constant is the value."""
+    is_same = (bool(value) if isinstance(constant, bool) else value) is constant
+    return value if is_same else always(mutant, value)
+
+
+def if_equal(mutant: str, left: Any, order: str, right: Any) -> Any:
+    """Like ``always`` for a comparison, but record nothing if ``<`` and ``<=`` agree."""
+    value = _ORDERS[order](left, right)
+    is_same = isinstance(value, bool) and left != right
+    return value if is_same else always(mutant, value)
 
 
 def pytest_sessionstart() -> None:
@@ -28,6 +43,7 @@ def pytest_sessionstart() -> None:
 
 def pytest_runtest_logstart(nodeid: str) -> None:
     _started[nodeid] = _processor_seconds()
+    _record("started", nodeid, "")
 
 
 def pytest_runtest_logreport(report: Any) -> None:
@@ -44,5 +60,5 @@ def _processor_seconds() -> float:
 
 @cache
 def _record(kind: str, test: str, value: object) -> None:
-    with Path(__file__).with_name(f"{kind}.tsv").open("a", encoding="utf-8") as file:
+    with open(f"{_FOLDER}/{kind}.tsv", "a", encoding="utf-8") as file:
         file.write(f"{test}\t{value}\n")
