@@ -9,10 +9,10 @@ pytestmark = [pytest.mark.soundness, pytest.mark.filterwarnings("ignore::conclav
 
 
 class Observed(Election):
-    """Each property fails if the node ``first`` acts before both others."""
+    """Each property fails if the node ``last`` acts after both others."""
 
     n = Param(3)
-    first = Param(0)
+    last = Param(0)
     slow_links = Param(0)
     has_acted = Map(Election.Node, bool)
     has_greeted = Map(Election.Node, bool)
@@ -32,19 +32,19 @@ class Observed(Election):
     def is_leader(self, i):
         return i == 0
 
-    def is_other_first(self):
-        return any(self.has_acted[i] != (i == self.first) for i in self.Node)
+    def is_in_order(self):
+        return any(self.has_acted[i] == (i == self.last) for i in self.Node)
 
     def is_rightful(self, i):
-        return self.is_other_first()
+        return self.is_in_order()
 
     @invariant
     def order(self):
-        return self.is_other_first()
+        return self.is_in_order()
 
     @invariant
     def assertion(self):
-        assert self.is_other_first()
+        assert self.is_in_order()
         return True
 
 
@@ -61,10 +61,10 @@ class ByDelivery(Observed):
         self.has_acted[i] = True
 
 
-@pytest.mark.parametrize("first", [0, 2])
+@pytest.mark.parametrize("last", [0, 2])
 @pytest.mark.parametrize("name", ["order", "assertion", "validity"])
 @pytest.mark.parametrize("model", [ByTimeout, ByDelivery])
-def test_a_property_that_sees_the_order_is_not_proved(model, name, first):
-    eager = Searches(model(first=first), [name, "uniqueness"]).eager()
+def test_a_property_that_sees_the_order_is_not_proved(model, name, last):
+    eager = Searches(model(last=last), [name, "uniqueness"]).eager()
     assert eager.search.fields.eager_zones
     assert name not in {name for name, verdict in eager.verdicts.items() if verdict.is_proof}
