@@ -460,6 +460,62 @@ class AnswersAfterZero(LateStamp):
         return i == 1 and self.x[i] == 0
 
 
+class AnswersOverPromptLink(LateStamp):
+    """Node 2 passes the message on to node 1, which takes it at once, but perhaps only at 15."""
+
+    end = 14
+    wire = Network(Election.Node, carries=None)
+
+    def hear(self, i, message):
+        self.wire.send(2, 1, None)
+
+    @receive(wire, prompt=True)
+    def on_wire(self, i, sender, message):
+        self.x[i] = 1
+
+    def is_bad(self, i):
+        return i == 1 and self.x[i] == 0
+
+
+class PromptBehindAnother(LateStamp):
+    """The prompt message waits behind one that may take until 15."""
+
+    end = 14
+    sends = (((2, 1), (2, 2)), (), ())
+
+    @receive(Trio.net)
+    def on_message(self, i, sender, message):
+        when(message == 1)
+
+    @receive(Trio.net, prompt=True)
+    def on_urgent(self, i, sender, message):
+        when(message == 2)
+        self.x[i] = 1
+
+    def is_bad(self, i):
+        return i == 2 and self.x[i] == 0
+
+
+class AnswersOverRelay(Trio):
+    """Messages to node 2 pass node 0, which alone may crash: after its own message, and before the answer of node 1."""
+
+    crashes = Param(1)
+    sends = (((1, 0), (2, 1)), (), ())
+    leads = Map(Election.Node, bool, initial=[False, True, False])
+
+    def crash(self, i):
+        when(i == 0)
+        super().crash(i)
+
+    def reaches(self, i, j):
+        return super().reaches(i, j) and (j != 2 or self.is_alive(0))
+
+    def hear(self, i, message):
+        self.x[i] |= message
+        if i == 1:
+            self.net.send(1, 2, 2)
+
+
 class RefusesAtFirst(Trio):
     """The first message may wait beyond its deadline, so that the rival at 12 overtakes it."""
 
@@ -496,6 +552,9 @@ WITNESSES = [
     SecondSends,
     AnswersPromptly,
     AnswersAfterZero,
+    AnswersOverPromptLink,
+    PromptBehindAnother,
+    AnswersOverRelay,
     RefusesAtFirst,
 ]
 

@@ -59,10 +59,9 @@ def is_stalled(evaluator: Evaluator, process: Value, may_hang: bool) -> Expr:
     return evaluator.terms.or_(*(_call_hook(evaluator, name, [process]) for name in names))
 
 
-def is_deliverable(evaluator: Evaluator, source: Value, target: Value, node: Node) -> Expr:
-    """Return the condition that a message enters its link: the target is up, and the model's ``reaches`` holds."""
-    up = is_up(evaluator, target, node)
-    return evaluator.terms.and_(up, _call_hook(evaluator, "reaches", [source, target], node))
+def reaches(evaluator: Evaluator, source: Value, target: Value, node: Node) -> Expr:
+    """Return the condition that the model's ``reaches`` lets a message enter its link."""
+    return _call_hook(evaluator, "reaches", [source, target], node)
 
 
 def _call_hook(evaluator: Evaluator, name: str, args: list[Value], node: Node | None = None) -> Expr:

@@ -12,7 +12,7 @@ from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import BagType
 from conclave.language.network import Links, Order, monotonic_query_error
 from conclave.semantics.compiler.access_log import Access
-from conclave.semantics.compiler.environment import in_range, is_deliverable, may_crash
+from conclave.semantics.compiler.environment import in_range, is_up, may_crash, reaches
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.packing import bag_add, pack, unpack
 from conclave.semantics.compiler.parts import element
@@ -112,7 +112,8 @@ def _send(evaluator: Evaluator, name: str, values: Sequence[Any], node: Node) ->
     logged = len(context.usage.accesses)
 
     # A message counts as sent even if it cannot arrive.
-    arrives = is_deliverable(evaluator, source, target, node)
+    is_target_up = is_up(evaluator, target, node)
+    arrives = terms.and_(is_target_up, reaches(evaluator, source, target, node))
     if links.timestamps is not None:
         from conclave.semantics.compiler.timestamps import append_timestamps, strip
 
@@ -120,7 +121,7 @@ def _send(evaluator: Evaluator, name: str, values: Sequence[Any], node: Node) ->
         message = strip(terms, links.timestamps, message)
     context.put(context.SENT, terms.add(context.current(context.SENT), terms.int(1)))
     from_, to = (scalar_index(terms, links.node, end.leaf) for end in (source, target))
-    context.result.sent.append(SentMessage(context.path, name, from_, to, pack(terms, message), arrives))
+    context.result.sent.append(SentMessage(context.path, name, from_, to, pack(terms, message), arrives, is_target_up))
     context.branch(arrives, lambda: _enqueue(evaluator, place, message, name, node), lambda: None)
     if links.last_sent:
         copy = link(evaluator, links.last_sent, source, target, node)
