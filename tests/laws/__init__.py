@@ -3,6 +3,7 @@
 * ``test_spelling.py``: how a model is written changes nothing.
 * ``test_as_written.py``: idle code, names and the spelling of a default change nothing, and more faults hide nothing.
 * ``test_behavior.py``: what does not help an algorithm does not help its verdicts.
+* ``test_monitors.py``: an external process that only watches changes nothing.
 * ``test_limits.py``: no wider limit refutes a ✓, and nothing within its printed scope refutes a ◐.
 * ``test_finer_ticks.py``: a finer tick, or giving the limit that a ◐ names, changes no verdict and no list of runs.
 * ``test_questions.py``: different questions about one model have consistent answers.

@@ -170,7 +170,7 @@ def _is_plain_number(declared: ast.expr) -> bool:
 
 @rewriting
 def unused_declarations(draft: Draft) -> None:
-    """Two limits: any ``Timer`` makes time discrete, and any ``Party`` may speak for a leader whose links are cut."""
+    """A limit: any ``Timer`` makes time discrete."""
     draft.add_to_module("from conclave import Counter, Param, Range, Var")
     size = draft.random.randint(2, 5)
     draft.add_first(f"Unused = Range({size})")

@@ -39,8 +39,8 @@ class M(Election):
 """
 
 UNUSED = ['store = Party("store")', 'Stores = Party("store", count=2)', "pass"]
+UNUSED.append(f"{UNUSED[0]}; requests = Network(N, store, carries=None)")
 USES = [
-    "requests = Network(N, store, carries=None)",
     "@rule(s=store)\n    def appoint(self, s): self.leader[0] = 0",
     "@rule(i=N)\n    def read(self, i): when(self.is_up(self.store)); self.leader[i] = 0",
 ]

@@ -10,6 +10,7 @@ Start with ``model.py`` and ``rules.py``, then read ``election.py``, the base cl
 * The environment: ``faults/`` and ``partitions.py`` have the faults. A *party* (``party.py``) is a process that is no
   node, such as the service in ``coordination.py``; it is *prompt* if its steps are urgent, as in timed automata.
   ``isolation.py`` says when a leader works and when one is lacking, and ``quorums.py`` which nodes it needs.
+  ``communication.py`` tells whether the nodes use their links, and whether a party has a say in the election.
 * Properties: ``properties.py`` has the decorators, ``formulas/`` the temporal operators, and ``lemmas.py`` what an
   author adds to a proof. A witness is the violation of an invariant, and a property of steps is the invariant that all
   steps out of a state are allowed.
@@ -26,6 +27,7 @@ A verdict should not depend on how a model is spelled. Advice may guess from the
 * ``election.py``, ``network.py`` and ``faults/fault_bounds.py`` look for the names that it mentions.
 * So do ``classes/declarations.py``, ``timeouts/parameters.py`` and ``faults/skew.py``, to tell which clocks it uses,
   and ``checking/time_method.py``, to choose between zones and ticks.
+* ``communication.py`` follows the flow of its values, with ``classes/slicing.py``.
 * ``semantics/interpreter/timer_guards.py`` finds the last guard of a timeout.
 * ``timeouts/durations.py`` reads its numbers for a default limit, which the verdict states.
 * ``classes/time_inference.py`` follows its parameters, to tell which of them take a unit.

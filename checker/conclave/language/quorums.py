@@ -8,16 +8,14 @@ from collections.abc import Collection, Sequence
 from itertools import combinations, islice, permutations
 from typing import Any, NamedTuple
 
-from conclave.language.classes.bytecode import is_environment_class, uses_any
+from conclave.language.classes.bytecode import is_environment_class
 from conclave.language.classes.model_state import in_state
 from conclave.language.classes.referenced_names import reachable_names
-from conclave.language.election import Election, uses_parties
-from conclave.language.faults.party_cuts import can_lose_store
-from conclave.language.party import PartyType
+from conclave.language.communication import has_deciding_party, nodes_use_links
+from conclave.language.election import Election
 
 LOST_LINKS = ("broken", "cut_for_good")
 """The variables in which a model may look up whether a link works."""
-_LINK_READERS = ("reaches", "suspects", "broken")
 _NEEDS = "__leader_needs__"
 _MAX_PROBES = 200
 
@@ -25,8 +23,10 @@ _MAX_PROBES = 200
 class LeaderNeeds(NamedTuple):
     """What a leader needs to work, besides being up.
 
+    A *store* is a service or an external process that may influence who leads.
+
     quorum: a node by itself may be no quorum.
-    links: it reaches its quorum over the links between the nodes, since no store speaks for it.
+    links: it reaches its quorum over the links between the nodes, unless these talk only to a store.
     followers: it serves the other nodes over its links, and the model has no store at all.
     is_forwarded: the model has its own ``can_hear``, so other nodes may forward the leader's messages.
     stores_may_crash: the model has the variable ``party_is_up``.
@@ -42,11 +42,12 @@ class LeaderNeeds(NamedTuple):
 def needs_of_leader(m: Election) -> LeaderNeeds:
     if _NEEDS not in vars(m):
         cls = type(m)
-        has_store = uses_parties(m) or can_lose_store(cls)
+        has_store = bool(cls.__store_fault__) or has_deciding_party(m)
+        uses_links = nodes_use_links(m)
         vars(m)[_NEEDS] = LeaderNeeds(
             quorum=_needs_quorum(m),
-            links=not has_store or _has_network_of_nodes(m),
-            followers=not has_store and (bool(m.networks) or uses_any(cls, _LINK_READERS)),
+            links=not has_store or uses_links,
+            followers=not has_store and uses_links,
             is_forwarded=cls.can_hear is not Election.can_hear,
             stores_may_crash="party_is_up" in m.variables,
         )
@@ -106,9 +107,3 @@ def _are_quorums(m: Election, size: int) -> list[bool]:
 
     with in_state(m, next(m.initial_states())):
         return [*map(is_quorum, islice(combinations(m.Node, size), _MAX_PROBES))]
-
-
-def _has_network_of_nodes(m: Election) -> bool:
-    """Return whether some network has no external process at its ends."""
-    ends = (links.groups or (links.node,) for links in m.networks.values())
-    return any(not any(isinstance(group, PartyType) for group in groups) for groups in ends)

@@ -108,6 +108,14 @@ def test_a_leader_that_no_majority_can_hear_does_not_count(tmp_path, engine, nee
         assert ("a leader that a majority can hear" in result.outage.note) == needs_majority
 
 
+@pytest.mark.soundness
+@pytest.mark.parametrize("name", [middle("recovery"), middle("leader_within")])
+def test_a_server_does_not_replace_the_majority(tmp_path, name):
+    members = f"{SHARED}; leader_within = 2; needs_majority = True"
+    result = run(tmp_path, CHIEF, members, name, engine="explorer", n=3, cut_links="0-1+0-2")
+    assert outcomes(result) == ["violated"]
+
+
 ASKING = """
 link = socket.socket(type=socket.SOCK_DGRAM); link.bind(("", 9000))
 while self.me and self.leader is None:

@@ -12,5 +12,6 @@
 ``bytecode.py`` and ``referenced_names.py`` find out what methods use, without their source. ``defaults.py`` applies
 a value that the class gives to a built-in parameter. ``overriding.py`` finds what a model replaces of its environment,
 and ``clashes.py`` refuses that if it changes what is checked without being marked. ``time_inference.py`` finds the
-parameters that take a unit, with ``unit_flow.py`` and ``quantities.py``.
+parameters that take a unit, with ``unit_flow.py`` and ``quantities.py``. ``slicing.py`` finds what may influence the
+result of a method.
 """
