@@ -2,9 +2,10 @@
 
 import annotationlib
 import inspect
-from collections.abc import Callable
+import re
+from collections.abc import Callable, Mapping
 from types import FunctionType
-from typing import Any, TypeAliasType, get_args, get_origin
+from typing import Any, NewType, TypeAliasType, TypeVar, get_args, get_origin
 
 ANNOTATION_READERS = ("get_annotations", "get_type_hints")
 """The functions of the standard library that evaluate annotations."""
@@ -30,20 +31,33 @@ def own_members(cls: type) -> dict[str, Any]:
 
 
 def is_alias(annotation: object) -> bool:
-    """Return whether a ``type`` statement defines an annotation. A generic alias may have arguments."""
-    return isinstance(get_origin(annotation) or annotation, TypeAliasType)
+    """Return whether a ``type`` statement or ``NewType`` defines an annotation. A generic alias may have arguments."""
+    return isinstance(get_origin(annotation) or annotation, TypeAliasType | NewType)
 
 
 def alias_value(alias: Any) -> Any:
-    """Evaluate the right side of a ``type`` statement, with the arguments of a generic alias filled in."""
-    value = alias.__value__
-    if not get_args(alias):
-        return value
+    """Return what an alias stands for, with the arguments of a generic alias filled in."""
+    if isinstance(alias, NewType):
+        return alias.__supertype__
+    return with_type_arguments(alias.__value__, dict(zip(alias.__type_params__, get_args(alias), strict=False)))
 
-    arguments = dict(zip(alias.__type_params__, get_args(alias), strict=False))
-    if parameters := getattr(value, "__parameters__", ()):
-        return value[tuple(arguments.get(parameter, parameter) for parameter in parameters)]
-    return arguments.get(value, value)
+
+def with_type_arguments(annotation: Any, arguments: Mapping[Any, Any]) -> Any:
+    """Replace the type parameters in an annotation by their arguments."""
+    if isinstance(annotation, TypeVar):
+        return arguments.get(annotation, annotation)
+
+    parameters = getattr(annotation, "__parameters__", ()) if arguments and get_origin(annotation) else ()
+    if not parameters:
+        return annotation
+    return annotation[tuple(arguments.get(parameter, parameter) for parameter in parameters)]
+
+
+def show_annotation(annotation: object) -> str:
+    """Format an annotation without the names of modules, since a model's file is loaded under an internal name."""
+    if isinstance(annotation, type):
+        return annotation.__name__
+    return re.sub(r"[^\s\[,]+\.(?=[^\W\d])", "", repr(annotation)) if get_origin(annotation) else repr(annotation)
 
 
 def signature_of(function: Callable[..., object], follow_wrapped: bool = True) -> inspect.Signature:

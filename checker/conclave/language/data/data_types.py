@@ -253,6 +253,7 @@ def annotations_of(cls: type) -> dict[str, Any]:
         if isinstance(annotation, ForwardRef):
             annotation = annotation.__forward_arg__
         scope = caller_scope | vars(sys.modules.get(owner.__module__, object))
+        scope |= {parameter.__name__: parameter for parameter in owner.__type_params__}
         try:
             for _ in range(2):  # A quoted annotation is stringified again under PEP 563.
                 annotation = eval(annotation, scope) if isinstance(annotation, str) else annotation

@@ -13,9 +13,9 @@ from enum import Enum, Flag
 from functools import lru_cache
 from itertools import combinations
 from types import UnionType
-from typing import TYPE_CHECKING, Annotated, Any, Literal, Union, cast, get_args, get_origin, overload
+from typing import TYPE_CHECKING, Annotated, Any, Literal, TypeVar, Union, cast, get_args, get_origin, overload
 
-from conclave.base.annotations import alias_value, is_alias, signature_of
+from conclave.base.annotations import alias_value, is_alias, show_annotation, signature_of, with_type_arguments
 from conclave.base.errors import ModelFault, ModelMistake, Position
 from conclave.base.numerals import plural
 from conclave.language.data import data_types, types
@@ -165,8 +165,9 @@ def as_domain(spec: Any) -> Domain[Any]:
         remedy = f"write bool, and initial={spec} for its first value"
     elif isinstance(spec, int):
         remedy = "numbers need bounds: Range(low, high) holds low, ..., high - 1"
-    shown = spec.__name__ if isinstance(spec, type) else repr(spec)
-    raise mistake_here(f"{shown} is not a type of the language", remedy)
+    elif isinstance(spec, TypeVar):
+        remedy = "give the generic class its type arguments, as in Box[bool]"
+    raise mistake_here(f"{show_annotation(spec)} is not a type of the language", remedy)
 
 
 def _from_annotation(annotation: Any) -> Domain[Any] | None:
@@ -176,7 +177,7 @@ def _from_annotation(annotation: Any) -> Domain[Any] | None:
 
     origin = get_origin(annotation)
     parts = get_args(annotation)
-    if data_types.is_record_class(annotation):
+    if _is_record(annotation):
         return _class_record(annotation)
     if origin is Annotated:
         expanded = map(_expand_alias, parts)
@@ -199,7 +200,7 @@ def _from_annotation(annotation: Any) -> Domain[Any] | None:
 
 
 def _expand_alias(annotation: Any, enclosing: tuple[Any, ...] = ()) -> Any:
-    """Return what an alias from a ``type`` statement stands for, and any other annotation as it is."""
+    """Return what a ``type`` statement or ``NewType`` stands for, and any other annotation as it is."""
     if not is_alias(annotation):
         return annotation
 
@@ -456,34 +457,45 @@ def _resolve_field(name: str, domain: Domain[Any], known: Mapping[str, Any], mod
     return domain.resolve_in(slot_name(_SLOT.get(), name), known, model)
 
 
-def _class_record(cls: type) -> ClassRecord:
+def _is_record(annotation: Any) -> bool:
+    """Return whether an annotation is a dataclass or a named tuple, which may have type arguments."""
+    origin = get_origin(annotation)
+    return data_types.is_record_class(annotation if origin is None else origin)
+
+
+def _class_record(annotation: Any) -> ClassRecord:
+    cls: Any = get_origin(annotation) or annotation
     feature = data_types.custom_behavior(cls)
     if feature is not None:
         raise mistake_here(f"{cls.__name__} has {feature}, so it is more than its fields", f"remove {feature}")
 
-    cached = vars(cls).get("__conclave_record__")
-    if cached is _BEING_DECLARED:
-        raise mistake_here(f"{cls.__name__} contains itself", "keep the parts in a Fifo or a Map")
-    if isinstance(cached, tuple):  # Reuse the declaration, so that all uses share the inferred sizes.
-        return cast(ClassRecord, cached[0])
+    # Reuse the declaration, so that all uses share the inferred sizes.
+    if "__conclave_records__" not in vars(cls):
+        cls.__conclave_records__ = {}
+    records: dict[Any, ClassRecord | None] = cls.__conclave_records__
+    given = get_args(annotation)
+    if given in records:
+        if (record := records[given]) is None:
+            raise mistake_here(f"{cls.__name__} contains itself", "keep the parts in a Fifo or a Map")
+        return record
 
-    # The mark is seen if a field leads back to this class. It is replaced even if the declaration fails.
-    cls.__conclave_record__ = _BEING_DECLARED  # type: ignore[attr-defined]
+    # None is seen if a field leads back to this class. It is removed even if the declaration fails.
+    records[given] = None
     try:
-        cached = (ClassRecord(cls, annotations_of(cls), data_types.field_defaults(cls)),)
+        arguments = dict(zip(getattr(cls, "__parameters__", ()), given, strict=False))
+        fields = {name: with_type_arguments(part, arguments) for name, part in annotations_of(cls).items()}
+        record = ClassRecord(cls, fields, data_types.field_defaults(cls))
     finally:
-        cls.__conclave_record__ = cached  # type: ignore[attr-defined]
-    return cached[0]
-
-
-_BEING_DECLARED = object()
+        del records[given]
+    records[given] = record
+    return record
 
 
 class Variants(Record):
     """The domain of a union such as ``RequestVote | Vote``. Fields with equal name and annotation share storage."""
 
     def __init__(self, classes: list[Any], /) -> None:
-        if not all(map(data_types.is_record_class, classes)):
+        if not all(map(_is_record, classes)):
             remedy = "write a frozen dataclass for each kind of value: Ping | Pong"
             raise mistake_here("a union of types that are no dataclasses or named tuples", remedy)
         if len({cls.__name__ for cls in classes}) < len(classes):
