@@ -147,7 +147,7 @@ def test_everyday_uses_are_accepted(body: str) -> None:
         ("self.flag = self.x in DOUBLE or DOUBLE[self.a[0]] > 0", "gets new keys when it is read"),
         ("WEIGHT[self.x] += 1", "is a constant"),
         ("self.out = self.peer[0] + 1", "Peer.__add__"),
-        ("WEIGHT.clear()", "has no clear"),
+        ("WEIGHT.clear()", "clear of a constant of class defaultdict is not part of the language"),
         ("self.out = len({Unique(1), Unique(self.x)})", "Unique.__hash__"),
         ("clock = Clock(0)\nfor v in set(self.log):\n    clock += v", "loop over a set"),
         *((f"self.out = size_as_key({key})", "as a key") for key in ("{self.x}", "set(self.s)", "Tally(0)")),

@@ -351,7 +351,7 @@ class Vague(Election):
 
 
 def test_a_mistake_in_a_shipped_property_is_blamed_on_the_model() -> None:
-    words = r"a value of Bool is never equal to 0, in m\.leader_of\(i\) == j.* \(line \d+ of election\.py\)"
+    words = r"a value of Bool is compared with 0, in m\.leader_of\(i\) == j.* \(line \d+ of election\.py\)"
     with pytest.raises(ModelMistake, match=words) as caught:
         compile_model(Vague(), properties_in(election))
     place = caught.value.position

@@ -11,6 +11,7 @@ import copy
 import operator
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from enum import Enum
+from itertools import chain
 from typing import Any, ClassVar
 
 from conclave.base.errors import ModelFault
@@ -118,6 +119,8 @@ def to_plain(typ: Type, value: Any, is_compared: bool = False) -> Plain:
                 exceed_bound()
             return value
         if not typ.contains(value):
+            if is_compared and (equal := _equal_scalar(typ, value)) is not None:
+                return equal
             if type(value) is int:
                 raise typ.overflow(value)
             raise ModelFault(f"{show(value)} is outside {typ}")
@@ -152,6 +155,16 @@ def to_plain(typ: Type, value: Any, is_compared: bool = False) -> Plain:
         if isinstance(value, list | tuple) and len(value) == len(typ.keys):
             return tuple(to_plain(typ.element_type, element, is_compared) for element in value)
     raise ModelFault(f"{show(value)} is no value of {typ}")
+
+
+def _equal_scalar(typ: Type, value: Any) -> Plain:
+    """Return the value of ``typ`` that equals a number or string of another class, as 1 equals True, or None."""
+    if isinstance(typ, types.IntType):
+        is_whole = isinstance(value, bool) or (isinstance(value, float) and value.is_integer())
+        return int(value) if is_whole and typ.contains(int(value)) else None
+    if isinstance(typ, types.BoolType | types.EnumType) and isinstance(value, int | float | str):
+        return next((candidate for candidate in typ.values() if candidate == value), None)
+    return None
 
 
 def _strip_subclass(typ: Type, value: Any) -> Any:
@@ -450,9 +463,9 @@ class MapView(CollectionView):
     def get(self, key: Any, default: Any = None, /) -> Any:
         return self[key] if key in self._type.keys else default
 
-    def update(self, other: Any, /) -> None:
+    def update(self, other: Any = (), /, **keywords: Any) -> None:
         pairs = other if isinstance(other, Iterator) else dict(other).items()
-        for key, value in pairs:
+        for key, value in chain(pairs, keywords.items()):
             self[key] = value
 
     def __copy__(self) -> Any:
@@ -682,8 +695,6 @@ class _SequenceView(CollectionView):
         return self.count(element) > 0
 
     def count(self, element: Any) -> int:
-        if isinstance(element, float) and element.is_integer():
-            element = int(element)
         try:
             return int(self._plain.count(to_plain(self._type.element_type, element, is_compared=True)))
         except ModelFault:
@@ -771,8 +782,8 @@ class FifoView(_SequenceView):
     def sort(self, *, key: Callable[[Any], Any] | None = None, reverse: bool = False) -> None:
         self._as_list(list.sort, key=key, reverse=reverse)
 
-    def index(self, element: Any, /) -> int:
-        return list(self).index(element)
+    def index(self, element: Any, /, *bounds: int) -> int:
+        return list(self).index(element, *bounds)
 
     def __getitem__(self, index: int | slice) -> Any:
         if isinstance(index, slice):
@@ -817,6 +828,7 @@ class FifoView(_SequenceView):
 
 
 Sequence.register(FifoView)  # so that sequence patterns match it
+Mapping.register(MapView)  # and mapping patterns this
 
 
 def _checked_index(elements: Sequence[Plain], index: int) -> int:

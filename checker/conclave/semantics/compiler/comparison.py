@@ -16,6 +16,7 @@ from typing import Any
 
 from conclave.language.data import types
 from conclave.language.data.data_types import ClassType, WideSetType
+from conclave.language.diagnostics.source_positions import is_environment_file
 from conclave.semantics.compiler.conversion import (
     ConversionError,
     count_present,
@@ -385,7 +386,8 @@ def _equal_aggregate(evaluator: Evaluator, a: Any, b: Aggregate, node: Node) -> 
         return _equal_sequences(evaluator, a, b, node)
     if has_type(a, (types.BagType, types.MapType)) and not is_set_literal(b):
         converted, fits = evaluator.try_convert(b, a.type, node)
-        return terms.false if converted is None else terms.and_(fits, _equal_values(evaluator, a, converted, node))
+        if converted is not None:
+            return terms.and_(fits, _equal_values(evaluator, a, converted, node))
     raise node.refuse(f"{describe(a)} compared with {describe(b)}", _remedy(a, b))
 
 
@@ -432,8 +434,11 @@ def _equal_values(evaluator: Evaluator, a: Value, b: Value, node: Node) -> Expr:
         parts = zip(map_values(a), map_values(b), strict=True)
         return terms.and_(*(equal(evaluator, x, y, node) for x, y in parts))
 
-    if all(isinstance(side, types.IntType) or is_int_enum(side) for side in (type_a, type_b)):
-        return terms.eq(evaluator.number(a, node), evaluator.number(b, node))
+    if all(isinstance(side, types.IntType | types.BoolType) or is_int_enum(side) for side in (type_a, type_b)):
+        # The shipped properties compare nodes, so a truth value there comes from a mistake in the model.
+        if types.BoolType() in (type_a, type_b) and is_environment_file(node.position.file):
+            raise node.refuse(f"{describe(a)} is compared with {describe(b)}", _remedy(a, b))
+        return equal(evaluator, integer(evaluator.number(a, node)), integer(evaluator.number(b, node)), node)
     if is_string(a) and is_string(b):
         return _equal_strings(evaluator, a, b, node)
     raise node.refuse(f"{describe(a)} is never equal to {describe(b)}", _remedy(a, b))
@@ -489,7 +494,7 @@ def contains(evaluator: Evaluator, container: Any, element: Any, node: Node) -> 
     if has_type(container, types.MapType):
         return to_map_key(evaluator, container.type.domain, element, node)[1]
     if isinstance(domain, types.Type) and domain.is_scalar:
-        return evaluator.try_convert(element, domain, node)[1]
+        return _in_domain(evaluator, domain, element, node)
     if isinstance(domain, range):
         return equals_any(evaluator, element, [(from_plain(terms, k), terms.true) for k in domain], node)
 
@@ -512,6 +517,14 @@ def contains(evaluator: Evaluator, container: Any, element: Any, node: Node) -> 
     raise node.refuse(f"in {describe(container)}", "use in with a collection, a range or a domain")
 
 
+def _in_domain(evaluator: Evaluator, domain: types.Type, element: Any, node: Node) -> Expr:
+    converted, fits = evaluator.try_convert(element, domain, node)
+    is_number = isinstance(base_type(element), types.BoolType) or is_float(element)
+    if converted is None and is_number:  # ``True in range(2)`` holds in Python, but a domain has one class of values
+        raise node.refuse(f"{describe(element)} in the type {domain}", "make a whole number of it: int(...)")
+    return fits
+
+
 def _has_same_enum(evaluator: Evaluator, container: Any, domain: Any, element: Any) -> bool:
     """Return whether the elements or keys of a declared collection or domain have the enum type of ``element``."""
     declared = getattr(container, "type", container) if domain is None else domain
@@ -524,7 +537,7 @@ def to_map_key(evaluator: Evaluator, domain: types.Type, key: Any, node: Node) -
     """Convert ``key`` to a map's key type. Also return the condition under which it is in the domain."""
     converted, fits = evaluator.try_convert(key, domain, node)
     if converted is None and not is_none(key):
-        raise node.refuse(f"{describe(key)} is never a key of this map", f"keys of this map are of {domain}")
+        raise node.refuse(f"{describe(key)} as a key of this map", f"keys of this map are of {domain}")
     return converted, fits
 
 

@@ -44,7 +44,7 @@ from conclave.semantics.compiler.symbolic_values import (
     Stream,
     Value,
 )
-from conclave.semantics.compiler.typed_values import integer, scalar_index
+from conclave.semantics.compiler.typed_values import integer, scalar_index, unwrap
 from conclave.semantics.frontend.core import Builtin, Node
 from conclave.semantics.transitions.expr import Expr
 
@@ -151,9 +151,15 @@ def require_mapping(evaluator: Evaluator, source: Any, node: Node) -> Any:
     return NONE
 
 
-def make_counter(evaluator: Evaluator, collection: Any, node: Builtin) -> Aggregate:
+def make_counter(evaluator: Evaluator, collection: Any, node: Builtin) -> Any:
     terms = evaluator.terms
     table = replace(DICT, cls=Counter)
+    if is_none(collection):  # the default of the parameter
+        return table
+    if has_type(collection, types.OptionalType):
+        inner, present = unwrap(terms, evaluator.rvalue(collection, node))
+        counted = evaluator.eval_under(present, partial(make_counter, evaluator, inner, node))
+        return evaluator.choose(present, counted, table)
     if is_dict(evaluator.peek(_as_dict(evaluator, collection, node))):
         return with_pairs(evaluator, collection, node, table)
 
@@ -261,7 +267,7 @@ def pop(evaluator: Evaluator, receiver: Any, node: Node, key: Any, default: Any 
     return _select_value(evaluator, table, matches, NOTHING if default is None else default)
 
 
-def _update(evaluator: Evaluator, receiver: Any, node: Node, other: Any, /) -> Any:
+def _update_from(evaluator: Evaluator, receiver: Any, node: Node, other: Any, /) -> Any:
     target = evaluator.lvalue(receiver, node)
     if isinstance(target, Box):
         if evaluator.peek(target).cls is Counter:
@@ -281,16 +287,24 @@ def _update(evaluator: Evaluator, receiver: Any, node: Node, other: Any, /) -> A
     return NONE
 
 
-def _most_common(evaluator: Evaluator, receiver: Any, node: Node, count: Any = None, /) -> Any:
+def _update(evaluator: Evaluator, receiver: Any, node: Node, other: Any = None, /, **keywords: Any) -> Any:
+    if other is not None:
+        _update_from(evaluator, receiver, node, other)
+    for name, value in keywords.items():
+        _update_from(evaluator, receiver, node, Aggregate((Aggregate((Static(name), value)),)))
+    return NONE
+
+
+def _most_common(evaluator: Evaluator, receiver: Any, node: Node, n: Any = None) -> Any:
     from conclave.semantics.compiler.sorting import sort_elements
 
     pairs = to_list(evaluator, _items(evaluator, receiver, node), node)
     ranked = sort_elements(evaluator, pairs, lambda pair: pair.items[1], evaluator.terms.true, node)
-    if count is None or is_none(count):
+    if n is None or is_none(n):
         return evaluator.box(ranked)
 
     # A negative count selects nothing, whereas a slice would count it from the end.
-    limit = evaluator.number(count, node)
+    limit = evaluator.number(n, node)
     zero = evaluator.terms.int(0)
     stop = evaluator.terms.ite(evaluator.terms.lt(limit, zero), zero, limit)
     return evaluator.box(sliced(evaluator, ranked, (None, stop, 1), node))

@@ -2,12 +2,12 @@
 
 ``BUILTINS`` implements each name of a ``Builtin`` node that ``frontend/library.py`` emits, for arguments that are
 already evaluated. ``when`` adds a guard to the step, and ``within`` a bound. The functions that return iterators are
-in ``iterators.py``, and the reductions in ``reductions.py``.
+in ``iterators.py``, the tests of ``match`` in ``patterns.py``, and the reductions in ``reductions.py``.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -17,8 +17,7 @@ from conclave.base.exact import OpenNumber
 from conclave.language.data import types
 from conclave.language.data.data_types import WideSetType
 from conclave.language.data.lifted_bounds import ceilings_by_slot, ceilings_of, ignores_bounds, lifted_lines
-from conclave.semantics.compiler import dicts, iterators, records
-from conclave.semantics.compiler.attributes import attribute
+from conclave.semantics.compiler import dicts, iterators, patterns, records
 from conclave.semantics.compiler.conversion import ConversionError, as_set
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.iteration import to_list, visit
@@ -26,17 +25,15 @@ from conclave.semantics.compiler.kinds import (
     describe,
     enum_of,
     has_type,
-    is_deque,
     is_float,
-    is_sequence,
+    is_none,
     is_set_literal,
     is_string,
 )
 from conclave.semantics.compiler.queues import size_of
 from conclave.semantics.compiler.sequences import require_order
-from conclave.semantics.compiler.special_methods import SEQUENCE, as_builtin, classes_of, dispatch
+from conclave.semantics.compiler.special_methods import as_builtin, dispatch
 from conclave.semantics.compiler.symbolic_values import (
-    DICT,
     NONE,
     NOTHING,
     Aggregate,
@@ -47,7 +44,7 @@ from conclave.semantics.compiler.symbolic_values import (
     Value,
 )
 from conclave.semantics.compiler.tabulation import tabulate
-from conclave.semantics.compiler.typed_values import from_plain, integer, truth, unwrap
+from conclave.semantics.compiler.typed_values import from_plain, integer, truth
 from conclave.semantics.frontend.core import Builtin
 from conclave.semantics.results.limits import Limit
 from conclave.semantics.transitions.expr import Expr, cells_in
@@ -147,25 +144,6 @@ def _int(evaluator: Evaluator, node: Builtin, value: Any) -> Any:
     return integer(evaluator.number(value, node))
 
 
-def _is_sequence(evaluator: Evaluator, node: Builtin, obj: Any) -> Any:
-    def test(value: Any) -> Any:
-        if has_type(value, types.OptionalType):
-            inner, present = unwrap(evaluator.terms, value)
-            return evaluator.terms.and_(present, test(inner))
-        if any(issubclass(cls, Sequence) and not issubclass(cls, str) for cls in classes_of(evaluator, value)):
-            value = evaluator.peek(as_builtin(evaluator, value, SEQUENCE, node))
-        return evaluator.terms.bool(is_sequence(value) or is_deque(value))
-
-    return truth(evaluator.test_cases(evaluator.rvalue(obj, node), test, node))
-
-
-def _match_argument(evaluator: Evaluator, node: Builtin, obj: Any, cls: Static, index: Value) -> Any:
-    names = getattr(cls.value, "__match_args__", ())
-    if index.leaf.data >= len(names):
-        raise node.refuse(f"a pattern with more fields than {describe(cls)} has", "name the fields: Class(field=...)")
-    return attribute(evaluator, obj, names[index.leaf.data], node)
-
-
 def _fold(evaluator: Evaluator, node: Builtin, function: Any, collection: Any, initial: Aggregate) -> Any:
     terms = evaluator.terms
     total = initial.items[0] if initial.items else NOTHING
@@ -187,6 +165,16 @@ def _replace(evaluator: Evaluator, node: Builtin, record: Any, fields: Any) -> A
     return evaluator.map_objects(record, lambda case: records.replace_fields(evaluator, case, keywords, node), node)
 
 
+def _replace_by_method(evaluator: Evaluator, node: Builtin, record: Any, fields: Any) -> Any:
+    return _replace(evaluator, node, as_builtin(evaluator, record, ["__replace__"], node), fields)
+
+
+def _defaultdict(evaluator: Evaluator, node: Builtin, factory: Any, entries: Any) -> Any:
+    if is_none(factory):
+        raise node.refuse("a defaultdict without a factory", "use a dict")
+    return evaluator.box(replace(evaluator.rvalue(entries, node), missing=factory))
+
+
 def _copy(evaluator: Evaluator, node: Builtin, obj: Any) -> Any:
     is_deep = node.name == "deepcopy"
     return evaluator.map_objects(obj, lambda case: records.copy_object(evaluator, case, node, is_deep), node)
@@ -198,25 +186,27 @@ def _text(evaluator: Evaluator, node: Builtin, values: Any, template: Any) -> Te
     return format_values(evaluator, template.value.format, values.items, node) if template.value else Text()
 
 
-BUILTINS: dict[str, Callable[..., Any]] = iterators.BUILTINS | {
+BUILTINS: dict[str, Callable[..., Any]] = {
+    **iterators.BUILTINS,
+    **patterns.BUILTINS,
     "when": _when,
     "within": _within,
     "len": _len,
     "abs": _abs,
     "int": _int,
+    "parse_int": lambda evaluator, node, string, base: tabulate(evaluator, int, [string, base], node),
     "isinstance": lambda evaluator, node, obj, classes: truth(records.is_instance(evaluator, obj, classes, node)),
     "type": lambda evaluator, node, obj: records.class_of(evaluator, obj, node),
-    "is_sequence": _is_sequence,
-    "match_argument": _match_argument,
     "fold": _fold,
     "copy": _copy,
     "deepcopy": _copy,
     "replace": _replace,
+    "copy.replace": _replace_by_method,
     "counter": lambda evaluator, node, collection: evaluator.map_objects(
         collection, lambda case: evaluator.box(dicts.make_counter(evaluator, case, node)), node
     ),
     "deque": lambda evaluator, node, items: evaluator.box(replace(to_list(evaluator, items, node), kind="deque")),
-    "defaultdict": lambda evaluator, node, factory: evaluator.box(replace(DICT, missing=factory)),
+    "defaultdict": _defaultdict,
     "text": _text,
     "print": lambda evaluator, node, values: NONE,
 }

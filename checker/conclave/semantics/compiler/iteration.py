@@ -270,7 +270,8 @@ def to_list(evaluator: Evaluator, collection: Any, node: Node) -> Aggregate:
         entries: Entries = []
         in_order = visit(evaluator, collection, node, lambda item, present: entries.append((item, present)))
         return LIST.with_entries(entries, in_order)
-    if isinstance(collection, Static) and collection.value is not None:
+    is_static = isinstance(collection, Static) and collection.value is not None
+    if is_static and not custom_method(evaluator, collection, ["__iter__"]):
         return _static_elements(evaluator, collection, node)
 
     collection = evaluator.not_none(collection, "a loop over None", node)

@@ -50,14 +50,19 @@ def constant_int(evaluator: Evaluator, value: Any, role: str, node: Node) -> int
     return int(number.data)
 
 
-def _stream_of(evaluator: Evaluator, collection: Any, node: Node, is_view: bool = False) -> Stream:
+def _stream_of(evaluator: Evaluator, collection: Any, node: Node) -> Stream:
     check_size = size_check(evaluator, collection, node)
 
     def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
         check_size()
         return visit(evaluator, collection, node, on_item, wants_more)
 
-    return Stream(produce, is_ordered(evaluator, collection, node), is_view)
+    return Stream(produce, is_ordered(evaluator, collection, node))
+
+
+def range_of(evaluator: Evaluator, numbers: Aggregate, node: Node) -> Stream:
+    """Return the range that has these numbers."""
+    return replace(_stream_of(evaluator, numbers, node), is_view=True, cls=range)
 
 
 def _range(evaluator: Evaluator, node: Builtin, *bounds: Any) -> Any:
@@ -85,7 +90,7 @@ def _range(evaluator: Evaluator, node: Builtin, *bounds: Any) -> Any:
         if abs(step) > 1:
             on_step = terms.eq(terms.mod(terms.sub(k, start), terms.int(abs(step))), terms.int(0))
         entries.append((integer(k), terms.and_(*in_range, on_step)))
-    return _stream_of(evaluator, LIST.with_entries(entries), node, is_view=True)
+    return range_of(evaluator, LIST.with_entries(entries), node)
 
 
 def _enumerate(evaluator: Evaluator, node: Builtin, collection: Any, start: Any) -> Stream:

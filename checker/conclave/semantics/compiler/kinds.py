@@ -80,6 +80,10 @@ def is_sequence(value: Any) -> bool:
     return isinstance(value, Aggregate) and value.kind in ("tuple", "list")
 
 
+def is_range(value: Any) -> bool:
+    return isinstance(value.value, range) if isinstance(value, Static) else type(value) is Stream and value.cls is range
+
+
 def is_deque(value: Any) -> bool:
     return isinstance(value, Aggregate) and value.kind == "deque"
 
@@ -153,6 +157,8 @@ def describe(value: Any) -> str:
     if isinstance(value, Cases):
         distinct = list(dict.fromkeys(describe(case) for case, _ in value.cases))
         return " or ".join(distinct[:_MAX_CASES_SHOWN]) or "nothing"
+    if isinstance(value, Stream) and value.is_view:
+        return "a range" if is_range(value) else "a view of a dict"
     if isinstance(value, Closure | Stream | Text):
         return {Closure: "a function", Stream: "an iterator", Text: "a formatted string"}[type(value)]
 

@@ -141,8 +141,11 @@ def pop(evaluator: Evaluator, receiver: Any, node: Node, index: Any = None, /) -
 
 def _find(evaluator: Evaluator, elements: Aggregate, item: Any, node: Node) -> list[Expr]:
     """Return, for each entry, the condition that it is the first that equals ``item``."""
+    return _first(evaluator, matches_of(evaluator, item, elements.entries(evaluator.terms), node), node)
+
+
+def _first(evaluator: Evaluator, matches: list[Expr], node: Node) -> list[Expr]:
     terms = evaluator.terms
-    matches = matches_of(evaluator, item, elements.entries(terms), node)
     evaluator.check(terms.or_(*matches), "the element is not in the list", node)
     found = accumulate(matches, terms.or_, initial=terms.false)
     return [terms.and_(terms.not_(before), hit) for before, hit in zip(found, matches, strict=False)]
@@ -158,11 +161,19 @@ def _remove(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> An
     return _write(evaluator, target, rest, node)
 
 
-def _index(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
+def _index(evaluator: Evaluator, receiver: Any, node: Node, item: Any, start: Any = None, stop: Any = None, /) -> Any:
+    terms = evaluator.terms
     elements = to_list(evaluator, receiver, node)
-    result = evaluator.terms.int(0)
-    for matches, position in zip(_find(evaluator, elements, item, node), ranks(evaluator, elements, node), strict=True):
-        result = evaluator.terms.ite(matches, position, result)
+    positions = ranks(evaluator, elements, node)
+    matches = matches_of(evaluator, item, elements.entries(terms), node)
+    if start is not None:
+        bounds = evaluator.number(start, node), None if stop is None else evaluator.number(stop, node), 1
+        is_inside = sequences.in_slice(evaluator, bounds, elements.length(terms), positions)
+        matches = list(map(terms.and_, matches, is_inside))
+
+    result = terms.int(0)
+    for is_first, position in zip(_first(evaluator, matches, node), positions, strict=True):
+        result = terms.ite(is_first, position, result)
     return integer(result)
 
 

@@ -13,9 +13,11 @@ from functools import cache
 from typing import Any
 
 from conclave.base.annotations import signature_of
+from conclave.base.errors import ModelMistake
 from conclave.language.data import types
 from conclave.language.model import did_you_mean
 from conclave.semantics.compiler import dicts, lists, queues, records, sets
+from conclave.semantics.compiler.conversion import is_int_enum
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.iteration import to_list
 from conclave.semantics.compiler.kinds import describe, has_type, is_string
@@ -49,21 +51,27 @@ def _tabulated_method(name: str) -> Callable[..., Any]:
         if name in ("format", "join"):
             return Text()
 
-        if keywords or not all(is_enumerable(evaluator.snapshot(arg, node)) for arg in arguments):
-            raise node.refuse(f"these arguments of {name}", "give it numbers or strings, without names")
-        return tabulate(evaluator, lambda value, *args: getattr(value, name)(*args), [receiver, *arguments], node)
+        if not all(is_enumerable(evaluator.snapshot(arg, node)) for arg in (*arguments, *keywords.values())):
+            raise node.refuse(f"these arguments of {name}", "give it numbers or strings")
+
+        def call(value: Any, /, *args: Any, **named: Any) -> Any:
+            return getattr(value, name)(*args, **named)
+
+        return tabulate(evaluator, *positional_call(call, [receiver, *arguments], keywords), node)
 
     return method
 
 
 _COPY = {"copy": lambda evaluator, receiver, node: records.copy_object(evaluator, receiver, node)}
+_INT_METHODS = {name: _tabulated_method(name) for name in ("bit_length", "bit_count")}
 _BY_TYPE: dict[type, Mapping[str, Callable[..., Any]]] = {
     types.SetType: sets.METHODS | _COPY,
     types.BagType: queues.BAG_METHODS | _COPY,
     types.FifoType: queues.METHODS | _COPY,
     types.MapType: dicts.MAP_METHODS | _COPY,
     types.RecordType: _COPY,
-    types.IntType: {name: _tabulated_method(name) for name in ("bit_length", "bit_count")},
+    types.IntType: _INT_METHODS,
+    types.BoolType: _INT_METHODS,
 }
 _BY_KIND: dict[str, Mapping[str, Callable[..., Any]]] = {
     "set": _BY_TYPE[types.SetType],
@@ -101,6 +109,8 @@ def methods_of(value: Any) -> Mapping[str, Callable[..., Any]]:
         return _OPAQUE_METHODS
     if is_string(value):
         return _STRING_METHODS
+    if has_type(value, types.EnumType) and is_int_enum(value.type):
+        return _INT_METHODS
     return next((methods for kind, methods in _BY_TYPE.items() if has_type(value, kind)), {})
 
 
@@ -116,8 +126,22 @@ def method_of(evaluator: Evaluator, receiver: Any, name: str, node: Node) -> Met
         remedy = f"for one entry, write [i] after the name of the Map; {remedy}"
     if has_type(value, types.EnumType):
         remedy = "compare it with members; it has .name and .value"
+    if _exists_in_python(evaluator, receiver, name, node):
+        raise unsupported_attribute(receiver, name, remedy, node)
     refuse = node.refuse if methods or isinstance(value, Stream) else node.would_raise
     raise refuse(f"{describe(receiver)} has no {name}{did_you_mean(name, methods)}", remedy)
+
+
+def _exists_in_python(evaluator: Evaluator, receiver: Any, name: str, node: Node) -> bool:
+    try:
+        cls = records.class_of(evaluator, receiver, node)
+    except ModelMistake:  # a declared collection has no class, and only the methods that are listed
+        return False
+    return isinstance(cls, Static) and hasattr(cls.value, name)
+
+
+def unsupported_attribute(owner: Any, name: str, remedy: str, node: Node) -> ModelMistake:
+    return node.refuse(f"{name} of {describe(owner)} is not part of the language of models", remedy)
 
 
 _signature = cache(signature_of)

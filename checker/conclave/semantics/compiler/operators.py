@@ -12,7 +12,6 @@ from collections import Counter, defaultdict
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
-from types import UnionType
 from typing import Any
 
 from conclave.language.data import types
@@ -37,6 +36,7 @@ from conclave.semantics.compiler.special_methods import as_builtin, dispatch
 from conclave.semantics.compiler.symbolic_values import Aggregate, Cases, Opaque, Static, Text, Value
 from conclave.semantics.compiler.tabulation import is_enumerable, tabulate
 from conclave.semantics.compiler.typed_values import integer, truth
+from conclave.semantics.frontend.classes import is_type_form
 from conclave.semantics.frontend.core import Node
 from conclave.semantics.transitions.expr import Expr, Terms, TooLarge, is_minimum
 
@@ -129,9 +129,9 @@ def binary(evaluator: Evaluator, symbol: str, left: Any, right: Any, node: Node)
             a = replace(a, cls=b.cls, missing=b.missing)
         return evaluator.box(dicts.with_pairs(evaluator, b, node, a))
 
-    are_classes = all(isinstance(arg, Static) and isinstance(arg.value, type | UnionType | None) for arg in (a, b))
-    if symbol == "|" and are_classes and (a.value, b.value) != (None, None):
-        return Static(a.value | b.value)
+    are_types = all(isinstance(arg, Static) and (arg.value is None or is_type_form(arg.value)) for arg in (a, b))
+    if symbol == "|" and are_types and (a.value, b.value) != (None, None):
+        return tabulate(evaluator, operator.or_, [a, b], node)
 
     if symbol in "&|^" and has_type(a, types.BoolType) and has_type(b, types.BoolType):
         return truth(sets.combine_leaves(evaluator.terms, symbol, a.leaf, b.leaf))

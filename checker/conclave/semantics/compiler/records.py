@@ -31,7 +31,7 @@ from conclave.language.model import did_you_mean
 from conclave.semantics.compiler import dicts
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.iteration import to_list
-from conclave.semantics.compiler.kinds import describe, has_type, is_none
+from conclave.semantics.compiler.kinds import describe, has_type, is_declared, is_none, is_range, is_set
 from conclave.semantics.compiler.special_methods import as_builtin, classes_of, unsupported
 from conclave.semantics.compiler.symbolic_values import (
     Aggregate,
@@ -102,8 +102,8 @@ def make_instance(evaluator: Evaluator, cls: type, positional: Any, keywords: di
 
 
 def new_object(evaluator: Evaluator, plain: Any) -> Any:
-    """Return a Python object as a fresh object, which a rule may mutate."""
-    value = from_plain(evaluator.terms, plain)
+    """Return a Python object as a fresh object, which a rule may mutate. Its parts stay constants."""
+    value = evaluator.peek(from_plain(evaluator.terms, plain, "default"))
     if type(plain) is defaultdict:
         factory = plain.default_factory and Static(plain.default_factory)
         value = replace(to_builtin(evaluator.terms, plain, describe(value)), missing=factory)
@@ -194,10 +194,15 @@ def class_of(evaluator: Evaluator, obj: Any, node: Node) -> Any:
         inner, present = unwrap(evaluator.terms, value)
         return evaluator.choose(present, class_of(evaluator, inner, node), Static(type(None)))
     if isinstance(value, Cases):
-        return evaluator.map_cases(value, lambda case: class_of(evaluator, case, node), node)
+        cases = obj if type(obj) is Box else value
+        return evaluator.map_objects(cases, lambda case: class_of(evaluator, case, node), node)
 
-    if isinstance(value, Static | Opaque):
+    if isinstance(value, Static | Opaque) and not isinstance(value.value, types.Type):
         return Static(type(value.value))
+    if is_range(value):
+        return Static(range)
+    if is_set(value) and not is_declared(value) and not evaluator.in_pure_call:  # whose arguments have no boxes
+        return Static(set if type(obj) is Box else frozenset)
     if isinstance(value, Aggregate) and value.missing is not None:
         return Static(defaultdict)
     if isinstance(value, Aggregate) and value.kind != "set":
@@ -214,13 +219,21 @@ def class_of(evaluator: Evaluator, obj: Any, node: Node) -> Any:
     raise node.refuse(f"the class of {describe(value)}", "its type is declared, so the test can be left out")
 
 
+def _flattened(classes: Any) -> list[Any]:
+    """Return the classes in the second argument of ``isinstance``, whose tuples may be nested."""
+    is_tuple = isinstance(classes, Aggregate) and classes.kind == "tuple" and classes.presence is None
+    return [cls for item in classes.items for cls in _flattened(item)] if is_tuple else [classes]
+
+
 def is_instance(evaluator: Evaluator, obj: Any, classes: Any, node: Node) -> Expr:
-    candidates = classes.items if isinstance(classes, Aggregate) else (classes,)
+    candidates = _flattened(classes)
     if not all(isinstance(cls, Static) and isinstance(cls.value, type | UnionType) for cls in candidates):
         raise node.refuse(f"isinstance with {describe(classes)}, which is no class", "name a dataclass or an enum")
 
     wanted = tuple(candidate.value for candidate in candidates)
     for cls in (cls for candidate in wanted for cls in get_args(candidate) or [candidate]):
+        if not isinstance(cls, type):
+            raise node.refuse(f"isinstance with type arguments, in {node.text}", "name the class alone")
         if getattr(type(cls).__instancecheck__, "__module__", "abc") not in ("abc", "typing"):
             raise unsupported(f"{type(cls).__name__}.__instancecheck__", node)
 

@@ -209,7 +209,11 @@ def _isdisjoint(evaluator: Evaluator, receiver: Any, node: Node, other: Any, /) 
     return truth(evaluator.terms.not_(evaluator.truth(common, node)))
 
 
-_METHOD_OPERATORS = {"intersection": "&", "difference": "-", "symmetric_difference": "^"}
+def _with_one_operand(method: Callable[..., Any]) -> Callable[..., Any]:
+    return lambda evaluator, receiver, node, other, /: method(evaluator, receiver, node, other)
+
+
+_METHOD_OPERATORS = {"intersection": "&", "difference": "-"}
 
 METHODS: dict[str, Callable[..., Any]] = {
     "add": _add,
@@ -221,6 +225,8 @@ METHODS: dict[str, Callable[..., Any]] = {
     "update": _update("|"),
     **{name: _operation(operator) for name, operator in _METHOD_OPERATORS.items()},
     **{f"{name}_update": _update(operator) for name, operator in _METHOD_OPERATORS.items()},
+    "symmetric_difference": _with_one_operand(_operation("^")),
+    "symmetric_difference_update": _with_one_operand(_update("^")),
     "issubset": _issubset,
     "issuperset": _issuperset,
     "isdisjoint": _isdisjoint,

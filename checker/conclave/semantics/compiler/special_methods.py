@@ -2,12 +2,14 @@
 
 The rest of the compiler implements the operations of Python's built-in classes. Before applying one, it calls
 ``dispatch``, which uses a custom method, or ``as_builtin``, which rejects a class that has one.
+As in Python, a special method is looked up on the class of the operand, which for a class is its metaclass.
 """
 
 import inspect
 import operator
 from collections.abc import Callable, Collection, Sequence
-from enum import Enum, Flag
+from enum import Enum, EnumType, Flag
+from functools import lru_cache
 from itertools import compress
 from types import FunctionType
 from typing import Any
@@ -92,14 +94,29 @@ def classes_of(evaluator: Evaluator, obj: Any) -> tuple[type, ...]:
         return () if content.cls is None or content.kind == "dict" else (content.cls,)
     if kind is Cases:
         return tuple(cls for case, _ in content.cases for cls in classes_of(evaluator, case))
+    if kind is Static:
+        has_metaclass = isinstance(content.value, type) and type(content.value) not in EnumType.__mro__
+        return (type(content.value),) if has_metaclass else ()
     return (type(content.value),) if kind is Opaque else ()
+
+
+@lru_cache(maxsize=1024)
+def _custom_attributes(cls: type) -> frozenset[str]:
+    """Return the attributes of a class that the rest of the compiler does not implement for its instances."""
+    if issubclass(cls, type):
+        return frozenset(name for base in cls.__mro__ if base not in EnumType.__mro__ for name in vars(base))
+
+    # The member of an enum is known as a number or a string, but not as a tuple or a float.
+    is_mixed = issubclass(cls, Enum) and not issubclass(cls, int | str)
+    bases = [base for base in BUILTIN_CLASSES if is_mixed and issubclass(cls, base)]
+    return user_attributes(cls).union(*map(vars, bases))
 
 
 def custom_method(evaluator: Evaluator, obj: Any, names: Collection[str]) -> str | None:
     """Return the qualified name of one of the methods ``names`` that the object's class overrides, or None."""
     for cls in classes_of(evaluator, obj):
         for name in names:
-            if name in user_attributes(cls):
+            if name in _custom_attributes(cls):
                 return f"{cls.__name__}.{name}"
     return None
 
@@ -260,7 +277,7 @@ def require_hashable(evaluator: Evaluator, obj: Any, role: str, node: Node) -> A
         raise node.refuse(f"{describe(content)} {role}", _HASH_REMEDY)
 
     for cls in classes_of(evaluator, content):
-        _require_hash_by_value(cls, type(content) is Opaque, role, node)
+        _require_hash_by_value(cls, type(content) in (Opaque, Static), role, node)
     if type(content) is Aggregate and content.kind != "set":
         for item in content.items:
             require_hashable(evaluator, item, role, node)
@@ -271,7 +288,7 @@ def _require_hash_by_value(cls: Any, is_constant: bool, role: str, node: Node) -
     """Accept a ``__hash__`` that is a function of the fields, and reject one that depends on identity."""
     if cls.__hash__ is None and (is_constant or issubclass(cls, Enum) or is_frozen(cls)):
         raise node.would_raise(f"a {cls.__name__} {role}", _HASH_REMEDY if is_constant else "define __hash__")
-    if is_constant and "__eq__" in user_attributes(cls):
+    if is_constant and "__eq__" in _custom_attributes(cls):
         raise unsupported(f"{cls.__name__}.__eq__", node)
     if is_record_class(cls) and not is_constant and "__hash__" in user_attributes(cls):
         names = getattr(getattr(cls.__hash__, "__code__", None), "co_names", ())

@@ -14,15 +14,15 @@ from conclave.language.data import types
 from conclave.semantics.compiler import dicts, lists, queues, sequences
 from conclave.semantics.compiler.evaluator import Evaluator, constant_changed
 from conclave.semantics.compiler.iteration import to_list
-from conclave.semantics.compiler.iterators import constant_int
+from conclave.semantics.compiler.iterators import constant_int, range_of
 from conclave.semantics.compiler.kinds import (
     describe,
-    enum_of,
     has_type,
     is_deque,
     is_dict,
     is_instance_type,
     is_none,
+    is_range,
     is_sequence,
     is_string,
 )
@@ -41,6 +41,8 @@ from conclave.semantics.compiler.symbolic_values import (
     Value,
 )
 from conclave.semantics.compiler.tabulation import tabulate
+from conclave.semantics.compiler.typed_values import integer
+from conclave.semantics.frontend.classes import is_type_form
 from conclave.semantics.frontend.core import Attribute, Index, Slice
 
 
@@ -73,14 +75,19 @@ def element(evaluator: Evaluator, base: Any, key: Any, node: Index) -> Any:
         if isinstance(base, Box):
             content = evaluator.context.load_box(base, lists.constant_key(key))
         return sequences.element(evaluator, content, key, node)
-    if isinstance(base, Static) and isinstance(base.value, range):
+    if is_range(base):
         return sequences.element(evaluator, to_list(evaluator, base, node), key, node)
 
-    if is_string(content):
+    if is_string(content) or _is_indexable_type(base):
         return tabulate(evaluator, operator.getitem, [base, key], node)
-    if enum_of(base):
-        return tabulate(evaluator, base.value.__getitem__, [key], node)
     raise _not_indexable(content if has_type(content, types.RecordType) else base, node)
+
+
+def _is_indexable_type(base: Any) -> bool:
+    """Return whether ``base`` is an enum, a generic class or the like. The metaclass of a class indexes it."""
+    if not isinstance(base, Static) or not is_type_form(base.value):
+        return False
+    return hasattr(type(base.value), "__getitem__") or hasattr(base.value, "__class_getitem__")
 
 
 def _not_indexable(base: Any, node: Index | Slice) -> Exception:
@@ -148,6 +155,11 @@ def get_slice(evaluator: Evaluator, base: Any, bounds: SliceBounds, node: Slice)
     value = evaluator.rvalue(as_builtin(evaluator, value, ["__getitem__"], node), node)
     if has_type(value, types.FifoType):
         return evaluator.box(queues.sliced(evaluator, value, bounds))
+    if is_range(value):
+        return range_of(evaluator, sequences.sliced(evaluator, to_list(evaluator, value, node), bounds, node), node)
+    if is_string(value):
+        ends = [NONE if end is None else integer(end) for end in bounds[:2]]
+        return tabulate(evaluator, lambda string, start, stop: string[start : stop : bounds[2]], [value, *ends], node)
     if not is_sequence(value):
         elements = f"{node.base.text}.values()" if has_type(value, types.MapType) else node.base.text
         raise node.refuse(f"a slice of {describe(base)}", f"make a list of its elements first: list({elements})")

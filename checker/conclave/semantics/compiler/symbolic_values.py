@@ -219,11 +219,13 @@ class Stream:
     ``produce``: ``iteration.visit`` for this iterable, called as ``produce(on_item, wants_more, is_all)``.
     ``is_ordered``: whether its order is guaranteed, as far as is known before iterating.
     ``is_view``: whether it can be iterated more than once.
+    ``cls``: ``range`` for a range whose bounds depend on the state. The class of any other stream is not tracked.
     """
 
     produce: Callable[..., bool]
     is_ordered: bool = True
     is_view: bool = False
+    cls: type | None = None
     used: list[Expr] = field(default_factory=list)
     """The path conditions under which it has been iterated."""
 

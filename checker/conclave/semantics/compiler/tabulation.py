@@ -7,6 +7,7 @@ import math
 from collections.abc import Callable, Iterable, Sequence
 from functools import cache
 from itertools import product
+from types import EllipsisType
 from typing import Any
 
 from conclave.language.data import types
@@ -17,6 +18,7 @@ from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.kinds import describe
 from conclave.semantics.compiler.symbolic_values import NOTHING, Aggregate, Cases, Opaque, Static, Value, from_cases
 from conclave.semantics.compiler.typed_values import from_plain, scalar_index
+from conclave.semantics.frontend.classes import is_type_form
 from conclave.semantics.frontend.core import Node
 from conclave.semantics.transitions.expr import Expr, Op, Terms
 
@@ -34,7 +36,9 @@ def is_enumerable(value: Any) -> bool:
         return value.kind == "tuple" and value.cls is value.presence is None and all(map(is_enumerable, value.items))
     if isinstance(value, Value):
         return value.type.is_scalar and not counters_in(value.type)
-    return isinstance(value, Opaque) or (isinstance(value, Static) and isinstance(value.value, str | float | None))
+    if isinstance(value, Static):
+        return isinstance(value.value, str | float | EllipsisType | None) or is_type_form(value.value)
+    return isinstance(value, Opaque)
 
 
 def possible_values(evaluator: Evaluator, value: Any, node: Node) -> list[tuple[Any, Expr]]:

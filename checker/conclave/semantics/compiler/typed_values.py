@@ -7,7 +7,7 @@ other way, from a Python constant to the kind of symbolic value that behaves lik
 """
 
 from collections import Counter, OrderedDict
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Sequence
 from enum import Enum
 from functools import cache, lru_cache, reduce
 from itertools import combinations
@@ -30,6 +30,7 @@ from conclave.language.data.data_types import (
 from conclave.language.data.types import FifoLeaf, ScalarLeaf, Type
 from conclave.semantics.compiler.kinds import cases_of, is_instance_type
 from conclave.semantics.compiler.symbolic_values import NONE, SET, Aggregate, Box, Opaque, Static, Value, from_cases
+from conclave.semantics.frontend.classes import is_type_form
 from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms
 
 _BOOL = types.BoolType()
@@ -111,7 +112,7 @@ def from_plain(terms: Terms, value: Any, name: str | None = None) -> Any:
         content = Aggregate(tuple(from_plain(terms, item, name) for item in value.items()), "dict", cls=cls)
     elif cls in BUILTIN_CLASSES or cls.__module__.startswith("conclave.language."):
         content = to_builtin(terms, value, name) or Static(value)
-    elif not isinstance(value, Collection | Number) or isinstance(value, type | range | bytes | complex):
+    elif not _is_data(value) or isinstance(value, range | bytes | complex):
         return Static(value)
 
     # No symbolic value behaves like this object, so it stays a Python object.
@@ -119,6 +120,12 @@ def from_plain(terms: Terms, value: Any, name: str | None = None) -> Any:
         return Opaque(value, to_builtin(terms, value))
     is_mutable = isinstance(value, (list, set, dict)) or (is_record_class(cls) and not is_frozen(cls))
     return Box(content, terms.true, name) if name and is_mutable else content
+
+
+def _is_data(value: Any) -> bool:
+    """Return whether an object is a number, or has some operation of a collection."""
+    is_collection = any(hasattr(type(value), name) for name in ("__len__", "__getitem__", "__contains__"))
+    return isinstance(value, Number) or (is_collection and not is_type_form(value))
 
 
 def to_builtin(terms: Terms, value: Any, name: str | None = None) -> Any:

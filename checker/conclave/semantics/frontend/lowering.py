@@ -5,8 +5,8 @@ from outer ones, makes truth tests explicit, and rewrites ``match``, chained com
 nodes. A value that Python evaluates once is kept in a temporary, whose name begins with ``%``. Lowering knows neither
 the model nor its parameters, so its result is cached for each function.
 
-Unsupported Python does not stop the pass. It becomes a ``Refused`` node with the problem and a remedy, so that all
-mistakes in a function can be reported together.
+Unsupported Python, which includes all that ``grammar.py`` does not list, does not stop the pass. It becomes a
+``Refused`` node with the problem and a remedy, so that all mistakes in a function can be reported together.
 """
 
 from __future__ import annotations
@@ -32,6 +32,7 @@ from conclave.semantics.frontend.core import (
     Target,
     as_condition,
 )
+from conclave.semantics.frontend.grammar import is_understood
 from conclave.semantics.frontend.library import is_tabulated, lower_call
 from conclave.semantics.frontend.source import FunctionSource, Origin, source_of
 
@@ -119,6 +120,9 @@ class _Lowering:
     def unsupported(self, node: ast.AST) -> core.Refused:
         return self.refuse(node, *REFUSED.get(type(node), (self.at(node).text, "see conclave help what is accepted")))
 
+    def method_for(self, node: ast.stmt | ast.expr) -> Callable[[Any], Any] | None:
+        return getattr(self, f"_{type(node).__name__}", None) if is_understood(node) else None
+
     def temporary(self, node: ast.AST) -> Local:
         return Local(self.at(node), f"%t{next(self.numbers)}")
 
@@ -175,6 +179,8 @@ class _Lowering:
         with self.binding(local):
             function.body = self.block(body)
 
+        if not is_understood(tree):
+            function.body = self.statement_of(self.unsupported(tree)) + function.body
         if args.kwarg:
             refused = self.refuse(tree, f"**{args.kwarg.arg}", "name each parameter, with a default if it is optional")
             function.body = self.statement_of(refused) + function.body
@@ -196,8 +202,7 @@ class _Lowering:
     def block(self, body: Sequence[ast.stmt]) -> Block:
         statements: list[Statement] = []
         for node in body:
-            method = getattr(self, f"_{type(node).__name__}", None)
-            statements.extend(self.refused_statement(node) if method is None else method(node))
+            statements.extend((self.method_for(node) or self.refused_statement)(node))
         return tuple(statements)
 
     def refused_statement(self, node: ast.stmt) -> Block:
@@ -354,6 +359,8 @@ class _Lowering:
     def pattern_parts(self, pattern: ast.pattern, subject: Expression) -> _Parts:
         at = self.at(pattern)
         match pattern:
+            case _ if not is_understood(pattern):
+                pass
             case ast.MatchValue(value):
                 return [Compare(at, "==", subject, self.expression(value))], []
             case ast.MatchSingleton(value):
@@ -362,15 +369,17 @@ class _Lowering:
                 tests, captures = ([], []) if inner is None else self.pattern_parts(inner, subject)
                 return tests, captures + _capture(at, name, subject)
             case ast.MatchStar(name):
-                return [], _capture(at, name, core.Reduce(at, "list", subject))
+                return [], _capture(at, name, subject)
             case ast.MatchOr(choices):
                 conditions = tuple(self.matches(choice, subject) for choice in choices)
                 return [core.Junction(at, False, conditions, True)], []
             case ast.MatchSequence(items):
                 return self.sequence_parts(at, items, subject)
+            case ast.MatchMapping():
+                return self.mapping_parts(pattern, subject)
             case ast.MatchClass():
                 return self.instance_parts(pattern, subject)
-        return [self.refuse(pattern, "a pattern for a dict", "use if with the keys: if key in table")], []
+        return [self.unsupported(pattern)], []
 
     def all_parts(self, first: list[Expression], parts: list[tuple[ast.pattern, Expression]]) -> _Parts:
         lowered = [self.pattern_parts(pattern, subject) for pattern, subject in parts]
@@ -390,28 +399,42 @@ class _Lowering:
             # Items after the star are counted from the end.
             if k != star:
                 return core.Index(at, subject, Constant(at, k if k < star else k - count))
-            return core.Slice(at, subject, Constant(at, k), Constant(at, k + 1 - count or None), None)
+            return core.Slice(
+                at, core.Reduce(at, "list", subject), Constant(at, k), Constant(at, k + 1 - count or None), None
+            )
 
         is_sequence = core.Truth(at, Builtin(at, "is_sequence", (subject,)))
         return self.all_parts([is_sequence, fits], [(item, part(k)) for k, item in enumerate(items)])
 
+    def mapping_parts(self, pattern: ast.MatchMapping, subject: Expression) -> _Parts:
+        at = self.at(pattern)
+        keys = core.CollectionLiteral(at, "tuple", tuple(map(self.expression, pattern.keys)))
+        is_mapping = core.Truth(at, Builtin(at, "is_mapping", (subject, keys)))
+        has_keys = [Compare(at, "in", key, subject) for key in keys.items]
+        values = [core.Index(at, subject, key) for key in keys.items]
+        tests, captures = self.all_parts([is_mapping, *has_keys], list(zip(pattern.patterns, values, strict=True)))
+
+        other = self.temporary(pattern)
+        other_keys = core.Clause(at, other, subject, (core.Not(at, Compare(at, "in", other, keys)),))
+        pair = core.CollectionLiteral(at, "tuple", (other, core.Index(at, subject, other)))
+        rest = core.Reduce(at, "dict", core.Generator(at, (other_keys,), pair))
+        return tests, captures + _capture(at, pattern.rest, rest)
+
     def instance_parts(self, pattern: ast.MatchClass, subject: Expression) -> _Parts:
         at = self.at(pattern)
         cls = self.expression(pattern.cls)
-        is_instance = core.Truth(at, Builtin(at, "isinstance", (subject, cls)))
-        # For these classes, Python matches a single positional pattern against the subject itself.
-        if self.resolve(cls) in (bool, int, str) and len(pattern.patterns) == 1:
-            return self.all_parts([is_instance], [(pattern.patterns[0], subject)])
+        names = core.CollectionLiteral(at, "tuple", tuple(Constant(at, name) for name in pattern.kwd_attrs))
+        fits = core.Truth(at, Builtin(at, "fits_class", (subject, cls, Constant(at, len(pattern.patterns)), names)))
 
         indices = (Constant(at, k) for k in range(len(pattern.patterns)))
         fields: list[Expression] = [Builtin(at, "match_argument", (subject, cls, index)) for index in indices]
         fields += [core.Attribute(at, subject, name) for name in pattern.kwd_attrs]
-        return self.all_parts([is_instance], list(zip([*pattern.patterns, *pattern.kwd_patterns], fields, strict=True)))
+        return self.all_parts([fits], list(zip([*pattern.patterns, *pattern.kwd_patterns], fields, strict=True)))
 
     # Expressions.
 
     def expression(self, node: ast.expr) -> Expression:
-        lowered: Expression = getattr(self, f"_{type(node).__name__}", self.unsupported)(node)
+        lowered: Expression = (self.method_for(node) or self.unsupported)(node)
         return lowered
 
     def condition(self, node: ast.expr) -> Expression:
@@ -535,7 +558,14 @@ class _Lowering:
                 target = self.target(loop.target)
                 conditions = tuple(map(self.condition, loop.ifs))
                 clauses.append(core.Clause(self.at(loop), target, over, conditions))
-            return core.Generator(self.at(node), tuple(clauses), element())
+            result = element()
+
+        # Unpacking, as in [*xs for xs in rows], is one more loop.
+        if isinstance(result, core.Spread):
+            item = self.temporary(result.at.syntax)
+            clauses.append(core.Clause(result.at, item, result.value, ()))
+            result = item
+        return core.Generator(self.at(node), tuple(clauses), result)
 
     def _GeneratorExp(self, node: ast.GeneratorExp | ast.ListComp | ast.SetComp) -> Expression:
         return self.generator(node, node.generators, lambda: self.expression(node.elt))
@@ -547,8 +577,17 @@ class _Lowering:
         return core.Reduce(self.at(node), "set", self._GeneratorExp(node))
 
     def _DictComp(self, node: ast.DictComp) -> Expression:
-        pairs = self.generator(node, node.generators, lambda: self.pair(node.key, node.value))
-        return core.Reduce(self.at(node), "dict", pairs)
+        return core.Reduce(
+            self.at(node), "dict", self.generator(node, node.generators, lambda: self.entries(node.key, node.value))
+        )
+
+    def entries(self, key: ast.expr, value: ast.expr | None) -> Expression:
+        """Lower the element of a dict comprehension: ``key: value``, or ``**key`` if there is no value."""
+        if value is not None:
+            return self.pair(key, value)
+        at = self.at(key)
+        table = core.CollectionLiteral(at, "dict", (core.Spread(at, self.expression(key)),))
+        return core.Spread(at, core.Call(at, core.Attribute(at, table, "items"), (), ()))
 
     def _Call(self, node: ast.Call) -> Expression:
         callee = self.expression(node.func)
@@ -602,6 +641,8 @@ def _bound_names(roots: Sequence[ast.AST]) -> Iterator[str]:
         elif not isinstance(node, ast.Lambda | ast.Constant):
             if isinstance(node, ast.MatchAs | ast.MatchStar | ast.ExceptHandler) and node.name is not None:
                 yield node.name
+            if isinstance(node, ast.MatchMapping) and node.rest is not None:
+                yield node.rest
             worklist.extend(ast.iter_child_nodes(node))
 
 

@@ -18,6 +18,8 @@ from conclave.semantics.interpreter.instrumented import Instrumentation, instrum
 _MARK = "%mark"
 """The placeholder for ``Marks`` in the rewritten code."""
 
+_WITH_ELEMENT = (ast.GeneratorExp, ast.ListComp, ast.SetComp)
+
 _MAX_HITS = 2_000_000
 """Limit for one step or predicate. The compiler refuses loops with more turns."""
 
@@ -126,7 +128,8 @@ class _Marker(ast.NodeTransformer):
             return [ast.copy_location(ast.Expr(_hit(self._statements[_span(node)], node)), node), node]
         if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Load) and node.id in self._parameters:
             return _after_hit(self._parameters[node.id], node)
-        if isinstance(node, ast.GeneratorExp | ast.ListComp | ast.SetComp) and _span(node.elt) in self._elements:
+        # An unpacked element gets no mark, since it may yield nothing.
+        if isinstance(node, _WITH_ELEMENT) and type(node.elt) is not ast.Starred and _span(node.elt) in self._elements:
             node.elt = _after_hit(self._elements[_span(node.elt)], node.elt)
         return node
 

@@ -70,6 +70,7 @@ from conclave.language.partitions import side_of
 from conclave.language.timeouts.restart import restart_timer
 from conclave.language.timers import count_down, runs
 from conclave.semantics.frontend import core
+from conclave.semantics.frontend.classes import without_type_arguments
 from conclave.semantics.frontend.library import is_tabulated
 
 MAX_UNROLLED_RANGE = 256
@@ -136,6 +137,7 @@ def apply_callee(ctx: Evaluator, callee: Any, arguments: Sequence[Any], named: M
     if isinstance(callee, Method):
         return apply_callee(ctx, callee.function, [callee.receiver, *arguments], named)
 
+    callee = without_type_arguments(callee)
     if is_record_class(callee):
         return objects.construct(callee, arguments, named)
     if getattr(callee, "__code__", None) is _NAMED_TUPLE_REPLACE and len(arguments) == 1:
@@ -474,6 +476,7 @@ BUILTINS: dict[str, Callable[..., Any]] = {
     "range": _range,
     "isinstance": objects.is_instance,
     "is_sequence": objects.matches_sequence,
+    "fits_class": objects.fits_class,
     "match_argument": objects.match_argument,
     "replace": objects.replace_builtin,
     "print": _for_effects,
@@ -484,6 +487,9 @@ BUILTINS: dict[str, Callable[..., Any]] = {
 
 _BUILTIN_REMEDIES = {
     "type": "use isinstance",
+    "is_mapping": "use if with the keys: if key in table",
+    "copy.replace": "use dataclasses.replace or _replace",
+    "parse_int": "write the number",
     "fold": "use sum, min, max, any or all",
     **dict.fromkeys(("copy", "deepcopy"), "read the value without copying it"),
     **dict.fromkeys(("counter", "defaultdict"), "count with sum(... for j in self.Node)"),

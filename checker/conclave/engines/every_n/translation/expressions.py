@@ -54,6 +54,7 @@ from conclave.language.data.expressions import Expression
 from conclave.language.params import PerNodeParameter
 from conclave.language.party import OneParty
 from conclave.semantics.frontend import core
+from conclave.semantics.frontend.classes import is_type_form
 
 MAX_SMALL_CONSTANT = 2
 """The smallest instances already reach both outcomes of a comparison with a constant up to this value."""
@@ -201,7 +202,20 @@ def index(ctx: Evaluator, node: core.Index) -> Any:
         base = listed_dict(ctx, [(listed, from_python(item)) for listed, item in base.items()])
     if isinstance(base, DictValue):
         return base.lookup(key)
+    if isinstance(base, type):
+        return _class_item(base, key)
     raise Untranslatable
+
+
+def _class_item(cls: Any, key: Any) -> Any:
+    """Translate the subscript of a class, such as ``Role["LEADER"]`` or ``Box[int]``."""
+    parts = key if type(key) is tuple else (key,)
+    if not all(isinstance(part, str) or is_type_form(part) for part in parts):
+        raise Untranslatable("whose index is neither a constant name nor a type")
+    try:
+        return from_python(cls[key])
+    except LookupError, TypeError:
+        raise Untranslatable("which fails") from None
 
 
 def display(ctx: Evaluator, node: core.CollectionLiteral) -> Any:

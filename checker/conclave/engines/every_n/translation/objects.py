@@ -21,6 +21,7 @@ from conclave.engines.every_n.translation.symbolic_state import RLIMIT
 from conclave.engines.every_n.translation.symbolic_values import DictView, ListValue, Method, Untranslatable
 from conclave.language.data.data_types import custom_behavior, field_defaults, field_names, is_record_class
 from conclave.semantics.frontend import core
+from conclave.semantics.frontend.classes import InvalidPattern, is_sequence_class, matched_attributes, matches_itself
 
 MAX_CONSTANT_ITEMS = 4096
 """A longer collection in the model's module is not converted item by item."""
@@ -105,7 +106,10 @@ def _classes(value: Any) -> list[tuple[Term, type]]:
 
 
 def is_instance(ctx: Evaluator, subject: core.Expression, classes: core.Expression) -> Term:
-    value, given = ctx.operands([subject, classes])
+    return _is_instance(*ctx.operands([subject, classes]))
+
+
+def _is_instance(value: Any, given: Any) -> Term:
     listed = given if is_sequence(given) else [given]
     wanted: list[Any] = []
     for item in listed:
@@ -120,13 +124,26 @@ def matches_sequence(ctx: Evaluator, subject: core.Expression) -> Any:
     value = ctx.value(subject)
     if is_sequence(value) and not isinstance(value, DictView):
         return True
-    return z3.Or([condition for condition, cls in _classes(value) if issubclass(cls, tuple)])
+    return z3.Or([condition for condition, cls in _classes(value) if is_sequence_class(cls)])
+
+
+def fits_class(ctx: Evaluator, *operands: core.Expression) -> Term:
+    """Return the condition that the subject of a class pattern is an instance, and has the attributes in it."""
+    value, cls, count, keywords = ctx.operands(operands)
+    try:
+        names = matched_attributes(cls, count, keywords)
+    except InvalidPattern as problem:
+        raise Untranslatable(f"since {problem}", "name the fields: Vote(term=t)") from None
+
+    fits = _is_instance(value, cls)
+    if not is_object(value):  # ``attribute`` refuses what it does not find
+        return fits
+    cases = [case for case in alternatives(value) if issubclass(case.cls, cls)]
+    complete = [case for case in cases if all(name in case.fields or hasattr(case.cls, name) for name in names)]
+    return fits if len(complete) == len(cases) else z3.simplify(z3.Or([case.condition for case in complete]))
 
 
 def match_argument(ctx: Evaluator, *operands: core.Expression) -> Any:
     """Return the field for a positional subpattern of a class pattern."""
     value, cls, position = ctx.operands(operands)
-    names = getattr(cls, "__match_args__", ())
-    if position >= len(names):
-        raise Untranslatable("with more patterns than the class has fields", "name the fields: Vote(term=t)")
-    return attribute(ctx, value, names[position])
+    return value if matches_itself(cls) else attribute(ctx, value, cls.__match_args__[position])

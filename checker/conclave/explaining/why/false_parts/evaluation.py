@@ -161,7 +161,7 @@ class Evaluator:
             return Result(bool(result.value), result.conditions)
         if "map" not in scope.names:
             over = _as_generator(over)
-        if not isinstance(over, ast.GeneratorExp | ast.ListComp):
+        if not isinstance(over, ast.GeneratorExp | ast.ListComp) or isinstance(over.elt, ast.Starred):
             return _atom(node, scope)
 
         inner = scope.nested()

@@ -194,6 +194,6 @@ def _targets(node: ast.AST) -> list[str]:
 
 
 def _note_summands(text: str, summands: ast.expr) -> None:
-    if isinstance(summands, ast.GeneratorExp):
+    if isinstance(summands, ast.GeneratorExp) and not isinstance(summands.elt, ast.Starred):
         targets = [ast.keyword(name, _load(name)) for name in dict.fromkeys(_targets(summands))]
         summands.elt = ast.Call(_load(_SUMMAND), [ast.Constant(text), summands.elt], targets)

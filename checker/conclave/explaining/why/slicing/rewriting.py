@@ -205,8 +205,8 @@ class _Rewriter(ast.NodeTransformer):
             clause.ifs = [self._test(BranchKind.IF, test, f"if {self._text(test)}") for test in clause.ifs]
         if isinstance(node, ast.DictComp):
             node.key = self.visit(node.key)
-            node.value = self.visit(node.value)
-        elif tests_elements:
+            node.value = node.value and self.visit(node.value)
+        elif tests_elements and not isinstance(node.elt, ast.Starred):
             node.elt = self._test(BranchKind.RESULT, node.elt, self._text(node.elt))
         else:
             node.elt = self._result(node.elt, self._text(node.elt))
@@ -346,5 +346,5 @@ def _bound_names(root: ast.AST) -> Iterator[str]:
         match node:
             case ast.Name(id=name, ctx=ast.Store()) | ast.arg(arg=name):
                 yield name
-            case ast.MatchAs(name=str(name)) | ast.MatchStar(name=str(name)):
+            case ast.MatchAs(name=str(name)) | ast.MatchStar(name=str(name)) | ast.MatchMapping(rest=str(name)):
                 yield name
