@@ -137,6 +137,53 @@ def test_no_output_has_a_secret_and_the_run_replays_elsewhere(write, tmp_path, c
         assert "no longer possible" not in capsys.readouterr().out
 
 
+FETCHING = """
+import os, time
+from conclave import HttpServer, Party, Program
+class Grants(HttpServer):
+    port = 8500
+    def respond(self, request):
+        self.last = request
+        return 200, request.path
+class Node(Program):
+    store = Party("store", actor=Grants)
+    claims = ("uniqueness",)
+    def main(self):
+        url = os.environ["CLUSTER"]
+        {}
+        self.leader = self.me
+"""
+URL = "http://localhost:8500/v1/{0}-1/lock?wait=10s&t={0}%2f%7e+2#{0}-3"
+
+
+@pytest.mark.parametrize(
+    "call",
+    [
+        "from urllib.request import urlopen; print(urlopen(url).read())",
+        "import requests; self.reply = requests.get(url); print(self.reply.request.path_url)",
+        "from urllib.parse import parse_qs, urlsplit; self.url = urlsplit(url); print(parse_qs(self.url.query))",
+        "import requests; requests.get(url.replace('8500', '1'))",
+    ],
+)
+def test_no_output_has_the_token_of_a_url(tmp_path, monkeypatch, capsys, call):
+    pytest.importorskip("requests")
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("CLUSTER", URL.format("MADE-UP"))
+    (tmp_path / "node.py").write_text(FETCHING.format(call))
+    files = ["--save", "out.json", "--itf", "out.itf.json", "--report", "out.html"]
+    assert main(["run", "node.py", "n=2", *files]) == 1
+    for options in (["--json"], ["--all"]):
+        assert main(["replay", "out.json", *options]) == 1
+
+    outputs = [*capsys.readouterr(), *(path.read_text() for path in tmp_path.glob("out.*"))]
+    assert "/v1/***/lock" in outputs[0]
+    assert not [text[max(at - 80, 0) : at + 30] for text in outputs if (at := text.find("MADE-UP")) >= 0]
+
+    monkeypatch.setenv("CLUSTER", URL.format("ANOTHER"))
+    assert main(["replay", "out.json"]) == 1
+    assert "no longer possible" not in capsys.readouterr().out
+
+
 def test_a_run_that_was_saved_with_its_secret_replays(write, tmp_path, capsys):
     write("actor", "node.py", SECRET)
     main(["run", "node.py", "n=2", "--save", "out.json"])

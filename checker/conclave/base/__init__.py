@@ -19,7 +19,7 @@ Start with ``errors.py`` and ``deadline.py``, which are used everywhere.
 * ``exact.py`` computes with times without rounding, and ``open_time.py`` with times that have a range of values.
   ``form_text.py`` writes such times as sums.
 * ``text.py`` keeps the parts of a sentence, so that it can be worded for each reader.
-* ``masking.py`` takes secrets out of the text that comes from real code.
+* ``masking.py`` takes secrets out of the text that comes from real code; ``secret_parts.py`` finds them in a value.
 * ``syntax.py`` reads the syntax trees of source files, and ``tracing.py`` records the lines that code executes.
 * Python versions differ in few places. Only ``annotations.py`` reads annotations and signatures, ``lazy_imports.py``
   reads the globals of the user's modules, and ``language/classes/bytecode.py`` reads bytecode.

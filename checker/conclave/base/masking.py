@@ -1,7 +1,8 @@
 """Masks secrets in the text that comes from real code: its messages, its state, its output and its errors.
 
 Text is masked where it is made, before anything shortens it, so that every report, page and saved run has the same.
-A value of the environment becomes ``<$NAME>``, and a credential that its form gives away becomes ``***``.
+A value of the environment becomes ``<$NAME>``. Its secret parts, and a credential that its form gives away, become
+``***``.
 """
 
 import os
@@ -9,19 +10,16 @@ import re
 from collections.abc import Iterator
 from functools import lru_cache
 from itertools import count
+from urllib.parse import unquote
 
-MASK = "***"
+from conclave.base.secret_parts import MASK as MASK
+from conclave.base.secret_parts import TRIVIAL_VALUE, Secret, may_be_shown, secret, secret_parts, secrets_in_urls
+
 _TYPED = "CONCLAVE_SECRET_"
 _TYPED_MASK = rf"<\${_TYPED}\w+>"
 
 _CREDENTIAL = r"(?:password|passwd|pwd|secret|authorization|(?:access|api|auth|secret)[_-]?(?:key|token))"
 """A token alone is no credential here: elections have fencing tokens, and rings pass one."""
-_SECRET_VARIABLE = r"(?i)(?!PWD$|OLDPWD$|.*(FILE|PATH|DIR|SOCK)$).*(PASS|PWD|SECRET|TOKEN|KEY|AUTH|CREDENTIAL|COOKIE)"
-_ORDINARY_VALUE = r"(?s).{,7}|[A-Za-z]{,15}|[-\d.:,]{,15}|[\d.]+:\d+|[.~]{,2}/.*"
-"""What is taken for no secret unless its name says so: a short text, a word, a number, an address or a path."""
-_TRIVIAL_VALUE = r"(?is).{,3}|\d{,5}|true|false|none|null"
-_WHOLE_WORD = 8
-"""A shorter value is masked only as a word of its own."""
 _FORMS = (
     r"://[^\s/:@'\"]*:(?P<secret>[^\s/'\"{]+)@",
     rf"(?i){_CREDENTIAL}\\?['\"]?\]?(?: ?[:=] ?| )b?(\\?['\"])(?P<secret>.+?)(?<!\\)\1",
@@ -32,6 +30,9 @@ _FORMS = (
     r"\bauth=\('[^']*', '(?P<secret>[^']+)",
 )
 """Credentials in URLs, under a telling name, in a query or a connection string, and in the headers of HTTP."""
+_WORD_START = r"(?:(?<![^\W_])|(?<=\\x..)|(?<=\\[nrt])|(?<=%[\dA-Fa-f]{2}))"
+_WHITESPACE = r"(?:[\s+]|\\+[nrt]|%(?:25)?(?:20|0[9AaDd]))+"
+_SHORTENED = r"[\w-]{6,}(?=\.\.\.|…)|(?:(?<=\.\.\.)|(?<=…))[\w-]{6,}"
 
 
 def hidden_argument(argument: str) -> str:
@@ -40,14 +41,19 @@ def hidden_argument(argument: str) -> str:
     So it is masked like any value from there, and reaches the processes that the command starts.
     """
     parts = re.fullmatch(r"(?s)(?:--\w+=)?(\w+)=(.*)", argument)
-    if parts is None or re.fullmatch(f"{_TRIVIAL_VALUE}|{_TYPED_MASK}", value := parts[2].strip()):
+    if parts is None or re.fullmatch(f"{TRIVIAL_VALUE}|{_TYPED_MASK}", value := parts[2].strip()):
         return argument
-    if not re.search(rf"(?i){_CREDENTIAL}$", parts[1]) and not any(re.search(form, value) for form in _FORMS):
+    if not re.search(rf"(?i){_CREDENTIAL}$", parts[1]) and not _has_credential(value):
         return argument
     if hidden(value) == value:
         names = (f"{_TYPED}{parts[1].upper()}{k or ''}" for k in count())
         os.environ[next(name for name in names if name not in os.environ)] = value
     return argument[: parts.start(2)] + hidden(value)
+
+
+def _has_credential(value: str) -> bool:
+    has_token = "://" in value and any(one.mask == MASK for one in secrets_in_urls(value))
+    return has_token or any(re.search(form, value) for form in _FORMS)
 
 
 def hidden(value: str) -> str:
@@ -96,12 +102,12 @@ def _environment() -> tuple[tuple[bytes, bytes], ...]:
 
 @lru_cache(4096)
 def _masked(text: str, environment: tuple[tuple[bytes, bytes], ...]) -> str:
-    for value, mask in _secrets(environment):
-        if value in text:
-            pattern = re.escape(value)
-            if len(value) < _WHOLE_WORD:
-                pattern = rf"(?:(?<![^\W_])|(?<=\\x..)|(?<=\\[nrt])){pattern}(?![^\W_])"
-            text = re.sub(pattern, mask, text)
+    secrets = _secrets(environment)
+    for one, clue in secrets:
+        if clue in text:
+            text = _pattern(one).sub(one.mask.replace("\\", r"\\"), text)
+    if "..." in text or "…" in text:
+        text = re.sub(_SHORTENED, lambda rest: MASK if _is_rest_of_secret(rest[0], secrets) else rest[0], text)
     for form in _FORMS:
         text = re.sub(form, _without_secret, text)
     return text
@@ -114,38 +120,63 @@ def _without_secret(match: re.Match[str]) -> str:
     return match.string[match.start() : start] + MASK + match.string[end : match.end()]
 
 
+def _is_rest_of_secret(text: str, secrets: list[tuple[Secret, str]]) -> bool:
+    """Libraries shorten the values that they quote in errors."""
+    return not text.isalpha() and any(one.mask == MASK and text in one.text for one, _ in secrets)
+
+
 @lru_cache(4)
-def _secrets(environment: tuple[tuple[bytes, bytes], ...]) -> list[tuple[str, str]]:
-    """Return each spelling of a secret with its mask. The longest come first, since they may contain others."""
-    masks: dict[str, str] = {}
-    parts: list[str] = []
+def _secrets(environment: tuple[tuple[bytes, bytes], ...]) -> list[tuple[Secret, str]]:
+    """Return each secret with a text that all its spellings contain. The longest come first, as they contain others."""
+    values: list[Secret] = []
+    parts: list[Secret] = []
     for name, value in sorted((os.fsdecode(name), os.fsdecode(value).strip()) for name, value in environment):
-        harmless = _TRIVIAL_VALUE if re.match(_SECRET_VARIABLE, name) else _ORDINARY_VALUE
-        if not re.fullmatch(harmless, value):
-            mask = "<$" + re.sub(r"\W", "_", name) + ">"
-            masks = dict.fromkeys(_spellings(value), mask) | masks
-            parts += _parts(value)
-    masks = {spelling: MASK for part in parts for spelling in _spellings(part)} | masks
-    return sorted(masks.items(), key=lambda item: -len(item[0]))
+        if not may_be_shown(name, value):
+            values.append(secret(value, "<$" + re.sub(r"\W", "_", name) + ">"))
+            parts += (*_passwords(value), *secret_parts(name, value))
+
+    by_text: dict[str, Secret] = {}
+    for one in (*values, *parts):
+        for text in _encodings(one):
+            by_text.setdefault(text, one._replace(text=text))
+    secrets = sorted(by_text.values(), key=lambda one: -len(one.text))
+    return [(one, max(re.findall(r"[A-Za-z0-9]*", one.text), key=len)) for one in secrets]
 
 
-def _parts(value: str) -> Iterator[str]:
-    """Yield the secrets that a program may take out of a value: its passwords, and the lines of a key."""
-    from urllib.parse import unquote
-
-    passwords = [match["secret"] for form in _FORMS for match in re.finditer(form, value)]
-    pairs = re.findall(r"^[\w.-]+:(?!//)([^\s:]+)$", value)  # user:password
-    passwords += [one for one in pairs if not re.fullmatch(_ORDINARY_VALUE, one)]
-    yield from (one for one in (*passwords, *map(unquote, passwords)) if not re.fullmatch(_TRIVIAL_VALUE, one))
-    if "\n" in value:
-        yield from (line.strip() for line in value.splitlines() if not re.fullmatch(_ORDINARY_VALUE, line.strip()))
+def _passwords(value: str) -> Iterator[Secret]:
+    passwords = (match["secret"] for form in _FORMS for match in re.finditer(form, value))
+    return (secret(one) for one in passwords if not re.fullmatch(TRIVIAL_VALUE, one))
 
 
-def _spellings(value: str) -> set[str]:
-    import json
+def _encodings(one: Secret) -> Iterator[str]:
     from base64 import b64encode
-    from urllib.parse import quote, quote_plus
 
-    data = os.fsencode(value)
-    quoted = (repr(value)[1:-1], repr(data)[2:-1], json.dumps(value)[1:-1], quote(data, safe=""), quote_plus(data))
-    return {value, " ".join(value.split()), *quoted, b64encode(data).decode()}
+    yield one.text
+    if not re.fullmatch(TRIVIAL_VALUE, decoded := unquote(one.text, errors="surrogateescape")):
+        yield decoded
+        yield b64encode(os.fsencode(decoded)).decode()
+    yield b64encode(os.fsencode(one.text)).decode()
+
+
+@lru_cache(1024)
+def _pattern(one: Secret) -> re.Pattern[str]:
+    """Match each character in each spelling, since every library escapes other ones."""
+    pattern = "".join(map(_spellings, re.findall(r"[A-Za-z0-9]+|\s+|.", one.text)))
+    return re.compile(rf"{_WORD_START}{pattern}(?![^\W_])" if one.is_word else pattern)
+
+
+def _spellings(text: str) -> str:
+    """Return a pattern for a run of letters and digits, a run of whitespace, or one other character."""
+    import json
+
+    if text.isascii() and text.isalnum():
+        return text
+    if text.isascii() and text.isspace():
+        return _WHITESPACE
+
+    data = os.fsencode(text)
+    escaped = {text, repr(text)[1:-1], repr(data)[2:-1], json.dumps(text)[1:-1], data.decode("latin-1"), f"\\{text}"}
+    if text == "+":  # in a query, it stands for a space
+        escaped |= {" ", "%20"}
+    percent = "".join(f"%(?:25)?{byte:02x}" for byte in data)
+    return f"(?:(?i:{percent})|{'|'.join(map(re.escape, sorted(escaped, key=lambda one: (-len(one), one))))})"
