@@ -154,9 +154,9 @@ def test_info_is_a_part_of_that_of_redis(real, section):
         "EVAL pcall(redis.call,'touch','a') 0",
         "EVAL_RO return(1) 0",
         "EVAL return(bit.band(1,1)) 0",
-        "SET a 1 IFEQ 2",
+        "SET a 1 IFEQ 2 EXAT 5",
         "SORT a BY nosort",
-        "DELEX a",
+        "DELIFEQ a 1",
     ],
 )
 def test_a_gap_is_refused_wherever_it_is_met(line):

@@ -9,17 +9,19 @@ from Redis.
 
 import re
 from collections import defaultdict
-from collections.abc import Callable, Hashable
+from collections.abc import Callable, Hashable, Iterator
+from contextlib import contextmanager
 from enum import Enum, auto
 from functools import lru_cache
 from hashlib import sha1
-from itertools import chain
+from itertools import chain, islice
 from typing import Any, NamedTuple
 
 import lupa  # type: ignore[import-untyped]  # noqa: F401  # without it, fakeredis silently lacks scripts
 from fakeredis import FakeServer, FakeStrictRedis
 from fakeredis._core import Database
 from fakeredis._helpers import NoResponse, SimpleError, SimpleString
+from fakeredis._msgs import DIGEST_INVALID_LENGTH_MSG
 from fakeredis._socket._fakesocket import FakeSocket
 
 from conclave.base.errors import ModelMistake
@@ -35,6 +37,9 @@ _READERS: dict[bytes, tuple[bytes, Callable[[Any], Any]]] = {
 _UNORDERED = ("keys", "smembers", "sunion", "sinter", "sdiff", "pubsub channels")
 """The order of their results depends on a seed that the server draws, and on the sizes of its hash tables."""
 _OF_HASHES = ("hkeys", "hvals", "hgetall")
+_COMPARISONS = (b"IFEQ", b"IFNE", b"IFDEQ", b"IFDNE")
+_DIGEST_LENGTH = 16
+_HAS = "it has strings, hashes, lists, sets, relative expiry, transactions, scripts, channels, INFO and TIME"
 _COMPILES = "return loadstring(...) ~= nil"
 _SOME_DATE_MS = 1_700_000_000_000
 _LAST_MOMENT = 0.1
@@ -108,6 +113,7 @@ class _Client(FakeSocket):
         super().__init__(server, session.database, client_class=FakeStrictRedis, client_info={"resp": session.protocol})
         self.replies: list[Any] = []
         self.refused = ""
+        self.remedy = _HAS
         self.attempt = "first"
         self.timeout: int | None = None
         self.given = Given()
@@ -196,10 +202,59 @@ class _Client(FakeSocket):
             case "psetex" if len(args) == 3:  # fakeredis would round down to seconds
                 func, sig = self._name_to_func("set")
                 args = [args[0], args[2], b"PX", args[1]]
+            case "set" if (split := _split_comparisons(args[2:]))[0]:
+                return self._set_if(args[0], args[1], *split, from_script)
+            case "delex" | "digest":
+                with self._as_version(8, 4):
+                    return super()._run_command(func, sig, args, from_script)
             case "eval" | "evalsha":
                 runtime = self._get_server_runtime(self._server)
                 runtime.execute(coverage.LUA_PRELUDE, self._refuse_in_lua, _sha1hex, coverage.as_cjson)
         return super()._run_command(func, sig, args, from_script)
+
+    @contextmanager
+    def _as_version(self, *version: int) -> Iterator[None]:
+        """fakeredis hides the commands of later versions. For all commands, a later version would change replies."""
+        before, self._server.version = self._server.version, version
+        try:
+            yield
+        finally:
+            self._server.version = before
+
+    def _set_if(
+        self, key: bytes, value: bytes, comparisons: list[tuple[bytes, bytes]], options: list[bytes], from_script: bool
+    ) -> Any:
+        """Execute ``SET`` with ``IFEQ`` or a sibling, which fakeredis lacks, as ``t_string.c`` of Redis does."""
+
+        def set_with(*more: bytes) -> Any:
+            func, sig = self._name_to_func("set")
+            return FakeSocket._run_command(self, func, sig, [key, value, *more, *options], from_script)
+
+        kind, operand = comparisons[-1]
+        if any(other != kind for other, _ in comparisons) or {b"NX", b"XX"} & {*map(bytes.upper, options)}:
+            self.refused, self.remedy = "SET with several conditions", "give one, as versions of Redis differ in this"
+            return None
+        if key not in self._db:
+            return set_with() if kind.endswith(b"NE") else set_with(b"XX")
+
+        # With NX, nothing changes, but the options are checked, and with GET also the type of the key.
+        current = set_with(b"NX", b"GET")
+        if isinstance(current, SimpleError):
+            return current
+        if kind.startswith(b"IFD"):
+            if len(operand) != _DIGEST_LENGTH:
+                if b"GET" in map(bytes.upper, options):  # Redis sends two replies
+                    self.refused = "SET with GET and a malformed digest"
+                return SimpleError(DIGEST_INVALID_LENGTH_MSG)
+            current, operand = self._digest(current), operand.lower()
+        return set_with() if (current == operand) == kind.endswith(b"EQ") else set_with(b"NX")
+
+    def _digest(self, value: bytes) -> bytes:
+        try:
+            return super()._digest(value)
+        except SimpleError:  # an error would reach the program's handler
+            self.refused, self.remedy = "digests without the package xxhash", "pip install xxhash"
+            return b""
 
     def _invalid_expire_in(self, name: str, when: int, unit_ms: int, relative: bool) -> str | None:
         """Redis rejects a duration that overflows once the date is added. The clock of fakeredis stands at 0."""
@@ -233,6 +288,18 @@ class _Client(FakeSocket):
         return result if shape is None else shape(result)
 
 
+def _split_comparisons(options: list[bytes]) -> tuple[list[tuple[bytes, bytes]], list[bytes]]:
+    """Return the comparisons among the options of ``SET``, each with its operand, and the other options."""
+    comparisons, others = [], []
+    words = iter(options)
+    for word in words:
+        if word.upper() in _COMPARISONS and (operand := next(words, None)) is not None:
+            comparisons.append((word.upper(), operand))
+        else:
+            others += [word, *islice(words, word.upper() in (b"EX", b"PX"))]
+    return comparisons, others
+
+
 def _sha1hex(text: bytes) -> bytes:
     return sha1(text).hexdigest().encode()
 
@@ -259,8 +326,7 @@ def execute(data: Data, caller: Hashable, command: Command, attempt: str, given:
     client.given = given
     client.run(command)
     if client.refused:
-        remedy = "it has strings, hashes, lists, sets, relative expiry, transactions, scripts, channels, INFO and TIME"
-        raise ModelMistake(f"RedisServer does not support {client.refused}", remedy)
+        raise ModelMistake(f"RedisServer does not support {client.refused}", client.remedy)
 
     keys, ttl = _contents_of(server)
 

@@ -21,8 +21,7 @@ _NOT_IN_FAKEREDIS = re.compile(
     r"|read(only|write)|repl(conf|icaof)|restore-asking|role|sentinel|shutdown|slaveof|slowlog|waitaof|xsetid"
     r"|delifeq|.*_ro|.*\..*"
 )
-_REFUSED_OPTIONS = {b"EXAT", b"PXAT", b"IFEQ", b"IFNE", b"IFDEQ", b"IFDNE"}
-"""Dates, and the conditions that later versions have."""
+_REFUSED_OPTIONS = {b"EXAT", b"PXAT"}
 
 _INFO = {
     "Server": "redis_version:7.0.15 redis_mode:standalone os:Linux arch_bits:64 hz:10",
