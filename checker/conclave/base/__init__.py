@@ -4,6 +4,7 @@ Start with ``errors.py`` and ``deadline.py``, which are used everywhere.
 
 * Everything can be stopped. Long loops call ``check_deadlines``. What cannot be interrupted works in a process of its
   own (``worker.py``), or, if it soon ends by itself, in a thread that is left behind (``waiting.py``).
+* ``interrupts.py`` delivers a signal again if Python or a library has dropped the exception of its handler.
 * ``extras.py`` keeps hints and explanations from costing a verdict, by a bug or by their time.
 * ``work.py`` counts work, for budgets that end at the same point on every machine.
 * A fork waits for the other threads: their tasks start in ``waiting.py``, and a ``Worker`` forks only when none is

@@ -24,6 +24,7 @@ from enum import Enum
 from types import FrameType
 
 from conclave.base.errors import UsageError
+from conclave.base.interrupts import raise_interrupt
 
 
 class Cause(Enum):
@@ -310,11 +311,14 @@ def reraising_ctrl_c() -> Iterator[None]:
             raise KeyboardInterrupt from None
 
 
+_RAISING_HANDLERS = (signal.default_int_handler, raise_interrupt)
+
+
 @contextmanager
 def _recording_interrupts() -> Iterator[None]:
     outer = signal.getsignal(signal.SIGINT)
     handler = outer.handler if isinstance(outer, _Watch) else outer
-    can_install = threading.current_thread() is threading.main_thread() and handler is signal.default_int_handler
+    can_install = threading.current_thread() is threading.main_thread() and handler in _RAISING_HANDLERS
     if not can_install:  # respect a custom handler, or the one of an outer deadline
         yield
         return
@@ -329,7 +333,7 @@ def _on_interrupt(signum: int, frame: FrameType | None) -> None:
     note_interrupt(signum)
     deadlines = _deadlines.get()
     if all(active.is_interrupted for active in deadlines) and not _is_fragile(frame):
-        raise KeyboardInterrupt
+        raise_interrupt(signum, frame)
     for active in deadlines:
         active.is_alarmed |= signum == signal.SIGALRM and not active.is_interrupted
         active.is_interrupted = True
@@ -501,7 +505,7 @@ def _simulate_interrupt(signum: int, frame: FrameType | None) -> None:
     if callable(handler):
         handler(signum, frame)
     else:
-        raise KeyboardInterrupt
+        raise_interrupt(signum, frame)
 
 
 def handle_sigterm() -> None:

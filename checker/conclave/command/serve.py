@@ -1,8 +1,10 @@
 """``conclave serve ACTOR --node K [name=value ...]``: run one actor on a real network."""
 
 import argparse
+import signal
 from typing import Any
 
+from conclave.base.interrupts import raise_interrupt
 from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands
 
 
@@ -56,6 +58,8 @@ def run(args: argparse.Namespace) -> int:
     addresses = args.addresses.split(",") if args.addresses else ()
     options = {"port": args.port, "tick": args.tick, "patience": args.patience}
 
+    if signal.getsignal(signal.SIGINT) is raise_interrupt:  # asyncio cancels its task only in place of Python's handler
+        signal.signal(signal.SIGINT, signal.default_int_handler)
     try:
         asyncio.run(serve(actor_class, args.node, disk=disk, addresses=addresses, **options, **values))
     except KeyboardInterrupt:

@@ -15,6 +15,7 @@ from pathlib import Path
 
 from conclave.base.deadline import REPORT_SECONDS
 from conclave.base.errors import UsageError
+from conclave.base.interrupts import raise_interrupt
 from conclave.command.forked_command import Fork, ForkedCommand
 from conclave.command.since_last import LAST_OPTION
 
@@ -30,7 +31,7 @@ def watch(args: argparse.Namespace, argv: Sequence[str], main: Callable[[], obje
         if getattr(args, option, None):
             raise UsageError(f"--{option} and --watch do not go together: leave one of them out")
 
-    signal.signal(signal.SIGHUP, signal.default_int_handler)  # stop when the terminal closes
+    signal.signal(signal.SIGHUP, raise_interrupt)  # stop when the terminal closes
     suites = _suites(args)
     folder = Path(tempfile.mkdtemp())  # a fork would delete a TemporaryDirectory at its exit
     try:

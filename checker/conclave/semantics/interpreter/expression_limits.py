@@ -15,6 +15,7 @@ from typing import Any, NamedTuple
 
 from conclave.base.deadline import ENDINGS, Cause, Deadline, OutOfTime, deadline_scope, without_deadlines
 from conclave.base.errors import ModelMistake
+from conclave.base.interrupts import raise_interrupt
 
 GRACE_SECONDS = 1.0
 """The processor time that an evaluation gets even after the deadline or Ctrl-C, so that a simple one has its value."""
@@ -145,7 +146,7 @@ def _raising_ctrl_c() -> Iterator[None]:
         yield
         return
     try:
-        signal.signal(signal.SIGINT, signal.default_int_handler)
+        signal.signal(signal.SIGINT, raise_interrupt)
         yield
     finally:
         signal.signal(signal.SIGINT, handler)
