@@ -99,9 +99,7 @@ def test_the_table_has_exactly_what_is_patched(monkeypatch):
     groups = [group.partition(": ") for departure in DEPARTURES for group in departure.patches.split("; ")]
     listed = {(module, name) for module, _, names in groups for name in names.split()}
     patched = patched_names(monkeypatch)
-    real = vars(sys.modules["_functools"])  # the machine copies its members, of which each Python has others
-    copied = {("_functools", name) for name, value in library.VIRTUAL["_functools"].items() if value is real.get(name)}
-    assert not patched - copied - listed
+    assert not patched - listed
     if sys.version_info[:2] == (3, 14):  # the modules in C have other members in other versions
         assert not listed - patched
 

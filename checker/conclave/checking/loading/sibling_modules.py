@@ -31,8 +31,9 @@ from importlib.util import cache_from_source, decode_source
 from pathlib import Path
 from types import CodeType, ModuleType
 
-from conclave.base.lazy_imports import global_value
+from conclave.base.lazy_imports import LAZY_CHANGES, LazyChange, is_placeholder
 from conclave.base.sent_files import PACKAGE
+from conclave.checking.loading import lazy_changes
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS
 
 _siblings: dict[Path, dict[str, ModuleType]] = {}
@@ -186,14 +187,21 @@ def resolve_lazy_imports(known: Collection[str]) -> None:
     Siblings are importable only within ``sibling_imports``, and a result depends on their text.
     """
     done = set(known)
+    changes = list[LazyChange]()
     # Resolving an import may load more modules, which have lazy imports of their own.
     while names := sorted(sys.modules.keys() - done):
         done.update(names)
         for name in names:
             module = sys.modules.get(name)
             if type(module) is ModuleType and is_user_module(module):
-                for member in list(vars(module)):
-                    global_value(vars(module), member)
+                LAZY_CHANGES[name] = changes
+                for member in [key for key, value in vars(module).items() if is_placeholder(value)]:
+                    changes += lazy_changes.resolve(module, member, _user_modules())
+
+
+def _user_modules() -> list[ModuleType]:
+    modules = [one for one in list(sys.modules.values()) if type(one) is ModuleType and is_user_module(one)]
+    return [module for module in modules if module.__name__.partition(".")[0] != "conclave"]
 
 
 def is_user_module(module: ModuleType) -> bool:

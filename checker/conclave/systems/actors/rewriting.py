@@ -168,8 +168,6 @@ class _Scope:
                 return [node]
             case ast.Expr() | ast.Raise() | ast.Assert() | ast.Delete():
                 self._children(node)
-            case ast.Import() | ast.ImportFrom():
-                vars(node)["is_lazy"] = 0  # Python 3.15 would resolve it among the checker's modules
             case ast.Nonlocal(names):
                 self._bound.update(names)
                 self._read.update(names)
@@ -308,9 +306,6 @@ class _Scope:
     def _expression(self, node: Any) -> Any:
         match node:
             case ast.Constant():
-                return node
-            case ast.Name("__lazy_modules__"):  # would make imports lazy, like the keyword
-                node.id = HIDDEN + node.id
                 return node
             case ast.Name(name, context):
                 names = self._read if type(context) is ast.Load else self._bound

@@ -17,7 +17,7 @@ from typing import Any
 
 from conclave.base.annotations import own_members
 from conclave.base.errors import ModelMistake, Position
-from conclave.base.lazy_imports import global_value
+from conclave.base.lazy_imports import LAZY_CHANGES, global_value
 from conclave.language.diagnostics.import_draws import find_draw, is_stdlib
 from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import is_checker_file
@@ -88,6 +88,7 @@ class SharedData:
         self.codes: list[CodeType] = []
         """The user's code that steps have run."""
         self._drawn: list[ModelMistake] = []
+        self._lazy_changes: set[tuple[str, str]] = set()
 
         self.caches: dict[int, _Root] = {}
         """For each function behind a ``functools.cache``, by the ``id`` of its code, the root that holds the cache."""
@@ -102,6 +103,7 @@ class SharedData:
         names = {*code.co_names, *(c for c in code.co_consts if isinstance(c, str) and c.isidentifier())}
         loaded = {op.argval for op in dis.get_instructions(code) if op.opname.endswith(("_GLOBAL", "_NAME"))}
         self._names |= names
+        self._check_lazy_imports(frame.f_globals.get("__name__", ""))
 
         # Code that calls ``globals()`` can reach any of them.
         self._add_names(frame.f_globals, set(frame.f_globals) if "globals" in loaded else loaded)
@@ -227,6 +229,14 @@ class SharedData:
             results = entry.values() if is_table else [entry]
             for result in results:
                 self.add_result(root, result)
+
+    def _check_lazy_imports(self, module: str) -> None:
+        for name, variable, position in LAZY_CHANGES.get(module, ()):
+            if variable not in self._harmless and (name, variable) not in self._lazy_changes:
+                self._lazy_changes.add((name, variable))
+                problem = f"the lazy import of {name} changes {variable}, which each actor would see at another time"
+                remedy = f"import {name} without lazy; {_HARMLESS.format(variable)}"
+                self._drawn.append(ModelMistake(problem, remedy, position))
 
     def _check_draws(self, root: _Root) -> None:
         module = root.owner

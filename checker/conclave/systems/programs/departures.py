@@ -349,7 +349,7 @@ _exact(
     "CPython",
     "twins in Python of functions in C, and hooks that only observe",
     "builtins: id locals exit quit as_number next_round notice_exception operand track_generator track_instances; "
-    "itertools: count cycle; _functools: reduce cmp_to_key partial; atexit: register unregister; "
+    "itertools: count cycle; atexit: register unregister; "
     "contextlib: suppress.__exit__; runpy: compile; _interpqueues: _register_heap_types",
 )
 _exact(
@@ -429,6 +429,13 @@ _refused(
     "calls of foreign libraries, of sqlite3, and of any other compiled function of the standard library",
     "ctypes: CDLL PyDLL cdll pydll pythonapi; ctypes.util: find_library; _sqlite3: register_adapter register_converter",
 )
+_refused(
+    "imports",
+    "a change of the mode or the filter of lazy imports, and a lazy import that waits",
+    "sys: set_lazy_imports set_lazy_imports_filter",
+)
+_refused("imports", "each member of a shared module that loading/members.toml does not pass on")
+_exact("imports", "no audit hook is called, since a program that adds one is refused", "sys: audit")
 
 # Processes
 
@@ -556,6 +563,11 @@ TWO_LISTINGS = _named(
     "a process lists its private directories in ascending or in descending order (sort listings)",
     "posix: listdir scandir DirEntry",
     limit=_SOME_LISTINGS,
+)
+_exact(
+    "files",
+    "Path.copy reads and writes, as on a system without calls for copying",
+    "pathlib._os: _ficlone _fcopyfile _copy_file_range _sendfile",
 )
 REMOVED_LINKS = _named(
     "files",

@@ -22,6 +22,7 @@ from types import CodeType, FrameType, FunctionType, MethodType, ModuleType
 from typing import Any
 
 from conclave.base.annotations import ANNOTATION_ATTRIBUTES
+from conclave.base.lazy_imports import is_placeholder_type
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.systems.actors import rewriting
 from conclave.systems.actors.formatting import has_type
@@ -157,7 +158,7 @@ def reader_of(cls: type) -> Callable[[Any], Parts]:
         return _module
     if _home_of(cls) in ("typing", "_typing") or cls in (types.GenericAlias, types.UnionType, *DESCRIPTORS):
         return lambda value: (repr(value), ())
-    if cls.__name__ == "CField":  # describes a member of a structure of ctypes
+    if cls.__name__ == "CField" or is_placeholder_type(cls):  # a member of a structure of ctypes, or a lazy import
         return lambda value: (repr(value), ())
     if _home_of(cls).startswith(_OPAQUE) and _home_of(cls) not in _DEVICES and is_host_class(cls):
         return lambda value: (cls.__name__, ())

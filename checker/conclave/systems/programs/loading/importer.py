@@ -16,11 +16,12 @@ from pathlib import Path
 from types import CodeType, ModuleType, SimpleNamespace
 from typing import Any, Protocol
 
+from conclave.base.lazy_imports import is_placeholder
 from conclave.language.diagnostics.import_draws import is_stdlib
 from conclave.systems.programs.identity.journal import Journal
 from conclave.systems.programs.loading import kernel
 from conclave.systems.programs.loading.compiled import CompiledPackages
-from conclave.systems.programs.loading.stand_ins import unbound
+from conclave.systems.programs.loading.stand_ins import members_of, unbound
 from conclave.systems.programs.machine.scheduler import is_alive, using
 
 _IMPORTS_C = re.compile(rb"^(from|import) cython\.cimports", re.MULTILINE)
@@ -84,7 +85,7 @@ class Importer:
         locks = ("acquire_lock", "release_lock", "lock_held")  # no thread waits while it holds the global lock
         frozen = ("find_frozen", "is_frozen", "is_frozen_package")
         others = ("exec_builtin", "exec_dynamic", "_set_lazy_attributes")
-        members = {name: value for name, value in vars(_imp).items() if not name.startswith("__")}
+        members = {name: value for name, value in members_of(_imp, "_imp").items() if not name.startswith("__")}
         members |= dict.fromkeys((*locks, *frozen, *others), lambda *_, **__: None)
         members |= dict.fromkeys(("create_builtin", "create_dynamic"), lambda spec: self._modules.create(spec))
         return unbound(members)
@@ -142,7 +143,8 @@ class Importer:
         parent, _, child = module.__name__.rpartition(".")
         is_registered = self._modules.loaded.get(module.__name__) is module
         siblings = getattr(self._modules.loaded.get(parent), "__dict__", {}) if is_registered else {}
-        siblings.setdefault(child, module)
+        if child not in siblings or is_placeholder(siblings[child]):
+            siblings[child] = module
 
         vars(module).setdefault("__builtins__", self._modules.builtins)
         try:

@@ -22,6 +22,7 @@ from conclave.systems.actors.rewriting import HIDDEN
 from conclave.systems.programs import departures
 from conclave.systems.programs.drivers import hooks as drivers
 from conclave.systems.programs.loading.kazoo import KAZOO
+from conclave.systems.programs.loading.lazy import LAZY_SETTINGS
 from conclave.systems.programs.loading.logs import adjust_logging
 from conclave.systems.programs.loading.packages import PACKAGES
 from conclave.systems.programs.loading.pydantic import PYDANTIC
@@ -32,7 +33,7 @@ from conclave.systems.programs.machine.clock import TIME, set_zone
 from conclave.systems.programs.machine.console import CONSOLE, TERMINAL, read_line
 from conclave.systems.programs.machine.event_loop import adjust_timers
 from conclave.systems.programs.machine.file_control import FCNTL, lock_section
-from conclave.systems.programs.machine.files import FILES, adjust_shutil, adjust_streams
+from conclave.systems.programs.machine.files import FILES, adjust_copying, adjust_shutil, adjust_streams
 from conclave.systems.programs.machine.observed import OBSERVERS
 from conclave.systems.programs.machine.polling import SELECT, adjust_selectors
 from conclave.systems.programs.machine.scheduler import (
@@ -60,7 +61,7 @@ _codecs_cn _codecs_hk _codecs_iso2022 _codecs_jp _codecs_kr _codecs_tw _multibyt
 _typing _crypt audioop
 """
 SHARED = frozenset(_SHARED.split())
-"""Modules of the checker's own Python that only compute, or read installed code."""
+"""Modules of the checker's own Python that only compute, or read installed code. ``members.toml`` lists their names."""
 
 ACCELERATORS = {
     **{f"_{name}": name for name in ("asyncio", "datetime", "json", "pickle", "queue", "uuid", "zoneinfo")},
@@ -68,6 +69,7 @@ ACCELERATORS = {
 }
 """Modules in C that are withheld from the standard library, so that it takes their twins in Python."""
 
+UNLISTED = "uses the checker's own Python", "leave that out, or replace it in main"
 COMPILED = "calls compiled code", "use a library in Python, or replace the call in main"
 _SUBPROCESS = "starts a subprocess", "make that a node or a Party of its own"
 _SYSTEM = "calls the system"
@@ -274,7 +276,7 @@ BUILTINS: dict[str, Any] = {
 BUILTINS |= {"hash": traits.salted_hash, **OBSERVERS, **finalizers.TRACKERS}
 
 VIRTUAL: dict[str, dict[str, Any]] = {
-    "_functools": {**vars(sys.modules["_functools"]), "_lru_cache_wrapper": _cached},
+    "_functools": {"_lru_cache_wrapper": _cached},
     "_interpqueues": {"_register_heap_types": _nothing},
     "_random": {"Random": entropy.Random},
     "_signal": {
@@ -360,6 +362,8 @@ REPLACED: dict[str, dict[str, Any]] = {
         **dict.fromkeys(("stdin", "__stdin__"), TERMINAL),
         "set_asyncgen_hooks": set_generator_hooks,
         "settrace": _let_others_run,
+        **LAZY_SETTINGS,
+        "audit": _nothing,  # a process can have no hook, and those of the checker are for real events
     },
     "warnings": {
         **dict.fromkeys(("warn", "resetwarnings", "_deprecated"), _nothing),
@@ -504,6 +508,7 @@ ADJUSTMENTS: dict[str, Callable[[Any], None]] = {
     "multiprocessing.pool": _refuse_subprocesses("Pool", "_setup_queues"),
     "multiprocessing.process": _refuse_subprocesses("BaseProcess", "start"),
     "subprocess": _refuse_subprocesses("Popen", "_get_handles"),
+    "pathlib._os": adjust_copying,
     "platform": hosts.adjust_platform,
     "psycopg.waiting": drivers.adjust_waiting,
     "sqlalchemy.util.concurrency": drivers.adjust_concurrency,

@@ -28,6 +28,7 @@ from conclave.systems.programs.loading.code import compile_file, is_installed
 from conclave.systems.programs.loading.compiled import Admitted, CompiledPackages, NotVirtual, is_dispensable
 from conclave.systems.programs.loading.footprints import Footprints
 from conclave.systems.programs.loading.importer import Importer
+from conclave.systems.programs.loading.lazy import LazyImports
 from conclave.systems.programs.machine import gaps
 from conclave.systems.programs.machine.console import CONSOLE
 from conclave.systems.programs.machine.scheduler import (
@@ -72,7 +73,7 @@ class Modules:
         self.builtins = vars(names)
         helpers = rewriting.HELPERS | {one.__name__: one for one in (caught, fatal, is_alive, quiet, shown)}
         helpers |= gaps.GUARDS
-        self.builtins |= vars(builtins) | stand_ins.unbound(library.BUILTINS)
+        self.builtins |= stand_ins.members_of(builtins, "builtins") | stand_ins.unbound(library.BUILTINS)
         self.builtins |= {HIDDEN + name: helper for name, helper in helpers.items()}
         self.builtins["__builtins__"] = self.builtins
         self.journal.leave_alone([*vars(builtins).values(), CONSOLE])
@@ -86,6 +87,7 @@ class Modules:
 
         with without_collector(), using(ImportMachine(self.sys.path)):
             self._importer = Importer(self, path[0] if path else os.getcwd())
+            self._lazy = LazyImports(self.builtins, self._importer.bootstrap, self._has_imported)
             self._hook("_find_and_load", self._find_and_load)
             self._hook("_load_unlocked", self._load)
             self.import_module("_pyio")
@@ -136,9 +138,17 @@ class Modules:
         if not self._is_sharing and self.owner and name in self._footprints and name not in self.owner.imported:
             self._adopt(name)
         try:
-            return original(name, *arguments, **keywords)
+            module = original(name, *arguments, **keywords)
         finally:
             self._footprints.note_import(name)
+        self._lazy.offer_children(name)
+        return module
+
+    def _has_imported(self, name: str) -> bool:
+        """Return whether a module is loaded, and not only because another process or library has imported it."""
+        if name not in self._footprints or id(self.loaded.get(name)) not in self.journal.shared:
+            return name in self.loaded
+        return name in self.loaded and self.owner is not None and name in self.owner.imported
 
     def _adopt(self, name: str) -> None:
         """At the owner's first import of a shared module, take that from it if it has missed the owner's settings."""
@@ -343,7 +353,7 @@ class Modules:
         return module
 
     def _copy(self, real: ModuleType, name: str) -> ModuleType:
-        module = stand_ins.copy_of(real, name)
+        module = stand_ins.copy_of(real, name, self.import_module)
         drivers.forbid_connecting(name, module)
         if name in library.REBOUND:
             stand_ins.rebind(module, self._global_names())

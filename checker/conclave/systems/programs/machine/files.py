@@ -286,6 +286,11 @@ def adjust_shutil(shutil: Any) -> None:
     shutil.rmtree = rmtree
 
 
+def adjust_copying(copying: Any) -> None:
+    """``Path.copy`` reads and writes, as on a system that has no calls for copying."""
+    copying._ficlone = copying._fcopyfile = copying._copy_file_range = copying._sendfile = None
+
+
 # Names
 
 

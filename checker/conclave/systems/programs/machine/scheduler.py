@@ -141,6 +141,8 @@ class Machine:
         """What has ended the step: an exception of the program, or a refusal."""
         self.is_shut_down = self.is_quiet = False
         """While quiet, the machine formats output, on which nothing depends."""
+        self.lazy_import: str | None = None
+        """The module that the first use of a name is importing. The code around that name hides its pending values."""
         self.is_early = False
         """Whether a message has come in the tick of a deadline. Clocks then show a moment just before that."""
         self.traits: dict[str, Any] = {}
@@ -285,6 +287,7 @@ class Machine:
         if thread is None:
             self.note_lack_of_thread()
             refuse("a property or an invariant waits", "let it only read, without taking a lock")
+        self._refuse_lazy_wait()
         thread.is_ready = is_ready
         self.is_quiet = False
         if timeout is not None and timeout != math.inf:
@@ -296,6 +299,10 @@ class Machine:
         thread.is_ready = thread.deadline = None
         if is_ready is not None:
             thread.spin = Spin()
+
+    def _refuse_lazy_wait(self) -> None:
+        if self.lazy_import is not None:
+            refuse(f"the lazy import of {self.lazy_import} waits", "import that module without lazy")
 
     def _interrupt(self, thread: Thread) -> None:
         """Run handlers within a wait. Unless one raises, the wait goes on until the same deadline (PEP 475)."""
@@ -350,6 +357,7 @@ class Machine:
         """Let the running thread go on in a later step of this tick."""
         thread = self.running
         assert thread is not None
+        self._refuse_lazy_wait()
         thread.is_ready = _has_processor
         thread.is_interruptible = False
         thread.deadline = self.now
@@ -560,7 +568,7 @@ def is_own_code(frame: FrameType | None) -> bool:
 
 def is_suspendable(innermost: FrameType) -> bool:
     """Return whether a thread may be stopped where it does not ask to wait: all its pending values are visible."""
-    if current().is_quiet:
+    if current().is_quiet or current().lazy_import is not None:
         return False
 
     for frame in frames_of(innermost):

@@ -6,6 +6,7 @@ from types import BuiltinFunctionType, CoroutineType, FrameType, FunctionType, M
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
+from conclave.base.lazy_imports import is_placeholder
 from conclave.systems.actors.formatting import has_type
 from conclave.systems.actors.rewriting import HIDDEN
 from conclave.systems.programs.collector import known_tasks
@@ -91,7 +92,8 @@ class Inspector:
         for prefix, scope in scopes:
             for name, value in scope.items():
                 is_function = callable(value) and not (with_callables and _is_instance(value))
-                is_code = is_function or type(value) is ModuleType or value is self._process.actor
+                is_import = type(value) is ModuleType or is_placeholder(value)
+                is_code = is_function or is_import or value is self._process.actor
                 is_hidden = is_code or type(name) is not str or name.startswith(("__", HIDDEN, "."))
                 if not is_hidden and not any(value is v and self.is_own(v) for v in variables.values()):
                     variables[prefix + name] = value
