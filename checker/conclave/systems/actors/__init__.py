@@ -6,7 +6,8 @@ actor does next, so much of the package tests that. Start with ``actor.py``, the
 
 * From a class to a model: ``build.py`` makes the model class, and ``binding.py`` binds it. ``model.py`` has its rules.
 * One step: ``runtime.py`` calls the handlers, ``process.py`` feeds it events and choices, and ``sandbox.py`` refuses
-  clocks, randomness and I/O. ``snapshot.py`` and ``frames.py`` identify the state after it.
+  clocks, randomness and I/O. Behind it, and behind the machine of programs, ``real_effects.py`` stops real effects.
+  ``snapshot.py`` and ``frames.py`` identify the state after it.
 * The tables: ``local.py`` keeps the steps, ``numbering.py`` numbers them, and ``tables.py`` answers the search.
 * A check: ``subject.py`` is what the core calls, and ``checking.py`` runs the search. ``replay.py`` confirms each
   counterexample. Before "holds", ``audit.py`` tests for hidden state, ``hashing.py`` for the hashes of strings,

@@ -41,6 +41,7 @@ from conclave.systems.actors.process import (
     InternedMessage,
     MachineView,
 )
+from conclave.systems.actors.real_effects import guarding_actor
 from conclave.systems.actors.runtime import WaitKind
 from conclave.systems.actors.sandbox import CallMonitor, call_sandboxed, capture_output, user_position
 from conclave.systems.actors.shared_data import SharedData
@@ -398,7 +399,8 @@ class Behavior:
 
     def _take(self, process: CheckedProcess, move: ActorMove) -> bool:
         process.take(move, records_disk=self.may_crash[process.me])
-        return process.actor is None or self._observe(process)
+        with guarding_actor():
+            return process.actor is None or self._observe(process)
 
     def _observe(self, process: CheckedProcess) -> bool:
         """Check what the properties read of a running actor, and return whether it is within its bound."""
@@ -468,7 +470,7 @@ class Behavior:
     def call_predicate(self, function: Callable[..., Any], *arguments: Any) -> Any:
         """Call a read-only method, such as an invariant. An exception becomes a ``ModelFault``."""
         try:
-            with capture_output():
+            with capture_output(), guarding_actor():
                 return call_sandboxed(self.monitor, function, *arguments)
         except ModelMistake, ModelFault:
             raise

@@ -21,6 +21,7 @@ from typing import Any, NamedTuple
 from conclave.systems.actors.actor import election_view, state_of
 from conclave.systems.actors.config import ActorConfig
 from conclave.systems.actors.line_tracer import LineTracer
+from conclave.systems.actors.real_effects import guarding_actor
 from conclave.systems.actors.runtime import Runtime, WaitKind
 from conclave.systems.actors.snapshot import Snapshot
 
@@ -140,7 +141,14 @@ class CheckedProcess(Runtime):
     def take(self, move: ActorMove, records_disk: bool = False) -> None:
         """Execute a move. Exceptions of the actor propagate."""
         self._reset(move, records_disk)
-        event = move.event
+        with guarding_actor():
+            self._react(move.event)
+
+        # The step has run to its end. The crash restores the disk as it was at the cut, and drops later messages.
+        if self._at_cut is not None:
+            self._crash(*self._at_cut)
+
+    def _react(self, event: ActorEvent) -> None:
         if event.kind is EventKind.START:
             is_restart = self.has_started
             self.has_started = True
@@ -153,10 +161,6 @@ class CheckedProcess(Runtime):
         else:
             is_waiting = self.waiting is not None and self.waiting.kind is WaitKind.request
             self._crash(unwatched(deepcopy, self.disk), self.request_number + is_waiting)
-
-        # The step has run to its end. The crash restores the disk as it was at the cut, and drops later messages.
-        if self._at_cut is not None:
-            self._crash(*self._at_cut)
 
     def _copy_of(self, message: Any) -> Any:
         return unwatched(deepcopy, message)
@@ -183,7 +187,7 @@ class CheckedProcess(Runtime):
         task = self.task
         self.task = None
         if task is not None:
-            with suppress(Exception):
+            with guarding_actor(), suppress(Exception):
                 task.close()
 
     def capture(self, snapshot: Snapshot, is_full: bool = False) -> Hashable:

@@ -25,6 +25,7 @@ import conclave
 from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.import_draws import is_stdlib
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file
+from conclave.systems.actors.real_effects import lifted
 from conclave.systems.actors.rewriting import HIDDEN
 from conclave.systems.actors.sandbox import StepAborted, restart_watchdog
 from conclave.systems.programs import departures
@@ -117,7 +118,7 @@ class CompiledPackages:
         own_path = sys.path[:]
         sys.path += [entry for entry in path if entry not in own_path]
         try:
-            with using(None), _without_bytecode(), kernel.guarded(None if is_trusted else deny):
+            with using(None), lifted(), _without_bytecode(), kernel.guarded(None if is_trusted else deny):
                 module = importlib.import_module(name)
         except Exception:
             if not deeds or Machine.current is None:

@@ -21,6 +21,8 @@ from contextlib import contextmanager
 from functools import cache
 from typing import NamedTuple
 
+from conclave.systems.actors.real_effects import lifted
+
 # The places of registers in the context that a signal's handler gets.
 _RDI = 8
 _RSI = 9
@@ -252,9 +254,14 @@ def guard() -> Guard | None:
     if sys.platform != "linux" or platform.machine() != "x86_64":
         return None
     try:
-        return Guard()
+        with lifted():
+            return Guard()
     except OSError:
         return None
+
+
+def is_on() -> bool:
+    return Guard.listener is not None
 
 
 @contextmanager

@@ -6,8 +6,10 @@ from contextlib import AbstractContextManager
 from typing import Any, Protocol
 
 from conclave.systems.actors.actor import Actor
+from conclave.systems.actors.real_effects import Guarded
 from conclave.systems.actors.sandbox import StepAborted
 from conclave.systems.programs.config import ProgramConfig
+from conclave.systems.programs.loading import kernel
 from conclave.systems.programs.loading.modules import Modules
 from conclave.systems.programs.machine.file_system import FileSystem
 from conclave.systems.programs.machine.network import Network
@@ -15,6 +17,8 @@ from conclave.systems.programs.machine.scheduler import (
     Machine,
 )
 from conclave.systems.programs.world import World
+
+_REMEDY = "this call has bypassed the virtual machine: make it through a module that the program imports itself"
 
 
 class GuestProcess(Protocol):
@@ -52,6 +56,7 @@ class as_guest:
 
     def __init__(self, machine: Machine) -> None:
         self._machine = machine
+        self._guard = Guarded("the program", _REMEDY, is_covered=kernel.is_on)
 
     def __enter__(self) -> None:
         if callable(sys.getprofile()):
@@ -60,10 +65,12 @@ class as_guest:
         self._before = Machine.current
         gc.disable()
         Machine.current = self._machine
+        self._guard.__enter__()
 
     def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
         Machine.current = self._before
         if self._had_collector:
             gc.enable()
+        self._guard.__exit__()
         if isinstance(error, StepAborted) and error.args:
             raise error.args[0] from None
