@@ -408,3 +408,33 @@ def test_the_session_of_a_machine_that_vanishes_lasts_for_all_its_keepalives(tmp
     main += f"with contextlib.suppress(OSError): self.link.send({data!r})"
     result = run(tmp_path, main, LASTING, "import contextlib, socket", "ends_soon", n=1, partitions=1, crashes=crashes)
     assert outcome(result) == expected
+
+
+OWN_SERVER = """
+from urllib.request import urlopen
+
+from conclave import HttpServer, Party, Program
+
+
+class Grants(HttpServer):
+    port = 8500
+
+    def respond(self, request):
+        self.assume("grants: {all} are given")
+        return 200, True
+
+
+class Node(Program):
+    store = Party("store", actor=Grants)
+    claims = ("uniqueness",)
+
+    def main(self):
+        with urlopen("http://localhost:8500/"):
+            self.leader = 0
+"""
+
+
+def test_a_verdict_names_the_sentence_of_a_users_server(tmp_path):
+    (path := tmp_path / "own_server.py").write_text(OWN_SERVER)
+    verdict = check(str(path), n=2).verdict("uniqueness")
+    assert verdict.is_proof and "grants: {all} are given" in [one.text for one in verdict.assumptions]

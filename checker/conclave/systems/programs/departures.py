@@ -72,9 +72,16 @@ class NamedDeparture(NamedTuple):
     def subject(self) -> str:
         """The name of the constant and its numbers, such as "ticks 60". Suites store it, so keep the names."""
         constant = self.format()
-        name = next(name for name, value in globals().items() if value == constant)
+        name = next((name for name, value in globals().items() if value == constant), None)
+        if name is None:  # a sentence of a user's server
+            return self.line.replace(": ", " ")
         numbers = [str(value) for _, value in self.values if re.fullmatch(r"[\d.]+", str(value))]
         return " ".join([*name.lower().split("_"), *numbers])
+
+
+def stated(sentence: str) -> NamedDeparture:
+    """Return what a user's server says of the real one. That describes an environment, and so is no limit."""
+    return NamedDeparture("{sentence}", "{sentence}", limit=None).format(sentence=sentence)
 
 
 DEPARTURES: list[Departure] = []

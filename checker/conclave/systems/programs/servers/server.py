@@ -5,7 +5,7 @@ from typing import Any, ClassVar, NoReturn
 
 from conclave.base.errors import ModelMistake
 from conclave.systems.actors.actor import Actor
-from conclave.systems.programs.departures import NamedDeparture
+from conclave.systems.programs.departures import NamedDeparture, stated
 
 Connection = tuple[int, int]
 """The client's process, and its number of the connection."""
@@ -95,7 +95,8 @@ class Server(Actor):
         """End the check, because a program asks for something that this server does not model."""
         raise ModelMistake(f"{type(self).__name__} does not support {what}", remedy)
 
-    def assume(self, departure: NamedDeparture) -> None:
-        """Have the verdicts name a simplification of this server."""
+    def assume(self, assumption: str | NamedDeparture) -> None:
+        """Add a sentence to the assumptions that the verdicts name."""
+        departure = stated(assumption) if isinstance(assumption, str) else assumption
         process: Any = self._runtime
         process.world.assumptions.add(departure)
