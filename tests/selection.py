@@ -20,6 +20,7 @@ DEFAULT = (
     "tests/laws/",  # Rewriting a model changes its verdicts only as the laws allow.
     "soundness",  # The code that a proof trusts agrees with a reference, and proves nothing false.
     "tests/released/test_stored_files.py",  # The files that earlier releases wrote still work.
+    "tests/released/test_every_model.py",  # So do the runs of every shipped model.
     "tests/released/test_saved_zones.py",  # Saved zones resume, and their layout belongs to their format.
     "tests/test_docs.py::test_everything_works_as_it_is_written[README.md]",  # The README's examples work.
     "tests/test_architecture.py",  # The layers import each other only in their order.
@@ -33,6 +34,7 @@ COSTLY = ("tests/laws/", "costly")
 NEVER_SAMPLED = (
     # The promises to users.
     "tests/released/test_stored_files.py",
+    "tests/released/test_every_model.py",
     "tests/released/test_saved_zones.py",
     "tests/test_docs.py",
     "tests/systems/executables/test_libraries.py",

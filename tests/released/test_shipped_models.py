@@ -24,7 +24,8 @@ from conclave.regression.suites.ledger import Topic
 from conclave.regression.suites.suite import Configuration, read_suite, suite_files
 
 HERE = Path(__file__).parent
-RELEASES = ("2360ba6", "8c74324")
+RELEASES = {"2360ba6": "0.2.0", "8c74324": "0.3.0"}
+"""The commit of each release, and the version after it."""
 REDEFINED = {"recovery", "no dead end"}
 """The properties that have another definition than in these releases."""
 QUICK = "LongDeadline"
@@ -42,7 +43,8 @@ def differing(configuration: Configuration) -> set[str]:
 
 
 def is_corrected(model: str, release: str) -> bool:
-    return any(one.after in RELEASES[RELEASES.index(release) :] for one in corrections_of(find_model(model)))
+    versions = [version for version in RELEASES.values() if version >= RELEASES[release]]
+    return any(one.version in versions for one in corrections_of(find_model(model)))
 
 
 @pytest.mark.parametrize(("release", "name", "parameters", "properties", "recorded"), SUBCLASSES)

@@ -1,6 +1,12 @@
 """The version of Conclave. The package metadata, ``--version`` and stored files take it from here."""
 
-VERSION = "0.15.0"
+import re
+
+VERSION = "0.16.0.dev0"
+
+
+def is_version(value: object) -> bool:
+    return isinstance(value, str) and re.fullmatch(r"[0-9]{1,9}(\.[0-9]{1,9}){2}(\.dev[0-9]{1,9})?", value) is not None
 
 
 def version_key(version: str) -> list[int]:

@@ -38,7 +38,7 @@ def add_to(commands: Subcommands) -> None:
         description="Replay the last counterexample of conclave run in this folder, or one that --save has written, "
         "in the model or program as it is today.",
         epilog="Exit status: 1 if the run is still a counterexample, or if that is unknown; "
-        "2 if it names a rule that the model does not have; otherwise 0.",
+        "2 if it does not fit the model any more; 0 if it is no violation, or if the given parameters rule it out.",
     )
     command.add_argument(
         "file", nargs="?", metavar="FILE.json", help="the saved run (default: the last counterexample of this folder)"
@@ -81,6 +81,7 @@ def _replay(args: argparse.Namespace) -> int:
         shown_parameters,
     )
     from conclave.refuting.saved.fitting import MISFIT, why_misfit
+    from conclave.refuting.saved.migrating import migrated
     from conclave.refuting.saved.replaying import replay_saved
     from conclave.semantics.results.verdict import Outcome, Run
 
@@ -96,6 +97,7 @@ def _replay(args: argparse.Namespace) -> int:
     questions = parse_questions(args.why, model)
     choice = parse_choice(args, model)
 
+    saved = migrated(model, saved)
     replayed = replay_saved(model, saved)
     found = () if replayed.verdict is None else (replayed.verdict.revise_search(keeps_order=True),)
     result = Run(model if not found else replayed.followed.trace.model, name, shown_parameters(model), found)
@@ -105,7 +107,7 @@ def _replay(args: argparse.Namespace) -> int:
         result = with_choice(replace(result, verdicts=(verdict,)), choice)
         verdict = result.verdicts[0]
     replies = answer_questions(questions, _undecided(saved, replayed) if verdict is None else verdict)
-    misfit = why_misfit(saved, replayed)
+    misfit = why_misfit(model, saved, replayed)
     reason = misfit or replayed.reason
     if misfit:
         answer = MISFIT
@@ -128,7 +130,9 @@ def _replay(args: argparse.Namespace) -> int:
         parameters = [f"{key}={text}" for key, text in result.parameters.items()]
         saving = ["--save", file] if misfit and file else []
         search = shlex.join(["conclave", "run", name, *parameters, "--property", saved.property, *saving])
-        print(f"{title}\n\n{saved.property}: {answer}\n{wrap_text(reason, '  ')}\n\nto check all runs: {search}")
+        causes = _causes_of_misfit(cls, saved) if misfit else []
+        lines = "\n".join(wrap_text(line, "  ") for line in [reason, *causes])
+        print(f"{title}\n\n{saved.property}: {answer}\n{lines}\n\nto check all runs: {search}")
     if not args.json:
         print_replies(replies, args.all, [*filter(None, [args.file]), *args.changes])
 
@@ -142,6 +146,13 @@ def _replay(args: argparse.Namespace) -> int:
     if misfit:
         return EXIT_USAGE
     return EXIT_FAILED if found or replayed.is_unknown else EXIT_OK
+
+
+def _causes_of_misfit(cls: type[Model], saved: SavedRun) -> list[str]:
+    from conclave.checking.loading.corrections import corrections_of
+
+    fixes = [str(fix) for fix in corrections_of(cls, saved.may_predate) if fix.changes_steps]
+    return [*fixes, "a fix has that effect, but so may any other change: only a search tells whether the bug is gone"]
 
 
 def _file_and_changes(args: argparse.Namespace) -> tuple[str | None, list[str]]:

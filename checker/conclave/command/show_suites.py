@@ -138,7 +138,7 @@ class SuiteTable:
         if any(r.configuration.engine != EXPLORER and _has_new_unknown(r) for r in failed):
             print("To leave out a property that stays unknown, name the others in the suite: only = [...]")
         for correction in dict.fromkeys(fix for r in failed for fix in r.corrections):
-            print(wrap_text(str(correction), "note: "))
+            print(wrap_text(f"{correction}. A suite that was recorded before that has to be recorded again.", "note: "))
 
         # Recording is suggested only for the user's own suites, not for the shipped ones.
         recordable = {r.configuration.suite for r in failed if _can_be_recorded(r)}

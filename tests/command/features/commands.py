@@ -314,7 +314,7 @@ def replay(right: Version, wrong: Version) -> None:
     for file in ("saved.json", "listed.json"):
         assert command("replay", file)[0] == EXIT_FAILED
         answer = json.loads(command("replay", file, right.model, "--json")[1])
-        assert answer["result"] in ("not violated by this run", "unknown")
+        assert answer["result"] in ("not violated by this run", "does not fit the model", "unknown")
 
 
 def replay_function(right: Version, wrong: Version) -> None:

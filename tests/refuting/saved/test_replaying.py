@@ -176,7 +176,7 @@ def test_a_run_of_a_program(engine, tmp_path, monkeypatch, capsys):
     for name in ("wrong.py", "finer.py"):
         assert main(["replay", "bug.json", name]) == 1
         assert "uniqueness: still violated" in capsys.readouterr().out
-    assert main(["replay", "bug.json", "right.py"]) == 0
+    assert main(["replay", "bug.json", "right.py"]) == 2
     assert "its timeout has not expired" in capsys.readouterr().out
 
 
@@ -186,7 +186,7 @@ def test_the_first_impossible_step_and_damaged_files(tmp_path, monkeypatch, caps
     Path("old.py").write_text(head + EDGE.format("weak", 1, 1, 2))
     Path("new.py").write_text(head + EDGE.format("weak", 1, 3, 2))
     main(["run", "old.py", "--property", "safe", "--save", "bug.json"])
-    assert main(["replay", "bug.json", "new.py"]) == 0
+    assert main(["replay", "bug.json", "new.py"]) == 2
     expected = "step 2 of 2, step1(), is no longer possible: the guard at new.py:29:9 is false: when(self.x == 3)"
     assert expected in capsys.readouterr().out
 

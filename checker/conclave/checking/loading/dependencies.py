@@ -107,7 +107,7 @@ def dependencies_of(model: type[Model]) -> Dependencies:
 def source_fingerprint(model: type[Model]) -> SourceInfo:
     """Return the fingerprint by which a checkpoint recognizes its model."""
     dependencies = dependencies_of(model)
-    corrected = frozenset(fix.after for fix in corrections_of(model) if fix.changes_steps)
+    corrected = frozenset(fix.version for fix in corrections_of(model) if fix.changes_steps)
     if not dependencies.is_complete:
         return SourceInfo("", math.inf, corrected)
 

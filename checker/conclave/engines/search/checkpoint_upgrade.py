@@ -106,8 +106,8 @@ def _is_unchanged(checkpoint: Checkpoint, stored: Identity, current: Identity, s
     if "source" in stored:
         return bool(source.digest) and all(stored[key] == current[key] for key in ("source", "layout"))
     # Format 2 records no release. The rules of an election tell the two that wrote it apart.
-    release = "8c74324" if "fault cut_link, none fairness" in stored["rules"] else "2360ba6"
-    return release not in source.corrected_after and source.edited_at <= (checkpoint.started_at or 0.0)
+    next_version = "0.3.0" if "fault cut_link, none fairness" in stored["rules"] else "0.2.0"
+    return next_version not in source.corrected_in and source.edited_at <= (checkpoint.started_at or 0.0)
 
 
 def _renumber(progress: dict[str, Any], stored: Identity, current: Identity) -> dict[str, Any] | None:

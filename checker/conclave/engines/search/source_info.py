@@ -10,9 +10,9 @@ class SourceInfo:
 
     digest: hash of the code; empty if the model depends on more than its source.
     edited_at: the latest modification time of the user's files.
-    corrected_after: the releases in which a shipped model that it uses had different steps.
+    corrected_in: the versions that have changed the steps of a shipped model that it uses.
     """
 
     digest: str = ""
     edited_at: float = math.inf
-    corrected_after: frozenset[str] = frozenset()
+    corrected_in: frozenset[str] = frozenset()

@@ -52,11 +52,11 @@ class Followed:
 
 def follow(model: Model, saved: SavedRun, ticks: int = 1) -> Followed:
     """``ticks``: how many ticks of the model make one of the saved run."""
-    initial = _initial_state(model, saved)
+    initial = initial_state(model, saved)
     if initial is None:
         return Followed(Trace(model, next(model.initial_states()), ()), _why_not_initial(model, saved))
 
-    follower = _Follower(model, initial)
+    follower = Follower(model, initial)
     loop_start = None
     obstacle = ""
     for number, wanted in enumerate(saved.steps, 1):
@@ -83,7 +83,7 @@ def _name_of(model: Model, saved: SavedStep) -> str:
     return masked(str(saved))
 
 
-def _initial_state(model: Model, saved: SavedRun) -> State | None:
+def initial_state(model: Model, saved: SavedRun) -> State | None:
     choices = [_initial_values(values, saved.initial.get(name)) for name, values in model.initial_values.items()]
     return next(filter(model.is_initial, islice(product(*choices), _MAX_VALUES)), None)
 
@@ -114,7 +114,7 @@ def _parsed(typ: Type, text: Any) -> list[Plain]:
     return list(islice(matching, 1))
 
 
-class _Follower:
+class Follower:
     """``reason`` says why the latest step that could not be taken as it was saved is not possible."""
 
     def __init__(self, model: Model, initial: State) -> None:
@@ -122,7 +122,7 @@ class _Follower:
         self._interpreter = Interpreter(model, keeps_frames=True)
         self._rules = {rule.name: rule for rule in model.rules}
         self._wait = tick_of(model) if has_waits(model) else None
-        self._state = initial
+        self.state = initial
         self.steps: list[TraceStep] = []
         self.reason = ""
         self.is_cut_off = False
@@ -153,7 +153,7 @@ class _Follower:
         steps = list(self._matching(rule, arguments)) or list(self._matching(rule, arguments, fits))
         if rule is self._wait:
             ticks = saved_ticks(self._model, wanted)
-            possible = possible_ticks(self._interpreter, self._state, ticks)
+            possible = possible_ticks(self._interpreter, self.state, ticks)
             steps = [wait(self._model, possible or 1)]
         is_exact = bool(steps)
         if not steps and rule.network is not None:
@@ -164,11 +164,11 @@ class _Follower:
             self.reason = "the rule does not take these arguments"
 
         for step in steps:
-            outcome = self._interpreter.perform(self._state, step)
+            outcome = self._interpreter.perform(self.state, step)
             if outcome is not None:
                 number = len(self.steps) + 1
-                self.steps.append(trace_step(self._model, rule, number, self._state, outcome, DeferredChanges))
-                self._state = outcome.state or self._state
+                self.steps.append(trace_step(self._model, rule, number, self.state, outcome, DeferredChanges))
+                self.state = outcome.state or self.state
                 if rule is self._wait and possible < ticks:  # the time that has passed may show the violation
                     break
                 return outcome.state is not None
@@ -179,7 +179,7 @@ class _Follower:
     def _matching(
         self, rule: Rule, wanted: dict[str, str | int], agree: Callable[[str, str], bool] = eq
     ) -> Iterator[Step]:
-        for step in self._interpreter.steps(self._state, [rule]):
+        for step in self._interpreter.steps(self.state, [rule]):
             arguments = []
             for argument in step.arguments:
                 value = wanted.get(argument.name)
@@ -196,7 +196,7 @@ class _Follower:
         clocked = self._interpreter.clocked
         if clocked is None:
             return ""
-        now = clocked.moment(self._state)
+        now = clocked.moment(self.state)
         if rule.timing is Pace.TICK and (now.has_due_timer or now.due_ends):
             return f"a {'timeout' if now.has_due_timer else 'message'} is due earlier"
         timer = clocked.clock.timer_of(rule, step.arguments)
@@ -207,17 +207,17 @@ class _Follower:
 
     def _why_disabled(self, rule: Rule, step: Step) -> str:
         model = self._model
-        obstacle = self._interpreter.obstacle(self._state, step)
+        obstacle = self._interpreter.obstacle(self.state, step)
         if isinstance(obstacle, Beyond):
             self.is_cut_off = True
             return "a bound cuts it off"
         if not isinstance(obstacle, Disabled):
-            enabled = self._interpreter.enabled_steps(self._state)
+            enabled = self._interpreter.enabled_steps(self.state)
             urgent = next(other for other in enabled if self._rules[other.rule].timing is Pace.PROMPT)
             shown = replace(urgent, arguments=tuple(argument for argument in urgent.arguments if argument.is_shown))
             return f"time cannot pass before {shown}"
 
-        model.load(self._state)
+        model.load(self.state)
         if rule.counter is not None and getattr(model, rule.counter) == 0:
             return "the parameters allow no further fault of this kind"
         if not Traits.of(model).has_editable_rules:

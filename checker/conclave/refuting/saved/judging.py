@@ -38,6 +38,10 @@ class Undecided(NoViolation):
     """Only a search can tell whether the run is a counterexample."""
 
 
+class OpenLoop(NoViolation):
+    """The steps of a loop can be taken, but not forever."""
+
+
 def judge(trace: Trace, name: str) -> Verdict:
     """Return the violation of a property by the run or a prefix, or else its model error. Or raise ``NoViolation``."""
     builder = VerdictBuilder(REPLAY, trace.model, finds_shortest=False)
@@ -88,7 +92,7 @@ def _of_formula(builder: VerdictBuilder, prop: TemporalProperty, formula: Formul
     if trace.loop_start is None:
         raise NoViolation(f"none violates {prop.name}")
     if not closes_loop(trace.model, trace.states[trace.loop_start], trace.states[-1]):
-        raise NoViolation("the loop does not return to its first state")
+        raise OpenLoop("the loop does not return to its first state")
     if needs_trap(prop, trace):
         raise Undecided("the loop has random choices, and only a search can tell whether other outcomes end it")
     if repeats_ties(trace):

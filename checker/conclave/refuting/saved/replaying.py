@@ -27,15 +27,9 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import without_fine_ticks
 from conclave.refuting.clocks.real_runs import is_due_to_rounding
 from conclave.refuting.saved.following import Followed, follow
-from conclave.refuting.saved.judging import NoViolation, Undecided, judge
+from conclave.refuting.saved.judging import NoViolation, OpenLoop, Undecided, judge
 from conclave.refuting.saved.saved_run import SavedRun, has_counterexample, save
-from conclave.refuting.saved.times import (
-    saved_ticks,
-    with_common_tick,
-    with_saved_lengths,
-    with_saved_offsets,
-    with_saved_rates,
-)
+from conclave.refuting.saved.times import saved_ticks, with_saved_times
 from conclave.refuting.walks.findings import FindingsBeyond
 from conclave.refuting.walks.loops import LoopSearch
 from conclave.refuting.walks.stepper import OutOfWork, Stepper, Walk, Work
@@ -59,18 +53,21 @@ _MAX_RESIZES = 64
 
 @dataclass(frozen=True)
 class Replayed:
-    """The result of a replay: a ``verdict`` with a counterexample, or the ``reason`` why there is none."""
+    """The result of a replay: a ``verdict`` with a counterexample, or the ``reason`` why there is none.
+
+    fits: whether the model has the whole run. If not, the replay says nothing about the property.
+    """
 
     followed: Followed
     verdict: Verdict | None = None
     reason: str = ""
     is_unknown: bool = False
+    fits: bool = True
 
 
 def replay_saved(model: Model, saved: SavedRun, is_bounded: bool = False) -> Replayed:
     """Raise ``UsageError`` if the model does not have the property."""
-    model = with_saved_lengths(with_saved_offsets(model, saved), saved)
-    model, saved = with_common_tick(with_saved_rates(model, saved), saved)
+    model, saved = with_saved_times(model, saved)
     first = call_on_large_stack(lambda: _replay(model, saved, is_bounded))
     if first.verdict is None and first.followed.obstacle and has_default_stall(model):
         ticks = sum(saved_ticks(model, step) for step in saved.steps)
@@ -121,7 +118,8 @@ def _within_bounds(saved: SavedRun, model: Model, ticks: int = 1) -> Replayed:
             if result.verdict is not None and result.verdict.trace is not None:
                 Replayer.of(model).confirm(result.verdict.trace)
                 if not Replayer.of(model).fits_real_times(result.verdict.trace):
-                    return Replayed(followed, reason="its steps do not fit the lengths of the timers and the latency")
+                    reason = "its steps do not fit the lengths of the timers and the latency"
+                    return Replayed(followed, reason=reason, fits=False)
             return result
         if overflow.needed == INFINITE_SIZE:
             break
@@ -168,9 +166,10 @@ def _judged(followed: Followed, decide: Callable[[Trace], Verdict]) -> Replayed:
         return Replayed(followed, verdict)
     except NoViolation as answer:
         if followed.obstacle:
-            return Replayed(followed, reason=followed.obstacle, is_unknown=followed.is_cut_off)
+            return Replayed(followed, reason=followed.obstacle, is_unknown=followed.is_cut_off, fits=False)
         reason = f"its {plural(len(followed.trace), 'step')} can be taken, but {answer}"
-        return Replayed(followed, reason=reason, is_unknown=isinstance(answer, Undecided))
+        is_unknown = isinstance(answer, Undecided)
+        return Replayed(followed, reason=reason, is_unknown=is_unknown, fits=not isinstance(answer, OpenLoop))
 
 
 def _beyond_bounds(saved: SavedRun, model: Model) -> Replayed | None:
@@ -222,7 +221,7 @@ def _judge_beyond(saved: SavedRun, model: Model, extensible: dict[str, int], tra
             search = LoopSearch(stepper, resolve_atoms(trace.model, formula), Random(0))
             search.examine(walk, found.trace.loop_start)
             if search.found is None:
-                raise NoViolation("the loop does not repeat forever")
+                raise OpenLoop("the loop does not repeat forever")
             verdict = findings.of_loop(search.found)
 
     if not has_counterexample(verdict):

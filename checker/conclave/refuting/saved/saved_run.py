@@ -9,6 +9,8 @@ from typing import Any, NamedTuple
 
 from conclave.base.errors import UsageError
 from conclave.base.exact import exact_text, with_rounded_times
+from conclave.base.version import VERSION, is_version, version_key
+from conclave.checking.loading.corrections import former_defaults
 from conclave.language.data.counters import has_absolute_counters
 from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.model import Model, Rule
@@ -61,11 +63,18 @@ class SavedRun:
     steps: list[SavedStep]
     clock_rates: dict[str, str] = field(default_factory=dict)
     """With a ``drift_rate``, the rate of each clock as a fraction."""
+    saved_with: str = VERSION
+    """The version of Conclave. Those before 0.16.0 wrote none."""
+
+    def may_predate(self, version: str) -> bool:
+        return version_key(self.saved_with) < version_key(version)
 
     def parameters_for(self, cls: type[Model]) -> dict[str, str]:
-        """Leave out those that the model has lost since the run was saved."""
+        """Leave out those that the model has lost since the run was saved, and add the defaults that it has lost."""
         parameters = stored_parameters(cls, self.parameters)
-        return {name: text for name, text in parameters.items() if name in cls.declared_parameters}
+        texts = {name: text for name, text in parameters.items() if name in cls.declared_parameters}
+        former = former_defaults(cls, texts, self.may_predate)
+        return texts | {name: exact_text(value) for name, value in former.items()}
 
     def text(self, folder: Path | None = None) -> str:
         """Return the content of a file, with a line for each step. The model's path becomes relative to ``folder``."""
@@ -174,4 +183,8 @@ def parse_saved_run(data: Any) -> SavedRun:
     rates = data.get("clock_rates", {})
     if not isinstance(rates, dict) or not all(_RATE.fullmatch(str(rate)) for rate in rates.values()):
         raise ValueError('"clock_rates" does not give each clock a fraction, such as "99/100"')
-    return SavedRun(**{key: data[key] for key in kinds}, loop_start=start, steps=steps, clock_rates=rates)
+    version = data.get("saved_with", "")
+    if "saved_with" in data and not is_version(version):
+        raise ValueError('"saved_with" is not a version of Conclave')
+    fields = {key: data[key] for key in kinds}
+    return SavedRun(**fields, loop_start=start, steps=steps, clock_rates=rates, saved_with=version)

@@ -23,7 +23,13 @@ from conclave.refuting.saved.saved_run import TIME, SavedRun, SavedStep
 _TIME = r"[0-9]{1,15}(\.[0-9]{1,18}|/[1-9][0-9]{0,18})?"
 
 
-def with_saved_rates(model: Model, saved: SavedRun) -> Model:
+def with_saved_times(model: Model, saved: SavedRun) -> tuple[Model, SavedRun]:
+    """Return the model with the clocks, suspends and tick that the run needs, and the run with a time for each tick."""
+    model = _with_saved_lengths(_with_saved_offsets(model, saved), saved)
+    return _with_common_tick(_with_saved_rates(model, saved), saved)
+
+
+def _with_saved_rates(model: Model, saved: SavedRun) -> Model:
     """Return the model with the run's clocks, if its ``drift_rate`` allows them, and else with exact ones."""
     bound = drift_rate_of(model)
     if not bound or variant_of(model).clocks is not None:
@@ -34,7 +40,7 @@ def with_saved_rates(model: Model, saved: SavedRun) -> Model:
     return copy_model(model, variant=replace(variant_of(model), clocks=ClockSetting(tuple(rates.items()))))
 
 
-def with_saved_offsets(model: Model, saved: SavedRun) -> Model:
+def _with_saved_offsets(model: Model, saved: SavedRun) -> Model:
     """Return the model with the offsets of the run's wall clocks, as far as its skew allows them."""
     clock_steps = {rule.name for rule in model.rules if is_clock_step(rule)}
     texts = [step.arguments.get(OFFSET) for step in saved.steps if step.rule in clock_steps]
@@ -43,14 +49,14 @@ def with_saved_offsets(model: Model, saved: SavedRun) -> Model:
     return with_offsets(model, (int(text) for text in map(str, texts) if re.fullmatch("[0-9]{1,10}", text)))
 
 
-def with_saved_lengths(model: Model, saved: SavedRun) -> Model:
+def _with_saved_lengths(model: Model, saved: SavedRun) -> Model:
     """Return the model with the lengths of the run's suspends, unless the user has given one."""
     suspends = {rule.name for rule in model.rules if is_suspend(rule)}
     texts = (str(step.arguments.get(LENGTH)) for step in saved.steps if step.rule in suspends)
     return with_lengths(model, [exact(Fraction(text)) for text in texts if re.fullmatch(_TIME, text)])
 
 
-def with_common_tick(model: Model, saved: SavedRun) -> tuple[Model, SavedRun]:
+def _with_common_tick(model: Model, saved: SavedRun) -> tuple[Model, SavedRun]:
     """Return the model with a tick that divides all times of the run, and the run with a time for each tick."""
     if not has_waits(model):
         return model, saved

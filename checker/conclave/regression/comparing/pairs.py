@@ -126,8 +126,8 @@ class VersionPair:
 
     def _of_suites(self, suites: Sequence[Suite]) -> list[_Case]:
         """A commit that changes the suite, too, is also compared in the configurations that it takes away."""
-        present = configurations_of([self._new, self._old], suites)
-        earlier = self._earlier_configurations({config.suite for config in present})
+        present = [c.migrated(self._new.model) for c in configurations_of([self._new, self._old], suites)]
+        earlier = [c.migrated(self._old.model) for c in self._earlier_configurations({c.suite for c in present})]
         by_name = {(config.suite.name, config.name): config.parameters for config in earlier}
         cases = [_Case(c.parameters, c, by_name.get((c.suite.name, c.name))) for c in present]
 

@@ -13,5 +13,5 @@ With ``--record``, ``record.py`` writes the results back, through ``toml_editing
 the costs of two configurations. ``grid.py`` makes configurations of the ranges on a command line.
 ``discovery.py`` finds the suites in a folder.
 
-If a change alters what a suite records, raise ``RULES_VERSION`` in ``suite.py``.
+If a change alters what a suite records, tell the earlier files by ``Configuration.may_predate``.
 """

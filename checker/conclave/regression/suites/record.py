@@ -22,6 +22,7 @@ from conclave.base.errors import UsageError
 from conclave.base.exact import with_rounded_times
 from conclave.base.outputs import defer, deferring_failures
 from conclave.base.replace_file import replace_file
+from conclave.base.version import VERSION
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION
 from conclave.regression.suites.compare import (
@@ -36,7 +37,7 @@ from conclave.regression.suites.evidence import defaults_of, is_unrefuted, simul
 from conclave.regression.suites.limits import count_zones
 from conclave.regression.suites.renaming import names_entry
 from conclave.regression.suites.result import SuiteResult
-from conclave.regression.suites.suite import NO_VIOLATION_FOUND, RULES_VERSION, UNTIL, Configuration, read_suite
+from conclave.regression.suites.suite import NO_VIOLATION_FOUND, UNTIL, Configuration, read_suite
 from conclave.regression.suites.toml_editing import LIMITS, KeyPath, edited, set_names, set_value
 from conclave.regression.suites.weaker_proofs import limits_entry, unbounded_entry
 from conclave.semantics.interpreter.subject import Traits
@@ -262,6 +263,7 @@ def recorded_values(result: Run) -> dict[KeyPath, Any]:
 
 def _with_results(configuration: Configuration, result: Run) -> Configuration:
     """Return the configuration as it is after recording."""
+    configuration = configuration.migrated(type(result.model))
     result = result.within_first_limits()
     # A verdict that is not final leaves the expectation as it is.
     outcomes = {v.property: v.outcome if v.is_final else configuration.expected(v.property) for v in result.verdicts}
@@ -283,7 +285,7 @@ def _with_results(configuration: Configuration, result: Run) -> Configuration:
     return replace(
         _with_evidence(configuration, result),
         unrefuted=tuple(unrefuted),
-        recorded_with=RULES_VERSION,
+        recorded_with=VERSION,
         expect=outcomes,
         because=because,
         properties=tuple(checked_properties(result)),
@@ -356,7 +358,7 @@ def _entries(config: Configuration) -> dict[KeyPath, Any]:
         sizes["bounded",] = config.bounded
     version = {("recorded_with",): config.recorded_with} if config.recorded_with else {}
     counts = table("counterexamples") | table("durations") | table("bounds") | table("chances")
-    return expect | table("because") | version | lists | sizes | counts | evidence
+    return table("parameters") | expect | table("because") | version | lists | sizes | counts | evidence
 
 
 def _vacuous(configuration: Configuration, result: Run) -> list[str]:

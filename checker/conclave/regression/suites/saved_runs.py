@@ -6,7 +6,8 @@ import re
 from conclave.base.errors import UsageError
 from conclave.language.parameter_text import instantiate, parameters_from_table
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.refuting.saved.fitting import MISFIT, why_misfit
+from conclave.refuting.saved.fitting import MISFIT, missing_rule
+from conclave.refuting.saved.migrating import migrated
 from conclave.refuting.saved.replaying import Replayed, replay_saved
 from conclave.refuting.saved.saved_run import SavedRun, has_counterexample, read_saved_run, save
 from conclave.regression.suites.suite import Configuration, suite_files
@@ -29,6 +30,7 @@ def replay_listed(request: Request, configuration: Configuration) -> tuple[dict[
                 remarks[file] = f"{file} is not replayed, since {saved.property} is not checked"
             if saved.property not in asked or saved.property in verdicts:
                 continue
+            saved = migrated(request.model, saved)
             replayed = _replay(request, configuration, saved)
         except UsageError as mistake:
             raise UsageError(f"{configuration.place_of('replay')}: {mistake}") from None
@@ -39,7 +41,7 @@ def replay_listed(request: Request, configuration: Configuration) -> tuple[dict[
             remarks.pop(verdict.property, None)
             if verdict.outcome is not configuration.expected(verdict.property):
                 remarks[file] = f"the saved run {file} violates {verdict.property}"
-        elif misfit := why_misfit(saved, replayed):
+        elif misfit := missing_rule(request.model, saved, replayed):
             remarks[file] = f"{file} {MISFIT}: {misfit}"
         elif replayed.is_unknown or configuration.expected(saved.property) in (Outcome.VIOLATED, Outcome.MODEL_ERROR):
             remarks[saved.property] = f"{file}: {replayed.reason}"

@@ -30,7 +30,7 @@ A suite is a TOML file::
     properties = ["uniqueness"]           # the checked properties; dropping one is a difference
     skipped = ["no dead end"]             # may stay unchecked, if the engine cannot decide them
     states = 150                          # --record writes this and the other results
-    recorded_with = "0.14.0"              # the version under whose rules the results were recorded
+    recorded_with = "0.16.0"              # the version of Conclave that recorded the results
     machine = 2                           # for programs, the version of the virtual machine that gave the sizes
     counterexamples = { uniqueness = 9 }  # lengths of shortest counterexamples
     without_leader = "300"                # with durations, the longest time without a leader
@@ -44,14 +44,15 @@ import shlex
 from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import lru_cache, partial
 from pathlib import Path
 from typing import Any
 
 from conclave.base.errors import Position, UsageError
 from conclave.base.is_file import is_file
-from conclave.base.version import version_key
+from conclave.base.version import is_version, version_key
+from conclave.checking.loading.corrections import former_defaults
 from conclave.language.election import Election
 from conclave.language.faults.clocks import has_drift_steps
 from conclave.language.model import Model
@@ -72,9 +73,6 @@ UNTIL = "until"
 
 NO_VIOLATION_FOUND = "no violation found"
 """The expectation that random runs or a bounded search end without a counterexample. Its outcome is unknown."""
-
-RULES_VERSION = "0.14.0"
-"""The last version that changed what a suite records or expects. Later ones write this, so files stay as they are."""
 
 _MACHINE_OF_0_7 = 4
 _WITHOUT_TIES_OF_0_12 = " in outages without a tie"
@@ -133,7 +131,7 @@ class Configuration:
     without_leader: str = ""
     durations: dict[str, str] = field(default_factory=dict)
     recorded_with: str = ""
-    """The version under whose rules the results were recorded. Versions before 0.8.0 wrote none."""
+    """Versions before 0.8.0 wrote none. Those before 0.16.0 may name an earlier one: 0.15.0 wrote 0.14.0."""
     names: dict[str, list[str]] = field(default_factory=dict)
     """The model's names at the time of recording; see ``renaming.py``."""
     unbounded: tuple[str, ...] = ()
@@ -157,6 +155,10 @@ class Configuration:
         else:
             earliest = "0.3.0" if self.properties else "0.1.0"
         return self.is_recorded and version_key(earliest) < version_key(version)
+
+    def migrated(self, model: type[Model]) -> Configuration:
+        """Return the configuration with the defaults that a correction has taken from the model since the recording."""
+        return replace(self, parameters=self.parameters | former_defaults(model, self.parameters, self.may_predate))
 
     def expects_ticks(self, model: Model) -> bool:
         """Return whether the configuration expects figures that only a search of single ticks gives."""
@@ -375,10 +377,10 @@ def _parse_version(entry: dict[str, Any], place_of: Callable[[str], str]) -> str
     version = entry.get("recorded_with")
     if version is None:
         return ""
-    if not isinstance(version, str) or not re.fullmatch(r"[0-9]{1,9}(\.[0-9]{1,9}){2}", version):
+    if not is_version(version):
         remedy = "leave it out, and --record writes it"
         raise UsageError(f"{place_of('recorded_with')}: recorded_with = {version!r} is no version; {remedy}")
-    return version
+    return str(version)
 
 
 def _parse_expectations(entry: dict[str, Any], place: str, place_of: Callable[[str], str]) -> dict[str, Outcome]:
