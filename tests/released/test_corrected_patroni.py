@@ -92,4 +92,5 @@ def test_a_later_suite_has_to_give_the_delay(capsys: Capture) -> None:
 def test_diff_takes_the_former_default(capsys: Capture) -> None:
     shutil.copy("mine.py", "before.py")
     main(["diff", "before.py:Mine", "mine.py:Mine", "--seconds", "20"])
-    assert "add overrun=SECONDS" not in " ".join("".join(capsys.readouterr()).split())
+    output = " ".join("".join(capsys.readouterr()).split())
+    assert "same" in output and "add overrun=SECONDS" not in output

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from conclave.base.version import version_key
 from conclave.checking.loading.corrections import corrections_of
 from conclave.checking.loading.find_model import find_model, shipped_models
 from conclave.language.parameter_text import instantiate, parameters_from_table
@@ -54,5 +55,5 @@ def test_a_suite_is_checked_whole(name: str, tmp_path: Path) -> None:
         assert not checked.mistake
         assert not [str(entry) for entry in checked.differences if entry.is_permanent]
         # Version 0.15.0 wrote 0.14.0 into these files.
-        newer = [fix for fix in corrections_of(MODELS[name], configuration.may_predate) if fix.version != "0.15.0"]
+        newer = corrections_of(MODELS[name], max(configuration.recorded_with, "0.15.0", key=version_key))
         assert checked.as_expected or newer, [*map(str, checked.differences)]

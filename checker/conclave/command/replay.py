@@ -151,7 +151,7 @@ def _replay(args: argparse.Namespace) -> int:
 def _causes_of_misfit(cls: type[Model], saved: SavedRun) -> list[str]:
     from conclave.checking.loading.corrections import corrections_of
 
-    fixes = [str(fix) for fix in corrections_of(cls, saved.may_predate) if fix.changes_steps]
+    fixes = [str(fix) for fix in corrections_of(cls, saved.saved_with) if fix.changes_steps]
     return [*fixes, "a fix has that effect, but so may any other change: only a search tells whether the bug is gone"]
 
 

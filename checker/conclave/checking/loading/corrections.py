@@ -5,11 +5,12 @@ wrong verdict is changed in place. To do that, add a ``Correction`` to ``CORRECT
 ``tests/released/test_every_model.py`` fails until its fields migrate the stored files of the model.
 """
 
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
 from conclave.base.errors import ConclaveError
+from conclave.base.version import version_key
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table
@@ -86,18 +87,15 @@ CORRECTIONS = (
 )
 
 
-type MayPredate = Callable[[str], bool]
-"""Whether a version before the given one may have written a file."""
-
-
-def corrections_of(model: type[Model], may_predate: MayPredate = lambda version: True) -> list[Correction]:
+def corrections_of(model: type[Model], since: str = "") -> list[Correction]:
+    """Return those that the version ``since`` lacked; by default, all."""
     shipped = {base.__name__ for base in model.__mro__ if base.__module__.startswith("conclave.models.")}
-    return [fix for fix in CORRECTIONS if fix.model in shipped and may_predate(fix.version)]
+    return [fix for fix in CORRECTIONS if fix.model in shipped and version_key(since) < version_key(fix.version)]
 
 
-def former_defaults(model: type[Model], table: Mapping[str, Any], may_predate: MayPredate) -> dict[str, Any]:
-    """Return the parameters that a file's ``table`` needs in addition, to mean what it meant when it was written."""
-    fixes = reversed(corrections_of(model, may_predate))  # the earliest has the default that the file knew
+def former_defaults(model: type[Model], table: Mapping[str, Any], since: str) -> dict[str, Any]:
+    """Return the parameters that a file's ``table`` needs in addition, to mean what it meant in version ``since``."""
+    fixes = reversed(corrections_of(model, since))  # the earliest has the default that the file knew
     own = {name for base in model.__mro__ if is_user_class(base) for name in vars(base)}
     former = {name: value for fix in fixes for name, value in fix.former_defaults.items()}
     former = {name: value for name, value in former.items() if name not in table and name not in own}

@@ -33,7 +33,7 @@ def migrated(model: Model, saved: SavedRun) -> SavedRun:
 
     The run is adapted with its own parameters, so that those of ``model`` may still rule it out.
     """
-    moved = {rule for fix in corrections_of(type(model), saved.may_predate) for rule in fix.moved_rules}
+    moved = {rule for fix in corrections_of(type(model), saved.saved_with) for rule in fix.moved_rules}
     if not moved:
         return saved
     original = as_saved(model, saved)

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 from conclave.base.errors import UsageError
 from conclave.base.exact import exact_text, with_rounded_times
-from conclave.base.version import VERSION, is_version, version_key
+from conclave.base.version import VERSION, is_version
 from conclave.checking.loading.corrections import former_defaults
 from conclave.language.data.counters import has_absolute_counters
 from conclave.language.data.types import MapType, Plain, Type
@@ -66,14 +66,11 @@ class SavedRun:
     saved_with: str = VERSION
     """The version of Conclave. Those before 0.16.0 wrote none."""
 
-    def may_predate(self, version: str) -> bool:
-        return version_key(self.saved_with) < version_key(version)
-
     def parameters_for(self, cls: type[Model]) -> dict[str, str]:
         """Leave out those that the model has lost since the run was saved, and add the defaults that it has lost."""
         parameters = stored_parameters(cls, self.parameters)
         texts = {name: text for name, text in parameters.items() if name in cls.declared_parameters}
-        former = former_defaults(cls, texts, self.may_predate)
+        former = former_defaults(cls, texts, self.saved_with)
         return texts | {name: exact_text(value) for name, value in former.items()}
 
     def text(self, folder: Path | None = None) -> str:

@@ -51,7 +51,7 @@ from typing import Any
 
 from conclave.base.errors import Position, UsageError
 from conclave.base.is_file import is_file
-from conclave.base.version import is_version, version_key
+from conclave.base.version import VERSION, is_version, version_key
 from conclave.checking.loading.corrections import former_defaults
 from conclave.language.election import Election
 from conclave.language.faults.clocks import has_drift_steps
@@ -145,20 +145,26 @@ class Configuration:
     def is_shipped(self) -> bool:
         return self.suite.resolve().parent == _shipped_folder().resolve()
 
+    @property
+    def earliest_version(self) -> str:
+        """The first version that may have recorded the results. Without results, it is the present one."""
+        if not self.is_recorded:
+            return VERSION
+        if self.recorded_with:
+            return self.recorded_with
+        has_keys_of_0_7 = self.bounded is not None or self.limits is not None or self.only or self.replay
+        if has_keys_of_0_7 or (self.machine or 0) >= _MACHINE_OF_0_7:
+            return "0.7.0"
+        return "0.3.0" if self.properties else "0.1.0"
+
     def may_predate(self, version: str) -> bool:
         """Return whether the file leaves it possible that a version before ``version`` has recorded the results."""
-        has_keys_of_0_7 = self.bounded is not None or self.limits is not None or self.only or self.replay
-        if self.recorded_with:
-            earliest = self.recorded_with
-        elif has_keys_of_0_7 or (self.machine or 0) >= _MACHINE_OF_0_7:
-            earliest = "0.7.0"
-        else:
-            earliest = "0.3.0" if self.properties else "0.1.0"
-        return self.is_recorded and version_key(earliest) < version_key(version)
+        return version_key(self.earliest_version) < version_key(version)
 
     def migrated(self, model: type[Model]) -> Configuration:
         """Return the configuration with the defaults that a correction has taken from the model since the recording."""
-        return replace(self, parameters=self.parameters | former_defaults(model, self.parameters, self.may_predate))
+        former = former_defaults(model, self.parameters, self.earliest_version)
+        return replace(self, parameters=self.parameters | former)
 
     def expects_ticks(self, model: Model) -> bool:
         """Return whether the configuration expects figures that only a search of single ticks gives."""
