@@ -49,10 +49,16 @@ def test_a_shared_module_holds_the_modules_of_the_program(tmp_path):
     assert jobs.run(source) == [True, True, True, True, False]
 
 
-@pytest.mark.parametrize("call", ["sys.addaudithook(print)", "sys.monitoring.use_tool_id(3, 'x')", "ssl.socket()"])
+@pytest.mark.parametrize("call", ["sys.setdlopenflags(0)", "sys.monitoring.use_tool_id(3, 'x')", "ssl.socket()"])
 def test_what_would_change_the_checker_is_refused(tmp_path, call):
     with pytest.raises(ModelMistake, match=call.partition("(")[0]):
         Jobs(tmp_path).run(f"import ssl, sys\n{call}")
+
+
+def test_an_audit_hook_of_a_program_never_sees_the_checker(tmp_path):
+    events = Jobs(tmp_path).run("import sys\nresult = []\nsys.addaudithook(lambda *event: result.append(event))")
+    sys.audit("checker.event")
+    assert events == []
 
 
 COPIES = """

@@ -50,7 +50,7 @@ _ALLOWED_IF: dict[str, Callable[..., bool]] = {
 
 _SYSTEMS = os.path.dirname(os.path.dirname(__file__)) + os.sep
 _DEBUGGERS = ("bdb", "pydevd", "_pydev")
-_IMPORT_SYSTEM = vars(importlib._bootstrap)  # type: ignore[attr-defined]
+_IMPORT_SYSTEM = vars(importlib._bootstrap)
 
 
 class _State(threading.local):

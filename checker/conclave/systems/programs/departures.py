@@ -347,8 +347,8 @@ INVALID_PICKLES = _named(
 NO_TRACING = _named(
     "CPython",
     "no tracer or recursion limit matters",
-    "nothing depends on a tracer, a profiler or the limit of recursion",
-    "sys: settrace setprofile setrecursionlimit",
+    "nothing depends on a tracer, a profiler, an audit hook or the limit of recursion",
+    "sys: addaudithook audit settrace setprofile setrecursionlimit",
     limit=None,
 )
 _explored("CPython", "the order of a set of a few strings", "builtins: ordered ordered_for popping")
@@ -442,7 +442,6 @@ _refused(
     "sys: set_lazy_imports set_lazy_imports_filter",
 )
 _refused("imports", "each member of a shared module that loading/members.toml does not pass on")
-_exact("imports", "no audit hook is called, since a program that adds one is refused", "sys: audit")
 
 # Processes
 

@@ -357,13 +357,13 @@ REPLACED: dict[str, dict[str, Any]] = {
     "ssl": SSL,
     "sys": {
         **dict.fromkeys(("stdout", "stderr", "__stdout__", "__stderr__"), CONSOLE),
-        **dict.fromkeys(("setprofile", "setrecursionlimit"), _assuming(departures.NO_TRACING, _nothing)),
+        **dict.fromkeys(("addaudithook", "setprofile", "setrecursionlimit"), _assuming(departures.NO_TRACING, _nothing)),
         "setswitchinterval": _nothing,
         **dict.fromkeys(("stdin", "__stdin__"), TERMINAL),
         "set_asyncgen_hooks": set_generator_hooks,
         "settrace": _let_others_run,
         **LAZY_SETTINGS,
-        "audit": _nothing,  # a process can have no hook, and those of the checker are for real events
+        "audit": _nothing,  # the checker's hooks are for real events
     },
     "warnings": {
         **dict.fromkeys(("warn", "resetwarnings", "_deprecated"), _nothing),
