@@ -5,6 +5,7 @@ has a renamed rule, or a further timeout that is due in between.
 """
 
 from contextlib import suppress
+from typing import Any
 
 from conclave.base.errors import ConclaveError
 from conclave.language.model import Model
@@ -19,7 +20,7 @@ MISFIT = "does not fit the model"
 def as_saved(model: Model, saved: SavedRun) -> Model:
     """Return the model with the parameters of the run, or as it is if it refuses them."""
     cls = type(model)
-    values = {}
+    values: dict[str, Any] = {}
     for name, text in saved.parameters_for(cls).items():
         try:
             values |= parameters_from_table(cls, {name: text})

@@ -82,12 +82,12 @@ class _Placement:
             return
         follower = Follower(self._model, initial)
         stack = [_Path(_Place(initial))]
-        seen = set()
+        seen: set[tuple[_Place, State | None]] = set()
         while stack and len(seen) < _MAX_PLACES:
             place, steps, loop = stack.pop()
             if place.done == self._saved.loop_start and (loop is None or place.done == len(self._saved.steps)):
                 loop = len(steps), place.state
-            if (key := (place, loop and loop[1])) in seen:
+            if (key := (place, None if loop is None else loop[1])) in seen:
                 continue
             seen.add(key)
 
