@@ -21,6 +21,8 @@ PACKAGE = Path("checker/conclave")
 _WAITING_FACTOR = 8
 """A deadlock uses no processor time, so a run also ends after this multiple of its limit, in wall time."""
 
+_MAX_MUTANTS = 1 << 17
+
 _UNCHECKED_BYTECODE = MAGIC_NUMBER + (1).to_bytes(4, "little") + bytes(8)
 """The header of bytecode that Python loads without a look at its source (PEP 552)."""
 
@@ -82,6 +84,7 @@ class Checkout:
 
     def run_pytest(self, arguments: Sequence[str], seconds: int | None = None) -> int:
         """Return pytest's exit status. It is negative after a crash, or after so many seconds of processor time."""
+        self.package.with_name("flags").write_bytes(bytes(_MAX_MUTANTS))
         for records in self.package.parent.glob("*.tsv"):
             records.unlink()
         return self._run_python(["-m", "pytest", "-p", "mutation_probe", "--tb=line", *arguments], seconds)

@@ -2,11 +2,13 @@
 
 import json
 import sys
+from importlib import import_module
 from pathlib import Path, PurePath
 from typing import NamedTuple, Self
 
 from pytest import ExitCode
 
+from conclave import Model
 from conclave.language.diagnostics.source_positions import is_checker_file
 from tests.layers import PACKAGE
 from tests.mutation.checkout import Checkout
@@ -37,29 +39,37 @@ class Recording(NamedTuple):
 
 def record(checkout: Checkout, mutants: list[Mutant], paths: list[str]) -> Recording:
     """Run the default tests of some paths, or else all."""
-    by_file: dict[str, list[Mutant]] = {}
-    for mutant in filter(_can_be_probed, mutants):
-        by_file.setdefault(mutant.file, []).append(mutant)
+    by_file: dict[str, dict[int, Mutant]] = {}
+    for number, mutant in enumerate(mutants):
+        if _can_be_probed(mutant.file):
+            by_file.setdefault(mutant.file, {})[number] = mutant
     with checkout.with_bytecode({file: with_probes(checkout.source(file), own) for file, own in by_file.items()}):
         status = checkout.run_pytest(["-m", "not middle", *paths] if paths else [])
     if status not in (ExitCode.OK, ExitCode.TESTS_FAILED):
         sys.exit(f"{checkout.log.read_text()}\nThe tests do not run, even without a mutant.")
-    return last_run(checkout, mutants)
 
-
-def last_run(checkout: Checkout, mutants: list[Mutant]) -> Recording:
     failed = sorted({test for test, _ in checkout.records("failed")})
     seconds = {test: float(seconds) for test, seconds in checkout.records("passed") if test not in failed}
-    affected = {mutant.name: set[str]() for mutant in filter(_can_be_probed, mutants)}
-    for test, name in checkout.records("affected"):
-        affected[name].add(test)
+    affected = {mutant.name: set[str]() for mutant in mutants if mutant.file in by_file}
+    for test, number in checkout.records("affected"):
+        affected[mutants[int(number)].name].add(test)
     # What differs outside of any test, as in an import, may affect all.
     return Recording(mutants, seconds, failed, {name: sorted(own) for name, own in affected.items() if "" not in own})
 
 
-def _can_be_probed(mutant: Mutant) -> bool:
-    """Conclave compiles the kernels, and the code that all models share, from their source."""
-    return not PurePath(mutant.file).name.startswith("kernels_") and is_checker_file(str(PACKAGE / mutant.file))
+def _can_be_probed(file: str) -> bool:
+    """Conclave compiles kernels and models from their source, so their machine code would flag nothing."""
+    is_kernel = PurePath(file).name.startswith("kernels_")
+    return not is_kernel and is_checker_file(str(PACKAGE / file)) and not _defines_model(file)
+
+
+def _defines_model(file: str) -> bool:
+    name = ".".join(["conclave", *PurePath(file).with_suffix("").parts]).removesuffix(".__init__")
+    try:
+        members = vars(import_module(name)).values()
+    except ImportError:  # it needs an optional package
+        return False
+    return any(isinstance(one, type) and issubclass(one, Model) and one.__module__ == name for one in members)
 
 
 def _is_near(test: str, file: str) -> bool:

@@ -1,12 +1,14 @@
 """The script draws from all trusted files, breaks one condition at a time, and counts only true catches."""
 
+import runpy
+import shutil
 import sys
 from contextlib import contextmanager
+from types import SimpleNamespace
 
 import pytest
 from pytest import ExitCode
 
-from tests.mutation import probe
 from tests.mutation.checkout import PACKAGE, ROOT
 from tests.mutation.mutants import broken, drawn, mutants_in, trusted_files, with_probes
 from tests.mutation.recording import Recording
@@ -43,17 +45,18 @@ def test_a_draw_has_each_condition_once_and_ignores_other_lines() -> None:
 
 
 @pytest.mark.parametrize(("age", "runs"), [(2, True), (3, True), (4, True), (3, False)])
-def test_a_probe_records_the_mutants_that_would_differ(monkeypatch, age, runs) -> None:
+def test_a_probe_flags_the_mutants_that_would_differ(monkeypatch, tmp_path, age, runs) -> None:
     def is_due(code):
         exec(code, namespace := {})
         return namespace["is_due"](age, runs)
 
-    affected = set()
-    monkeypatch.setitem(sys.modules, "mutation_probe", probe)
-    monkeypatch.setattr(probe, "_record", lambda kind, test, name: affected.add(name))
-    for mutant in MUTANTS:
-        assert is_due(compile(with_probes(SOURCE, [mutant]), "due.py", "exec")) is is_due(SOURCE)
-    assert affected == {mutant.name for mutant in MUTANTS if is_due(broken(SOURCE, mutant)) is not is_due(SOURCE)}
+    flags = tmp_path / "flags"
+    flags.write_bytes(bytes(len(MUTANTS)))
+    probe = runpy.run_path(shutil.copy(ROOT / "tests/mutation/probe.py", tmp_path))
+    monkeypatch.setitem(sys.modules, "mutation_probe", SimpleNamespace(**probe))
+    for number, mutant in enumerate(MUTANTS):
+        assert is_due(compile(with_probes(SOURCE, {number: mutant}), "due.py", "exec")) is is_due(SOURCE)
+    assert [*flags.read_bytes()] == [is_due(broken(SOURCE, mutant)) is not is_due(SOURCE) for mutant in MUTANTS]
 
 
 class Scripted:
