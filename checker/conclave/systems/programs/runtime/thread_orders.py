@@ -2,9 +2,8 @@
 
 from collections.abc import Callable, Hashable
 
-from conclave.systems.actors.process import (
-    ActorMove,
-)
+from conclave.systems.actors.frames import UnreadableState
+from conclave.systems.actors.process import ActorMove
 
 
 class ThreadOrders:
@@ -34,7 +33,10 @@ class ThreadOrders:
         if choices < len(move.choices) or move.cut:
             return
 
-        reached = state()
+        try:
+            reached = state()
+        except UnreadableState:  # only the states between steps have to be readable
+            return
         if reached in self.explored:
             self.first_explored = choices
         self.explored.add(reached)
