@@ -7,6 +7,7 @@ import pytest
 
 from conclave import check
 from conclave.errors import ModelMistake
+from tests.random_cases import middle
 
 ACTOR = """\
 import zlib
@@ -58,6 +59,17 @@ def checked(folder, body, module=""):
         ("self.leader = int(first(set('abcdefg')) == 'd')", ""),
         ("self.leader = next(iter({name: k for name in NAMES for k in [name == 'a']}.values())) + 0  # there", ""),
         ("self.leader = first(set(Color)).value - 1", ""),
+        ("self.leader = int(Counter(NAMES).most_common(1)[0][0] == 'a')  # there", "from collections import Counter"),
+        middle("names = []\nnames += NAMES  # there\nself.leader = int(names[0] == 'a')", ""),
+        middle("self.leader = int(f'{NAMES}' < \"{'b\")  # there", ""),
+        middle("self.leader = int(str(PEERS).index('x') < str(PEERS).index('y'))  # there", "PEERS = [[{'x', 'y'}]]"),
+        middle("self.leader = int([*map(list, map(set, ['ab']))][0][0] == 'a')  # there", ""),
+        middle("self.leader = int(set.pop({'a': 1, 'b': 2}.keys() - []) == 'a')  # there", ""),
+        middle("self.leader = int(first(Peers('ab')) == 'a')", "class Peers(set): pass"),
+        middle("self.leader = int(first(NAMES) == 'a' and first({'c', 'd'}) == 'd')", ""),
+        ("self.leader = int(ORDER[0] == 'a')", "ORDER = list(NAMES)  # there"),
+        middle("self.leader = RANKS['a']", "RANKS = {}\nfor k, x in enumerate(NAMES):  # there\n    RANKS[x] = k"),
+        middle("self.leader = int(Settings.best == 'a')", "class Settings:\n    best, _ = NAMES  # there"),
     ],
 )
 def test_a_step_that_depends_on_the_hash_seed_is_refused(tmp_path, body, module):
@@ -76,7 +88,15 @@ def test_a_step_that_depends_on_the_hash_seed_is_refused(tmp_path, body, module)
         "self.leader = sum(len(name) for name in NAMES) % self.n",
         "self.seen = set()\nfor name in NAMES:\n    self.seen.add(Key(name))\nself.leader = first({0, 1})",
         "self.counts = {name: 0 for name in NAMES}\nself.leader = 0",
+        "self.names = NAMES\nself.leader = int(type(NAMES) is set and len(f'{NAMES}') == 10)",
     ],
 )
 def test_a_step_that_does_not_is_accepted(tmp_path, body):
     assert checked(tmp_path, body).holds
+
+
+def test_a_constant_may_have_an_order_on_which_no_step_depends(tmp_path):
+    log = tmp_path / "log"
+    module = f"ORDER = list(NAMES)\nwith open({str(log)!r}, 'a') as file: file.write('once')"
+    assert checked(tmp_path, "self.leader = int('a' in ORDER)", module).holds
+    assert log.read_text() == "once"

@@ -530,6 +530,69 @@ def test_each_process_imports_a_library_with_its_own_settings(jobs, tmp_path, ki
     assert not jobs.modules.impure & {"settings", "unrelated", "package"}
 
 
+_IN_THREAD = "thread = threading.Thread(target=__import__, args=['reader']); thread.start(); thread.join()"
+_AMBIENT = {
+    "decimal": ("decimal.getcontext().prec = 1", "seen = str(decimal.Decimal(14) / 10)"),
+    "context variable": ("settings.wait.set(1)", "seen = settings.wait.get()"),
+    "default of a context variable": ("settings.peers.get().append(1)", "seen = len(settings.peers.get())"),
+    "whole context": ("contextvars.ContextVar('own').set(1)", "seen = len(contextvars.copy_context())"),
+    "thread-local": ("settings.local.wait = 1", "seen = getattr(settings.local, 'wait', 5)"),
+    "thread": (_IN_THREAD, "seen = threading.get_ident() == settings.MAIN"),
+    "signal": ("signal.signal(10, signal.SIG_IGN)", "seen = int(signal.getsignal(10))"),
+    "collector": ("gc.disable()", "seen = gc.isenabled()"),
+    "zone": ("os.environ['TZ'] = 'AAA-3'; time.tzset()", "seen = time.localtime(0).tm_hour"),
+}
+_AMBIENT_MODULES = "import contextvars, decimal, gc, os, platform, settings, signal, threading, time\n"
+_AMBIENT_SETTINGS = """
+import contextvars, threading
+wait = contextvars.ContextVar("wait", default=5)
+peers = contextvars.ContextVar("peers", default=[])
+local = threading.local()
+MAIN = threading.main_thread().ident
+"""
+
+
+def install_readers(directory, readings):
+    """Install a library for each reading, and return the head of a script that can import them."""
+    libraries = directory / "site-packages"
+    libraries.mkdir()
+    (libraries / "settings.py").write_text(_AMBIENT_SETTINGS)
+    for name, reading in readings.items():
+        (libraries / f"{name}.py").write_text(_AMBIENT_MODULES + reading)
+    return f"import sys\nsys.path.append({str(libraries)!r})\n{_AMBIENT_MODULES}"
+
+
+@pytest.mark.soundness
+def test_an_import_sees_the_state_of_its_process_that_is_in_no_module(jobs, tmp_path):
+    readings = {f"reader{k}_{first}": reading for k, (_, reading) in enumerate(_AMBIENT.values()) for first in (0, 1)}
+    head = install_readers(tmp_path, readings)
+    for k, (kind, (setting, _)) in enumerate(_AMBIENT.items()):
+        sources = [f"{head}{middle}\nimport reader\nresult = reader.seen" for middle in ("", setting)]
+        expected = [really(source.replace("reader", f"reader{k}_0"), tmp_path) for source in sources]
+        assert expected[0] != expected[1], kind
+        for first in (0, 1):
+            for one in (first, 1 - first):
+                assert jobs.run(sources[one].replace("reader", f"reader{k}_{first}")) == expected[one], kind
+    assert "settings" not in jobs.modules.impure
+
+
+@pytest.mark.soundness
+def test_an_import_changes_that_state_in_each_process(jobs, tmp_path):
+    changes = {f"writer{k}": pair for k, pair in enumerate(_AMBIENT.values()) if pair[0] != _IN_THREAD}
+    head = install_readers(tmp_path, {name: setting for name, (setting, _) in changes.items()})
+    for name, (_, reading) in changes.items():
+        source = f"{head}import {name}\n{reading}\nresult = seen"
+        assert [jobs.run(source), jobs.run(source)] == [really(source, tmp_path)] * 2, reading
+
+
+def test_an_import_sees_the_name_of_its_host(jobs, tmp_path):
+    readings = {"by_os": "seen = os.uname()[1]", "by_platform": "seen = platform.node()"}
+    head = install_readers(tmp_path, readings | {"portable": "seen = platform.system(), decimal.Decimal(1) + 1"})
+    for name in readings:
+        assert jobs.run(f"{head}import portable, socket, {name}\nresult = {name}.seen == socket.gethostname()")
+    assert "portable" not in jobs.modules.impure
+
+
 @pytest.mark.middle
 def test_a_setting_of_one_node_decides_the_verdict(tmp_path, monkeypatch):
     libraries = tmp_path / "site-packages"

@@ -13,6 +13,8 @@ actor does next, so much of the package tests that. Start with ``actor.py``, the
   counterexample. Before "holds", ``audit.py`` tests for hidden state, ``hashing.py`` for the hashes of strings,
   ``timelock.py`` that time can pass, and ``horizon.py`` that the last tick lies beyond the ``durations.py``.
   ``cutoffs.py`` names the limits of a ◐.
+* The order of sets, also in programs: ``observed_sets.py`` makes a set ask for it, and ``set_reads.py`` rewrites code
+  so that its sets do. ``import_orders.py`` computes an actor's constants again, in another order.
 * Diagnostics: ``shared_data.py``, ``growth.py``, ``unreached.py`` and ``dead_handlers.py``.
 * ``conclave serve``: ``host.py`` runs an actor on a real network, ``disk_file.py`` stores its disk, and ``wire.py``
   encodes both its messages and its disk.

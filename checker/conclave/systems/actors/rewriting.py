@@ -46,6 +46,14 @@ def rewrite(tree: ast.Module, is_library: bool) -> ast.Module:
     return tree
 
 
+def without_hold(value: ast.expr) -> ast.expr:
+    """Return the expression that the rewriting has put into the list of a function, or else the value itself."""
+    match value:
+        case ast.BoolOp(_, [ast.Call(ast.Attribute(ast.Name(name)), [held]), _]) if name == HELD:
+            return held
+    return value
+
+
 def _fill_locations(values: Iterable[Any], outer: dict[str, Any]) -> None:
     """Like ``ast.fix_missing_locations``, which would take as long as all the rest."""
     for value in values:
@@ -95,7 +103,9 @@ class _Scope:
         return _name(HELD)
 
     def _hold(self, value: ast.expr) -> ast.expr:
-        if not self._is_holding or isinstance(value, ast.Constant) or getattr(value, "id", "") in ("self", "super"):
+        name = getattr(value, "id", "")
+        is_known = isinstance(value, ast.Constant) or name in ("self", "super") or name.startswith(HIDDEN)
+        if is_known or not self._is_holding:
             return value
         # ``held.append(value) or held[-1]`` is an expression with the same value, and needs no call of a helper.
         append = ast.Call(ast.Attribute(self._held(), "append", ast.Load()), [value], [])

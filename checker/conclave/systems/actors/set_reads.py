@@ -1,81 +1,196 @@
-"""Finds the places at which code reads a set in its order, which for strings differs between processes.
+"""Rewrites code so that its sets are observed: they ask for their order, whoever reads them (``observed_sets.py``).
 
-``observe_sets`` puts a call of ``ordered``, ``ordered_for`` or ``popping`` around each. Actors and programs define
-these three in their own ways.
+Each read of such a set is a choice, unless it is listed here as one for which the order makes no difference.
 """
 
 import ast
-from copy import deepcopy
+from types import CodeType, ModuleType
 from typing import Any
 
-from conclave.systems.actors.rewriting import HIDDEN
+from conclave.base.syntax import walk_code
+from conclave.systems.actors.observed_sets import (
+    BLIND_FUNCTIONS,
+    observed,
+    observed_owner,
+    observed_result,
+    plain,
+    unobserved,
+    unordered,
+)
+from conclave.systems.actors.rewriting import HIDDEN, rewrite, without_hold
 
-_READERS = {
-    *("chain", "cycle", "deque", "dict", "dict.fromkeys", "deque.extend", "enumerate", "filter", "islice", "iter"),
-    *("list", "list.extend", "map", "max", "min", "sorted", "str.join", "bytes.join", "tuple", "zip", "zip_longest"),
-}
-"""The functions in C that read their argument in its order. ``cycle`` is replaced by ``_Cycle``."""
-_READER_MODULES = (None, "builtins", "collections", "itertools")
-_READER_NAMES = frozenset(name.rpartition(".")[2] for name in _READERS)
-_SELECTORS = ("max", "min", "sorted")
-"""The order matters to them only among members with the same ``key``."""
+type _Comprehension = ast.GeneratorExp | ast.ListComp | ast.SetComp
 
-
-def is_numeric(value: Any) -> bool:
-    """Return whether the hash of a value is the same in all processes."""
-    if issubclass(type(value), tuple | frozenset):
-        return all(map(is_numeric, value))
-    return issubclass(type(value), int | float)
-
-
-def is_plain_set(value: Any) -> bool:
-    """Return whether a value is a set with the order that Python gives it."""
-    cls = type(value)
-    return issubclass(cls, set | frozenset) and cls.__iter__ in (set.__iter__, frozenset.__iter__)
-
-
-def is_reader(function: Any) -> bool:
-    name = getattr(function, "__qualname__", "")
-    return name == "_Cycle" or (name in _READERS and getattr(function, "__module__", None) in _READER_MODULES)
+_BLIND_NAMES = frozenset(function.__name__ for function in BLIND_FUNCTIONS)
+_COLLECTORS = ("all", "any", "frozenset", "set", "sorted")
+_PURE_FUNCTIONS = frozenset(("bool", "float", "int", "isinstance", "len", "repr", "str", "tuple"))
+_PURE_METHODS = frozenset(
+    (
+        *("casefold", "decode", "encode", "endswith", "get", "isdigit", "lower", "lstrip", "partition", "removeprefix"),
+        *("removesuffix", "replace", "rpartition", "rsplit", "rstrip", "split", "startswith", "strip", "upper"),
+    )
+)
+_ORDERED_METHODS = ("pop", "__iter__", "__reduce__", "__repr__")
+_SET_OPERATORS = (ast.BitAnd, ast.BitOr, ast.BitXor, ast.Sub)
+_FILLING_METHODS = ("add", "update")
+_MAKERS = frozenset((ast.BinOp, ast.Call, ast.Set, ast.SetComp))
+_LEAVES = frozenset((ast.Constant, ast.Name))
+_SKIPPED_FIELDS = frozenset(("annotation", "returns", "ctx", "op", "pattern"))
+_LOADS = (ast.Name, ast.Attribute, ast.Subscript)
 
 
 def hidden_call(helper: str, place: ast.AST, *arguments: ast.expr) -> ast.Call:
-    return ast.copy_location(ast.Call(ast.Name(HIDDEN + helper, ast.Load()), list(arguments), []), place)
+    name = ast.copy_location(ast.Name(HIDDEN + helper, ast.Load()), place)
+    return ast.copy_location(ast.Call(name, list(arguments), []), place)
 
 
-def observe_sets(node: ast.AST) -> None:
+def spare_blind_reads(node: ast.AST, is_own: bool) -> None:
+    """Let a node read a set without a choice if each order gives the same, and hand on source texts.
+
+    This comes before ``rewrite``, after which the names of functions are hard to see.
+    """
     match node:
-        case ast.For():
-            node.iter = _ordered(node.iter)
-        case ast.ListComp() | ast.DictComp() | ast.GeneratorExp():
-            for clause in node.generators:
-                if not clause.is_async:
-                    clause.iter = _ordered(clause.iter)
-        case ast.Starred(_, ast.Load()) | ast.YieldFrom() | ast.Assign([ast.Tuple() | ast.List()]):
-            node.value = _ordered(node.value)
-        case ast.Call(ast.Attribute(owner, "pop") as method, [], []):
-            method.value = hidden_call("popping", owner, owner)
-        case ast.Call(ast.Name(name) | ast.Attribute(_, name)) if name in _READER_NAMES:
-            has_key = any(keyword.arg == "key" for keyword in node.keywords)
-            is_order_free = name in _SELECTORS and not (has_key and len(node.args) == 1)
-            if _is_dotted(node.func) and not is_order_free:
-                node.args = [_ordered_for(node.func, argument) for argument in node.args]
+        case ast.Call(ast.Name("type"), [value], []) if _may_be_set(value):
+            node.args[0] = hidden_call("plain", value, value)
+        case ast.Call(ast.Name("eval" | "exec" as mode), [_, *_]) if is_own:
+            arguments = hidden_call("observed_source", node, ast.copy_location(ast.Constant(mode), node), *node.args)
+            node.args = [ast.copy_location(ast.Starred(arguments, ast.Load()), node)]
+        case ast.Call(ast.Attribute(ast.Name("marshal"), "dump" | "dumps"), [value, *_]) if (
+            type(value) is not ast.Starred
+        ):
+            node.args[0] = hidden_call("unobserved", value, value)
+        case ast.Call(ast.Attribute(_, "isdisjoint"), [value], []) if _may_be_set(value):
+            node.args[0] = hidden_call("unordered", value, value)
+        case ast.Call(ast.Name(name), [ast.GeneratorExp() | ast.ListComp() as items], []) if name in _COLLECTORS:
+            if not is_own:  # in the user's own code, this is a choice, which stored runs have recorded
+                _spare_loops(items)
+        case ast.Call(ast.Name(name), [value], keywords) if name in _BLIND_NAMES and _may_be_set(value):
+            if all(keyword.arg in ("default", "reverse") for keyword in keywords):
+                function = ast.copy_location(ast.Name(name, ast.Load()), node)
+                node.args[0] = hidden_call("unordered", value, value, function)
+        case ast.SetComp():
+            _spare_loops(node)
 
 
-def _is_dotted(node: ast.expr) -> bool:
-    """Return whether an expression may be evaluated twice."""
-    if isinstance(node, ast.Attribute):
-        return _is_dotted(node.value)
-    return isinstance(node, ast.Name | ast.Constant)
+def _spare_loops(comprehension: _Comprehension) -> None:
+    if _is_pure(comprehension):
+        for clause in comprehension.generators:
+            if _may_be_set(clause.iter):
+                clause.iter = hidden_call("unordered", clause.iter, clause.iter)
 
 
-def _is_no_set(value: ast.expr) -> bool:
-    return isinstance(value, ast.Tuple | ast.List | ast.Constant | ast.GeneratorExp | ast.ListComp | ast.Starred)
+def _may_be_set(value: ast.expr) -> bool:
+    return not isinstance(value, ast.Tuple | ast.List | ast.Constant | ast.GeneratorExp | ast.ListComp | ast.Starred)
 
 
-def _ordered(value: ast.expr) -> ast.expr:
-    return value if _is_no_set(value) else hidden_call("ordered", value, value)
+def _is_pure(comprehension: _Comprehension) -> bool:
+    """Return whether no round of a comprehension has an effect that a later one could see."""
+    first, *others = comprehension.generators
+    for node in walk_code([comprehension.elt, *first.ifs, *others]):
+        match node:
+            case ast.Call(ast.Name(name)) if name in _PURE_FUNCTIONS:
+                pass
+            case ast.Call(ast.Attribute(_, name)) if name in _PURE_METHODS:
+                pass
+            case ast.Call() | ast.Await() | ast.NamedExpr():
+                return False
+    return True
 
 
-def _ordered_for(function: ast.expr, value: ast.expr) -> ast.expr:
-    return value if _is_no_set(value) else hidden_call("ordered_for", value, deepcopy(function), value)
+def observe_sets(tree: ast.mod, is_own: bool) -> None:
+    """Observe each set that a module makes; in the user's own code, each that it gets from anywhere.
+
+    This comes after ``rewrite``, which would take the new calls for waits.
+    """
+    nodes: list[ast.AST] = [tree]
+    for node in nodes:  # the list grows during the loop
+        for field, value in vars(node).items():
+            if type(value) is list:
+                for k, child in enumerate(value):
+                    if isinstance(child, ast.AST):
+                        nodes.append(child)
+                        value[k] = _observed(child, node, field, is_own)
+            elif isinstance(value, ast.AST) and field not in _SKIPPED_FIELDS:
+                if type(value) not in _LEAVES:
+                    nodes.append(value)
+                if is_own or type(value) in _MAKERS or getattr(node, "attr", "") in _FILLING_METHODS:
+                    setattr(node, field, _observed(value, node, field, is_own))
+
+
+def _observed(node: Any, parent: ast.AST, field: str, is_own: bool) -> Any:
+    helper = (_helper_in_own_code if is_own else _helper_in_library)(node, parent, field)
+    if helper is None or (type(parent) is ast.Compare and type(node) is ast.Set):  # ``x in {...}`` stays a constant
+        return node
+    return hidden_call(helper, node, node)
+
+
+def _helper_in_library(node: Any, parent: ast.AST, field: str) -> str | None:
+    if type(parent) is ast.Attribute and parent.attr in _FILLING_METHODS:  # as for a set of a ``defaultdict``
+        return "observed"
+    match node:
+        case ast.Set() | ast.SetComp():
+            return "observed"
+        case ast.Name("set" | "frozenset") if field == "bases":
+            return "observed_owner"
+        case ast.Call(function, arguments) if type(name := without_hold(function)) is ast.Name:
+            is_looked_up = [*map(type, arguments)] == [ast.Starred]  # as when ``pickle`` calls a class
+            return "observed" if name.id in ("set", "frozenset") or is_looked_up else None
+        case ast.BinOp(op=operator) if isinstance(operator, _SET_OPERATORS):  # as in ``old.keys() - new``
+            return "observed"
+    return None
+
+
+def _helper_in_own_code(node: Any, parent: ast.AST, field: str) -> str | None:
+    if field == "func" or _is_hidden(node):
+        return None
+    if type(parent) is ast.Attribute and parent.attr in _ORDERED_METHODS:
+        return "observed_owner"
+    if type(node) is ast.Call:
+        return "observed_result"
+    if isinstance(node, ast.Await | ast.BinOp) or (isinstance(node, _LOADS) and type(node.ctx) is ast.Load):
+        return "observed"
+    return _helper_in_library(node, parent, field)
+
+
+def _is_hidden(node: Any) -> bool:
+    """Return whether a rewriting has added an expression."""
+    if type(node) is ast.Call:
+        node = node.func
+    if isinstance(node, ast.Attribute | ast.Subscript):
+        node = node.value
+    return type(node) is ast.Name and node.id.startswith(HIDDEN)
+
+
+def compile_observed(tree: Any, file: str, holds_values: bool = False) -> CodeType:
+    """Compile the user's own module or expression; if ``holds_values``, after ``rewrite``."""
+    for node in walk_code([tree]):
+        spare_blind_reads(node, is_own=True)
+    observe_sets(rewrite(tree, is_library=False) if holds_values else tree, is_own=True)
+    mode = "eval" if isinstance(tree, ast.Expression) else "exec"
+    code: CodeType = compile(ast.fix_missing_locations(tree), file, mode, dont_inherit=True)
+    return code
+
+
+def observed_source(mode: str, *arguments: Any) -> tuple[Any, ...]:
+    """Stands around the arguments of ``eval`` and ``exec``. Code with built-in names of its own has no helpers."""
+    if not arguments or type(source := arguments[0]) is not str:
+        return arguments
+    if len(arguments) > 1 and type(arguments[1]) is dict and not _has_helpers(arguments[1]):
+        return arguments
+    try:
+        tree = ast.parse(source.lstrip(" \t") if mode == "eval" else source, "<string>", mode)
+        return compile_observed(tree, "<string>"), *arguments[1:]
+    except SyntaxError:  # Python raises it again, in the user's line
+        return arguments
+
+
+def _has_helpers(namespace: dict[str, Any]) -> bool:
+    names = namespace.get("__builtins__", SET_HELPERS)
+    return f"{HIDDEN}observed" in (vars(names) if type(names) is ModuleType else names or ())
+
+
+SET_HELPERS: dict[str, Any] = {
+    HIDDEN + helper.__name__: helper
+    for helper in (observed, observed_owner, observed_result, observed_source, plain, unobserved, unordered)
+}
+"""Built-in names of the rewritten code. ``observed_result`` counts references, so nothing may wrap it."""

@@ -87,6 +87,8 @@ class SharedData:
         self._names: set[str] = set()
         self.codes: list[CodeType] = []
         """The user's code that steps have run."""
+        self.namespaces: dict[int, dict[str, Any]] = {}
+        """The globals of that code, by ``id``."""
         self._drawn: list[ModelMistake] = []
         self._lazy_changes: set[tuple[str, str]] = set()
 
@@ -100,6 +102,7 @@ class SharedData:
         """Snapshot everything that a function names, before its first execution."""
         code = frame.f_code
         self.codes.append(code)
+        self.namespaces[id(frame.f_globals)] = frame.f_globals
         names = {*code.co_names, *(c for c in code.co_consts if isinstance(c, str) and c.isidentifier())}
         loaded = {op.argval for op in dis.get_instructions(code) if op.opname.endswith(("_GLOBAL", "_NAME"))}
         self._names |= names
@@ -135,6 +138,9 @@ class SharedData:
         for root in changed:
             _changed.setdefault((id(root.owner), root.name), (root.owner, self._error(root)))
         return [_changed[id(root.owner), root.name][1] for root in changed] + self._drawn
+
+    def values(self) -> list[Any]:
+        return [root.value for root in self._roots.values()]
 
     def check(self) -> None:
         raise_all(self.obstacles())

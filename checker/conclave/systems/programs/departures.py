@@ -298,6 +298,12 @@ LARGE_SETS = _named(
     "a set of more than {count} strings is in ascending or descending order (loop over sorted(...))",
     limit=_SOME_SETS,
 )
+LARGE_SETS_IN_LIBRARIES = _named(
+    "CPython",
+    "libraries see large sets in one order",
+    "a library sees a set of more than {count} strings in one order (give it sorted(...))",
+    limit=_SOME_SETS,
+)
 GARBAGE = _named(
     "CPython",
     "garbage is collected at few moments",
@@ -351,7 +357,7 @@ NO_TRACING = _named(
     "sys: addaudithook audit settrace setprofile setrecursionlimit",
     limit=None,
 )
-_explored("CPython", "the order of a set of a few strings", "builtins: ordered ordered_for popping")
+_explored("CPython", "the order of a set of a few strings")
 _exact(
     "CPython",
     "twins in Python of functions in C, and hooks that only observe",

@@ -204,8 +204,7 @@ class ProgramProcess(VirtualProcess):
                     may_collect(machine)
         machine.is_early = False
         self.world.notes.update(self.modules.notes, self.modules.compiled.notes())
-        if self.modules.has_shared_package:
-            self.world.assumptions.add(departures.SHARED_IMPORTS)
+        self.world.assumptions |= self.modules.assumptions
 
     def _handle(self, kind: EventKind, sender: int, packet: Any) -> None:
         is_signaled = sigterm.deliver(self.machine, has_exited=self.exit.ending is not None)

@@ -16,7 +16,7 @@ import types
 import weakref
 from collections import OrderedDict, defaultdict, deque
 from collections.abc import Callable, Collection, Container, Iterable, Sequence
-from contextvars import Context, ContextVar
+from contextvars import Context, ContextVar, Token
 from itertools import chain, compress, filterfalse, starmap
 from types import CodeType, FrameType, FunctionType, MethodType, ModuleType
 from typing import Any
@@ -24,11 +24,11 @@ from typing import Any
 from conclave.base.annotations import ANNOTATION_ATTRIBUTES
 from conclave.base.lazy_imports import is_placeholder_type
 from conclave.language.diagnostics.source_positions import is_checker_file
-from conclave.systems.actors import rewriting
+from conclave.systems.actors import observed_sets, rewriting
 from conclave.systems.actors.formatting import has_type
 from conclave.systems.actors.frames import UnreadableState, place_of, variables_of
+from conclave.systems.actors.observed_sets import ObservedFrozenset, ObservedSet, is_numeric, stored
 from conclave.systems.actors.rewriting import HIDDEN
-from conclave.systems.actors.set_reads import is_numeric
 from conclave.systems.actors.snapshot import (
     CONTENTS,
     DESCRIPTORS,
@@ -49,7 +49,6 @@ from conclave.systems.programs.machine import (
     network,
     packets,
     polling,
-    set_order,
     sockets,
     threads,
     volume,
@@ -60,8 +59,9 @@ from conclave.systems.programs.machine.scheduler import Machine, Thread, frames_
 from conclave.systems.programs.machine.sockets import Socket
 
 PLAIN = {int, str, bytes, float, bool, type(None)}
-_VALUES = {tuple, frozenset, MethodType, range, slice, complex, type(len)}
+_VALUES = {tuple, frozenset, ObservedFrozenset, MethodType, range, slice, complex, type(len)}
 """Immutable, so that it does not matter whether two references lead to the same one."""
+_SETS = (set, frozenset, ObservedSet, ObservedFrozenset)
 _CLASS_METADATA = {*ANNOTATION_ATTRIBUTES, "__dataclass_fields__", "__doc__", "__slotnames__", "_abc_impl"}
 _IRRELEVANT = {*_CLASS_METADATA, "__dict__", "__weakref__"}
 _WARNING_REGISTRY = "__warningregistry__"
@@ -69,7 +69,7 @@ _WARNING_REGISTRY = "__warningregistry__"
 _TRANSPARENT_ITERATORS = (chain, compress, filterfalse, starmap)
 """Their state is exactly the objects that they refer to. They cannot be pickled."""
 _DEVICES = {module.__name__ for module in (clock, entropy, network, rewriting, sockets, threads, library)}
-_DEVICES |= {module.__name__ for module in (descriptors, file_status, set_order, volume)}
+_DEVICES |= {module.__name__ for module in (descriptors, file_status, observed_sets, volume)}
 _DEVICES |= {module.__name__ for module in (endpoints, packets, polling)}
 """The modules of Conclave whose objects are part of a program's state."""
 _OPAQUE = ("conclave.", "importlib.", "_frozen_importlib")
@@ -109,7 +109,7 @@ def is_host_class(cls: type) -> bool:
 def _is_inert(value: Any, depth: int = 4) -> bool:
     """Return whether nothing can notice when a value is dropped."""
     cls = type(value)
-    if cls in (tuple, list, set, dict) and depth:
+    if cls in (tuple, list, set, ObservedSet, dict) and depth:
         return all(_is_inert(item, depth - 1) for item in (value.items() if cls is dict else value))
     return (
         cls in PLAIN or cls in (Instant, Age, Seconds, bytearray) or (issubclass(cls, Socket) and value.fileno() == -1)
@@ -244,7 +244,14 @@ def _proxy(proxy: Any) -> Parts:
 
 
 def _context(context: Context) -> Parts:
-    return "context", [*chain.from_iterable(sorted(context.items(), key=lambda item: item[0].name))]
+    """While ``run`` is in a context, it refers to the one that the thread will return to."""
+    outer = [part for part in gc.get_referents(context) if type(part) is Context and part]
+    return "context", [*outer, *chain.from_iterable(sorted(context.items(), key=lambda item: item[0].name))]
+
+
+def _token(token: Token[Any]) -> Parts:
+    """A token refers to its context, its variable and the old value. Only its text says whether it has been used."""
+    return ("token", repr(token).startswith("<Token used")), gc.get_referents(token)
 
 
 def _view(view: memoryview) -> Parts:
@@ -258,8 +265,8 @@ _PARTS: dict[type, Callable[[Any], Parts]] = {
     tuple: lambda value: ("tuple", value),
     list: lambda value: ("list", value),
     dict: lambda value: ("dict", [*value, *value.values()]),
-    set: lambda value: ("set", [*value]),
-    frozenset: lambda value: ("frozenset", [*value]),
+    **dict.fromkeys((set, ObservedSet), lambda value: ("set", [*stored(value)])),
+    **dict.fromkeys((frozenset, ObservedFrozenset), lambda value: ("frozenset", [*stored(value)])),
     deque: lambda value: ("deque", [value.maxlen, *value]),
     bytearray: lambda value: ("bytearray", [bytes(value)]),
     memoryview: _view,
@@ -277,7 +284,8 @@ _PARTS: dict[type, Callable[[Any], Parts]] = {
     types.AsyncGeneratorType: lambda value: ("async generator", (value.ag_frame, value.ag_await)),
     _random.Random: lambda value: ("generator of numbers", [marshal.dumps(value.getstate(), _MARSHAL_VERSION)]),
     Context: _context,
-    ContextVar: lambda value: ("context variable", [value.name]),
+    ContextVar: lambda value: ("context variable", gc.get_referents(value)),  # its name and its default
+    Token: _token,
 }
 
 
@@ -294,7 +302,7 @@ class Fingerprint:
         self._machine = machine
         self._ignored = ignored
         self._shared_readers = readers
-        own = {Thread: self._thread, dict: self._dict, set: self._set, frozenset: self._set}
+        own: dict[type, Any] = {Thread: self._thread, dict: self._dict, **dict.fromkeys(_SETS, self._set)}
         self._readers: dict[type, Any] = readers | own
         self._now = 0 if machine.world.is_absolute else machine.now
         self.tokens: list[Any] = []
@@ -391,9 +399,10 @@ class Fingerprint:
             return self._defer(False, list(value.items()))
         return "entries", items
 
-    def _set(self, value: set[Any]) -> Parts:
+    def _set(self, members: set[Any]) -> Parts:
+        value = [*stored(members)]
         if all(map(is_numeric, value)):  # the order of others is a choice
-            return "set", [*value]
+            return "set", value
         if PLAIN.issuperset(map(type, value)):
             return "set", sorted(value, key=repr)
         return self._defer(True, [(member,) for member in value])

@@ -20,6 +20,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.systems.actors.formatting import has_type
+from conclave.systems.actors.observed_sets import ObservedSet
 
 _WORD = ctypes.sizeof(ctypes.c_void_p)
 _HEADER = object.__basicsize__
@@ -173,11 +174,18 @@ class _Chunk:
         self._first = [*map(_items_of, collections)]
         self._views = [*chain.from_iterable(map(_views_of, collections))]
         self._lengths = [*map(len, self._views)]
-        self._filled = [*compress(self._views, self._lengths)]
-        self._pointers = _pointers(self._filled)
+        filled = [*compress(self._views, self._lengths)]
+        self._sets: list[Any] = [view for view in filled if has_type(view, set)]
+        self._others = [view for view in filled if not has_type(view, set)]
+        self._first_pointers = self._pointers()
 
     def is_unchanged(self) -> bool:
-        return [*map(len, self._views)] == self._lengths and _pointers(self._filled) == self._pointers
+        return [*map(len, self._views)] == self._lengths and self._pointers() == self._first_pointers
+
+    def _pointers(self) -> bytes:
+        """Comparing the pointers in two tuples as bytes is several times faster than ``is`` on each pair."""
+        items = tuple(chain(*self._others, *map(set.__iter__, self._sets)))
+        return ctypes.string_at(id(items) + tuple.__basicsize__, _WORD * len(items))
 
     def changed(self) -> list[Any]:
         pairs = zip(self.collections, self._first, strict=True)
@@ -190,7 +198,7 @@ def _views_of(collection: Any) -> list[Collection[Any]]:
     if has_type(collection, (dict, type)):
         entries = dict_of(collection)
         return [dict.keys(entries), dict.values(entries)]
-    return [collection if type(collection) in (set, deque, bytearray) else _BaseView(collection)]
+    return [collection if type(collection) in (set, ObservedSet, deque, bytearray) else _BaseView(collection)]
 
 
 class _BaseView(Collection[Any]):
@@ -217,12 +225,6 @@ def stored_items(base: Any, collection: Any) -> Iterator[Any]:
 
 def _items_of(collection: Any) -> list[Any]:
     return [*chain.from_iterable(_views_of(collection))]
-
-
-def _pointers(views: list[Collection[Any]]) -> bytes:
-    """Comparing the pointers in two tuples as bytes is several times faster than ``is`` on each pair."""
-    items = tuple(chain.from_iterable(views))
-    return ctypes.string_at(id(items) + tuple.__basicsize__, _WORD * len(items))
 
 
 def is_same(items: Collection[Any], others: Collection[Any]) -> bool:

@@ -12,7 +12,7 @@ from types import CodeType
 from conclave.base import syntax
 from conclave.base.cache import cache_directory, read_cached, write_cached
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS
-from conclave.systems.actors import rewriting
+from conclave.systems.actors import rewriting, set_reads
 from conclave.systems.actors.rewriting import HELD, HIDDEN
 from conclave.systems.programs.machine import arithmetic, finalizers, observed
 from conclave.systems.programs.machine.scheduler import is_users
@@ -55,8 +55,8 @@ def _installed_code(file: str, is_shared: bool) -> CodeType:
 
 @cache
 def _rewriter_version() -> bytes:
-    files = syntax.__file__, rewriting.__file__, observed.__file__, arithmetic.__file__, finalizers.__file__, __file__
-    sources = b"".join(Path(file).read_bytes() for file in files)
+    modules = syntax, rewriting, set_reads, observed, arithmetic, finalizers, sys.modules[__name__]
+    sources = b"".join(Path(str(module.__file__)).read_bytes() for module in modules)
     return hashlib.blake2b(sources + sys.version.encode()).digest()
 
 
@@ -69,6 +69,7 @@ def _rewritten(file: str, source: bytes, is_shared: bool) -> CodeType:
     # The durations of the standard library end in waits.
     if (is_users(file) or "-packages" in file) and not file.endswith(_IDLE_TIMERS):
         observed.observe_arithmetic(tree, file, is_own)
+    set_reads.observe_sets(tree, is_own)
 
     # The code sets its marks itself, so that it runs in any namespace, such as that of runpy.
     marks: dict[str, ast.expr] = {f"{HIDDEN}rewritten": ast.Constant(True)}

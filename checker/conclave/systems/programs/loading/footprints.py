@@ -2,12 +2,14 @@
 
 Of the environment, ``sys.modules`` and loggers, the single entries count. Of the standard library, each global counts
 that the import reads, or that a function which it calls names. Of an installed library that the import uses, the whole
-state counts, since any of its functions may have read it.
+state counts, since any of its functions may have read it. A context variable that the process has set counts as
+changed. ``ambient.py`` has the state that is in no module.
 """
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
+from contextvars import copy_context
 from dataclasses import dataclass, field
 from functools import partial
 from itertools import accumulate
@@ -21,6 +23,8 @@ from conclave.systems.actors.frames import UnreadableState
 from conclave.systems.programs.identity.fingerprint import reader_of
 from conclave.systems.programs.identity.journal import Change, Journal
 from conclave.systems.programs.identity.watch import Fields, dict_of
+from conclave.systems.programs.loading import ambient
+from conclave.systems.programs.machine.scheduler import Machine
 
 _IMPORT_SYSTEM = ("modules", "path", "meta_path", "path_hooks", "path_importer_cache")
 """Members of ``sys`` that every import reads."""
@@ -40,6 +44,7 @@ A draw at import is never shared.
 """
 _REGISTRIES = ("_handlerList", "_handlers")
 """Globals of ``logging`` that each new handler adds itself to."""
+_READERS_OF_CONTEXTS = (("contextvars", "copy_context"), ("_contextvars", "copy_context"))
 _members = vars(ModuleType)["__dict__"].__get__
 
 
@@ -51,6 +56,7 @@ class Footprint:
     reads: set[tuple[int, object]] = field(default_factory=set)
     globals: set[tuple[str, str]] = field(default_factory=set)
     """The module and the name of each global of the standard library whose whole value counts."""
+    settings: ambient.Readings = field(default_factory=dict)
 
 
 class Footprints:
@@ -75,9 +81,14 @@ class Footprints:
         self._direct[name].modules.update(filter(None, [name, name.rpartition(".")[0]]))
         self._importing.append(name)
         try:
-            yield
+            with ambient.empty_context(self._direct[name].settings):
+                yield
         finally:
             self._importing.pop()
+
+    def note_setting(self, name: str, value: object) -> None:
+        if self._importing:
+            self._direct[self._importing[-1]].settings[name] = value
 
     def note_import(self, name: str) -> None:
         if self._importing:
@@ -107,6 +118,7 @@ class Footprints:
 
     def _note_call(self, builtins: dict[str, Any], frame: FrameType, *_: object) -> None:
         """Count the globals that a function of the standard library names, unless it belongs to the import system."""
+        ambient.note_call(self._direct[self._importing[-1]].settings, frame)
         members = frame.f_globals
         if members.get("__builtins__") is not builtins:
             return
@@ -198,12 +210,18 @@ class Footprints:
                 total.modules |= direct.modules
                 total.reads |= direct.reads
                 total.globals |= direct.globals
+                total.settings |= direct.settings
         return self._totals[name]
 
-    def sees(self, name: str, changes: list[Change], imported: Collection[str]) -> bool:
+    def sees(self, name: str, changes: list[Change], imported: Collection[str], machine: Machine | None) -> bool:
         """Return whether the import of a module may read the changes of a process that has ``imported`` others."""
         footprint = self.total(name)
-        changed = set()
+        changed = {id(variable) for variable in copy_context()}
+        if machine is not None and ambient.differs(footprint.settings, machine):
+            return True
+        if changed and not footprint.globals.isdisjoint(_READERS_OF_CONTEXTS):
+            return True
+
         for change in changes:
             collection = change.collection
             identity = id(collection.owner if type(collection) is Fields else collection)

@@ -20,9 +20,12 @@ from conclave.language.diagnostics.import_draws import is_stdlib
 from conclave.systems.actors import rewriting
 from conclave.systems.actors.rewriting import HIDDEN
 from conclave.systems.actors.sandbox import Retuned, restart_watchdog, without_collector
+from conclave.systems.actors.set_reads import SET_HELPERS
+from conclave.systems.programs import departures
 from conclave.systems.programs.drivers import hooks as drivers
 from conclave.systems.programs.identity.journal import Change, Journal
 from conclave.systems.programs.loading import kernel, library, stand_ins, versions
+from conclave.systems.programs.loading.ambient import WatchedMachine
 from conclave.systems.programs.loading.at_import import ImportMachine, answering
 from conclave.systems.programs.loading.code import compile_file, is_installed
 from conclave.systems.programs.loading.compiled import Admitted, CompiledPackages, NotVirtual, is_dispensable
@@ -61,8 +64,8 @@ class Modules:
         """Whether the owner has run, and whether any code has only looked, since ``owner.changes`` was taken."""
         self.impure: set[str] = set()
         """The libraries that each process executes for itself."""
-        self.has_shared_package = False
-        """Whether an installed package has been imported for all processes at once."""
+        self.assumptions: set[departures.NamedDeparture] = set()
+        """What the imports for all processes at once have assumed."""
         self._mentions: dict[str, list[str]] = {}
         self._codes: dict[tuple[str, bool], CodeType] = {}
         self._is_sharing = True
@@ -74,7 +77,7 @@ class Modules:
         helpers = rewriting.HELPERS | {one.__name__: one for one in (caught, fatal, is_alive, quiet, shown)}
         helpers |= gaps.GUARDS
         self.builtins |= stand_ins.members_of(builtins, "builtins") | stand_ins.unbound(library.BUILTINS)
-        self.builtins |= {HIDDEN + name: helper for name, helper in helpers.items()}
+        self.builtins |= {HIDDEN + name: helper for name, helper in helpers.items()} | SET_HELPERS
         self.builtins["__builtins__"] = self.builtins
         self.journal.leave_alone([*vars(builtins).values(), CONSOLE])
 
@@ -160,8 +163,10 @@ class Modules:
             return
 
         footprint = self._footprints.total(name)
-        if not footprint.reads or not self._footprints.sees(name, self.journal.changes(), self.owner.imported):
-            self.owner.imported |= footprint.modules
+        owner = self.owner
+        is_stale = partial(self._footprints.sees, name, imported=owner.imported, machine=owner.machine)
+        if not footprint.reads or not is_stale(self.journal.changes()):
+            owner.imported |= footprint.modules
             return
 
         for part in [other for other in self.loaded if f"{other}.".startswith(f"{name}.")]:
@@ -255,7 +260,7 @@ class Modules:
         changes = self.changes()
         # What a library has put off belongs to an import that the process has behind it.
         imported = () if owner is None or name in self.loaded else owner.imported
-        is_stale = partial(self._footprints.sees, name, changes, imported)
+        is_stale = partial(self._footprints.sees, name, changes, imported, owner and owner.machine)
         dicts = [change for change in changes if type(change.collection) is dict]
         self._replaced = {
             (id(one.collection), key) for one in dicts for key in self.journal.differing(one) if type(key) is str
@@ -277,7 +282,8 @@ class Modules:
             self.switch(owner)
             self.resume()
 
-        self.has_shared_package |= not is_stdlib(name) and not self.is_checkers(name)
+        if not is_stdlib(name) and not self.is_checkers(name):
+            self.assumptions.add(departures.SHARED_IMPORTS)
         if owner is not None and has_other_search:
             owner.world.version += 1  # the owner's own lists would hide what the library has added to them
         elif owner is not None:
@@ -290,7 +296,7 @@ class Modules:
         """Return False if the import has to begin again."""
         first_path = self.sys.path[:]
         self.sys.path[:] = path
-        machine = ImportMachine(path)
+        machine = WatchedMachine(path, self._footprints.note_setting)
         try:
             with without_collector(), using(machine):
                 with self._footprints.recording(name):
@@ -298,8 +304,11 @@ class Modules:
                 current()  # raises if the kernel has refused a call, which the library may not have noticed
                 self.sys.path[:] = [*first_path, *(entry for entry in self.sys.path if entry not in path)]
                 self._importer.forget_locks()
-                if machine.descriptors or is_stale() or not self.journal.accept([], is_strict=not is_stdlib(name)):
+                if machine.descriptors or machine.has_changed() or is_stale():
                     raise Impure
+                if not self.journal.accept([], is_strict=not is_stdlib(name)):
+                    raise Impure
+                self.assumptions |= {departure for departure in machine.world.assumptions if departure.limit}
         except BaseException as error:
             self.journal.undo(self.journal.changes())
             if machine.error is not None:

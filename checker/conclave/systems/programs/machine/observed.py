@@ -1,7 +1,7 @@
 """Adds calls of the machine to the code of a program, where Python itself would not ask it.
 
 All code tells it of ``type(x)`` and of exceptions that a ``with`` may swallow, in which a time could be taken for no
-number. The program's own code also tells it of the rounds of ``while`` loops, and of where it reads sets in order.
+number. The program's own code also tells it of the rounds of ``while`` loops.
 Annotations stay as they are, since libraries read their text.
 """
 
@@ -11,27 +11,25 @@ import ast
 from typing import Any
 
 from conclave.base.syntax import walk_code
+from conclave.systems.actors.observed_sets import Orders
 from conclave.systems.actors.rewriting import HIDDEN
-from conclave.systems.actors.set_reads import hidden_call, observe_sets
+from conclave.systems.actors.set_reads import hidden_call, spare_blind_reads
 from conclave.systems.programs.machine.arithmetic import observe_operator, operand
 from conclave.systems.programs.machine.clock import as_number
 from conclave.systems.programs.machine.scheduler import notice_exception
-from conclave.systems.programs.machine.set_order import ordered, ordered_for, popping
+from conclave.systems.programs.machine.set_order import in_order
 from conclave.systems.programs.machine.spinning import next_round
 
-OBSERVERS: dict[str, Any] = {
-    HIDDEN + helper.__name__: helper
-    for helper in (as_number, next_round, notice_exception, operand, ordered, ordered_for, popping)
-}
+OBSERVERS: dict[str, Any] = {HIDDEN + one.__name__: one for one in (as_number, next_round, notice_exception, operand)}
 """Built-in names of the observed code."""
+Orders.arrange = in_order
 
 
 def observe(tree: ast.Module, is_own: bool) -> ast.Module:
     """Change a module in place. Some new nodes lack a location until ``rewrite`` gives them one."""
     for node in walk_code([tree]):
         _observe_times(node)
-        if is_own:
-            observe_sets(node)
+        spare_blind_reads(node, is_own)
         if is_own and isinstance(node, ast.While):
             # At the head of the body, the call is reached by ``continue``, too.
             node.body.insert(0, ast.copy_location(ast.Expr(hidden_call("next_round", node)), node))

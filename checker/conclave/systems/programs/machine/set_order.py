@@ -1,20 +1,33 @@
-"""The order in which the program's own code sees the members of a set.
+"""The order in which a program sees the members of a set.
 
 The order of numbers follows from the history of the set, and is part of the state. That of strings depends on the hash
 seed of the process, so it is a choice. A process remembers each pair that it has seen, and sees it in that order again.
+The sets ask ``in_order`` themselves, whoever reads them: see ``actors/observed_sets.py``.
 """
 
 from __future__ import annotations
 
 from itertools import combinations
+from types import FrameType
 from typing import Any
 
-from conclave.systems.actors.set_reads import is_numeric, is_plain_set, is_reader
+from conclave.language.diagnostics.import_draws import is_stdlib
+from conclave.systems.actors.rewriting import HIDDEN
 from conclave.systems.programs import departures
-from conclave.systems.programs.machine.scheduler import Draw, Machine
+from conclave.systems.programs.machine.scheduler import Draw, Impure, Machine, frames_of, is_users
 
 _ALL_ORDERS = 4
 """Up to this many members, each order is tried."""
+_INDIFFERENT = (
+    "charset_normalizer.constant.",  # sorts the names of encodings afterwards
+    "jinja2.async_utils.",  # copies the attributes of a function
+    "pydantic._internal.",  # fills tables of constraints and fields
+    "redis.utils.",  # looks for deprecated arguments
+    "sqlalchemy.",  # fills tables, and imports its parts
+)
+"""Modules and packages that read sets in order, but on whose order no result depends."""
+_SCHEDULERS = ("asyncio.", "concurrent.futures.", "threading.")
+"""These go through sets of threads and futures, whose hashes the loader has made equal."""
 
 
 def _name(value: Any) -> str | None:
@@ -42,19 +55,39 @@ def _name(value: Any) -> str | None:
     return f"({', '.join(names)})"
 
 
-def _in_order(members: Any) -> list[Any] | None:
+def in_order(members: Any, reader: FrameType) -> list[Any] | None:
     """Return the members of a set in the order of this process; None if that is the order that Python has."""
     machine = Machine.current
-    if not is_plain_set(members) or machine is None or machine.process is None or machine.is_shut_down:
+    if machine is None or machine.is_shut_down or machine.is_quiet:
         return None
-    if len(members) < 2 or machine.is_quiet or all(map(is_numeric, members)):
+    guests = [frame for frame in frames_of(reader) if f"{HIDDEN}rewritten" in frame.f_globals]
+    guest = next((frame for frame in guests if _module_of(frame) != "_weakrefset."), None)
+    if guest is None or _module_of(guest).startswith(_INDIFFERENT):  # without a guest, the checker reads it
+        return None
+    if machine.process is None and _is_importing_stdlib(guests):
         return None
 
     by_name: dict[Any, Any] = {_name(member): member for member in members}
     if None in by_name or len(by_name) < len(members):
-        machine.world.assumptions.add(departures.SETS_OF_OBJECTS)
+        if not _module_of(guest).startswith(_SCHEDULERS):
+            machine.world.assumptions.add(departures.SETS_OF_OBJECTS)
         return None
+    if len(members) > _ALL_ORDERS and (machine.process is None or not is_users(guest.f_code.co_filename)):
+        machine.world.assumptions.add(departures.LARGE_SETS_IN_LIBRARIES.format(count=_ALL_ORDERS))
+        return None
+    if machine.process is None:
+        raise Impure
     return [by_name[name] for name in _arrange(machine, sorted(by_name))]
+
+
+def _module_of(frame: FrameType) -> str:
+    return f"{frame.f_globals.get('__name__')}."
+
+
+def _is_importing_stdlib(frames: list[FrameType]) -> bool:
+    """The standard library reads sets at import only to make character classes and other sets of them."""
+    importers = (frame.f_globals.get("__name__") for frame in frames if frame.f_code.co_name == "<module>")
+    return is_stdlib(next(importers, None))
 
 
 def _arrange(machine: Machine, names: list[str]) -> list[str]:
@@ -90,42 +123,3 @@ def _is_backwards(machine: Machine) -> bool:
 
     machine.world.assumptions.add(departures.LARGE_SETS.format(count=_ALL_ORDERS))
     return bool(machine.process.choose([Draw("a set in ascending order"), Draw("a set in descending order")], False))
-
-
-class _SetIterator:
-    def __init__(self, members: Any, order: list[Any]) -> None:
-        self._members = members
-        self._size = len(members)
-        self._left = order
-
-    def __iter__(self) -> _SetIterator:
-        return self
-
-    def __next__(self) -> Any:
-        if len(self._members) != self._size:
-            raise RuntimeError("Set changed size during iteration")
-        if not self._left:
-            raise StopIteration
-        return self._left.pop(0)
-
-    def pop(self) -> Any:
-        self._members.remove(self._left[0])
-        return self._left[0]
-
-
-def ordered(value: Any) -> Any:
-    """Stands around what a loop, a comprehension or an unpacking reads."""
-    order = _in_order(value)
-    return value if order is None else _SetIterator(value, order)
-
-
-def ordered_for(function: Any, value: Any) -> Any:
-    """Stands around an argument of a function that has the name of a reader."""
-    return ordered(value) if issubclass(type(value), set | frozenset) and is_reader(function) else value
-
-
-def popping(value: Any) -> Any:
-    """Stands around the object of which ``pop()`` is called."""
-    if issubclass(type(value), set) and type(value).pop is set.pop:
-        return ordered(value)
-    return value

@@ -20,6 +20,8 @@ _HASH_IN_VIEWS = "hash in views"
 _HOUR = 3600
 FIRST_PID = 1000
 _HASH_BITS = 64
+_INDIFFERENT = ("attr._make", "sqlalchemy.util.langhelpers")
+"""Modules that use the hash of a name only to tell their classes and symbols apart."""
 
 
 def choose_traits(machine: Machine, is_restart: bool) -> None:
@@ -72,12 +74,13 @@ def salted_hash(value: Any, /) -> int:
     """``hash``. Dicts and sets need the real one, so it is salted only if the program's own code asks for a number."""
     machine = Machine.current
     caller = sys._getframe(1)
-    if machine is None or machine.process is None:
+    if machine is None:
         return _real_hash(value)
-    if caller.f_code.co_name == "__hash__" or not is_own_code(caller):
+    if machine.process is None or caller.f_code.co_name == "__hash__" or not is_own_code(caller):
         has_text = _has_text(value)
         machine.has_hashed_text |= has_text
-        if has_text and caller.f_code.co_name != "__hash__" and not is_stdlib(caller.f_globals.get("__name__")):
+        module = caller.f_globals.get("__name__")
+        if has_text and caller.f_code.co_name != "__hash__" and not is_stdlib(module) and module not in _INDIFFERENT:
             machine.world.assumptions.add(departures.LIBRARY_HASHES)
         return _real_hash(value)
 
