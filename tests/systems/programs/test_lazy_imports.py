@@ -23,10 +23,14 @@ FILES = {
     "pack/other.py": "",
     "pack/deep/__init__.py": "",
     "pack/deep/leaf.py": "VALUE = 5",
+    "early/__init__.py": "import early.part\nlazy from . import part\nNAME = part.__name__",
+    "early/part.py": "",
     "ping.py": "lazy from pong import B\nA = B",
     "pong.py": "from ping import B",
     "slow.py": "import time\ntime.sleep(1)",
     "site-packages/library.py": "lazy import absent\nlazy import tuning\ndef patience(): return tuning.PATIENCE",
+    "site-packages/suite/__init__.py": "lazy from . import part\nNAME = part.__name__",
+    "site-packages/suite/part.py": "",
     "site-packages/tuning.py": "import os\nPATIENCE = os.environ.get('PATIENCE', '3')",
 }
 SET = "os.environ['PATIENCE'] = '1'"
@@ -47,6 +51,8 @@ SCRIPTS = [
     "lazy from pack import other, absent\nimport pack\nlog += hasattr(pack, 'absent'), hasattr(pack, 'other')",
     "lazy import pack.absent\ntry: pack.absent\nexcept ImportError as error: log.append(str(error))",
     "import pack\nlog.append(1)\nfrom pack import VALUE\nlog += VALUE, pack.own.__name__",
+    "import early\nlog.append(early.NAME)",
+    "sys.path.append(sys.path[0] + '/site-packages')\nimport suite\nlog.append(suite.NAME)",
     "try: import ping\nexcept ImportError as error: log.append(type(error).__name__)",
     "lazy import os.path, xml.dom\nlazy from json import dumps\nlog += os.path.sep, xml.dom.__name__, dumps(1)",
     "lazy import settings\nlog.append(type(globals()['settings']).__name__)\nsettings = 1\nlog.append(settings)",

@@ -94,9 +94,7 @@ class LazyImports:
         return self._placeholder(name, member)
 
     def _placeholder(self, name: str, member: str = "") -> Any:
-        """The label says all that it stands for. With a dot, Python would register it for a package of the checker."""
-        label = f"{name}:{member}".replace(".", "/")
-        return eval(_DECLARATION, {"__builtins__": builtins, "label": label, "hooks": self._hooks})
+        return eval(_DECLARATION, {"__builtins__": builtins, "label": _label(name, member), "hooks": self._hooks})
 
     def _resolve(self, label: str, *arguments: Any) -> Any:
         name, _, member = label.replace("/", ".").partition(":")
@@ -113,13 +111,22 @@ class LazyImports:
             top = self._names["__import__"](name, {}, {}, None, 0)
             return self._loaded[name] if "." in name else top
 
+        bound = getattr(self._loaded.get(name), "__dict__", {}).get(member)
+        if is_placeholder(bound) and repr(_label(name, member)) in repr(bound):  # as after ``lazy from . import x``
+            return self._import(f"{name}.{member}", "")
+
         module = self._names["__import__"](name, {}, {}, (member,), 0)
-        value = getattr(module, member, self)
+        value = getattr(module, member, self._loaded.get(f"{name}.{member}", self))
         if value is self:
             file = getattr(module, "__file__", None)
             problem = f"cannot import name {member!r} from {name!r} ({file or 'unknown location'})"
             raise ImportError(problem, name=name, path=file)
         return value
+
+
+def _label(name: str, member: str) -> str:
+    """Return all that a placeholder stands for. With a dot, Python would register it for a package of the checker."""
+    return f"{name}:{member}".replace(".", "/")
 
 
 def set_mode(mode: str) -> None:

@@ -357,7 +357,9 @@ REPLACED: dict[str, dict[str, Any]] = {
     "ssl": SSL,
     "sys": {
         **dict.fromkeys(("stdout", "stderr", "__stdout__", "__stderr__"), CONSOLE),
-        **dict.fromkeys(("addaudithook", "setprofile", "setrecursionlimit"), _assuming(departures.NO_TRACING, _nothing)),
+        **dict.fromkeys(
+            ("addaudithook", "setprofile", "setrecursionlimit"), _assuming(departures.NO_TRACING, _nothing)
+        ),
         "setswitchinterval": _nothing,
         **dict.fromkeys(("stdin", "__stdin__"), TERMINAL),
         "set_asyncgen_hooks": set_generator_hooks,

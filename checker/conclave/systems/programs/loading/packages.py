@@ -122,7 +122,8 @@ def _adjust_elapsed(sessions: Any) -> None:
 
     timedelta = sessions.timedelta
     sessions.timedelta = lambda seconds: seconds
-    sessions.sys.modules["requests.models"].Response.elapsed = property(elapsed, set_elapsed)
+    models = sessions.Request.__module__  # the use imports it, if all imports are lazy
+    sessions.sys.modules[models].Response.elapsed = property(elapsed, set_elapsed)
 
 
 def _adjust_drain(serving: Any) -> None:
