@@ -854,7 +854,7 @@ REDIS_JSON = _named(
 _exact(
     "Redis",
     "the other commands and Lua, as fakeredis has them, with corrections",
-    "fakeredis: flushall flushdb getex psetex script eval evalsha; "
+    "fakeredis: flushall flushdb getex psetex set delex digest script eval evalsha; "
     "lua: cjson.decode os redis.sha1hex redis.replicate_commands",
 )
 POSTGRES_ALONE = _named(
