@@ -66,7 +66,9 @@ def _chosen(parser: argparse.ArgumentParser, options: argparse.Namespace) -> lis
 
 def _survivors(folder: Path, mutants: list[Mutant], options: argparse.Namespace) -> list[str]:
     checkout = Checkout(folder)
-    if not options.reuse:
+    if options.reuse:
+        checkout.restore()
+    else:
         checkout.create()
         record(checkout, mutants, options.tests).save(folder / _RECORDING)
     recording = Recording.load(folder / _RECORDING)

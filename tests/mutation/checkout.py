@@ -1,6 +1,7 @@
 """A frozen copy of the checkout, in which tests run against changed code."""
 
 import ast
+import json
 import marshal
 import os
 import resource
@@ -39,6 +40,7 @@ class Checkout:
     def __init__(self, folder: Path) -> None:
         self._root = folder / "checkout"
         self._cache = folder / "cache"
+        self._original = folder / "original.json"
         self.package = self._root / PACKAGE
         self.log = folder / "pytest.log"
 
@@ -55,12 +57,18 @@ class Checkout:
 
     @contextmanager
     def with_source(self, file: str, source: str) -> Iterator[None]:
-        original = self.source(file)
+        self._original.write_text(json.dumps([file, self.source(file)]), encoding="utf-8")
         try:
             self._write(file, source)
             yield
         finally:
-            self._write(file, original)
+            self.restore()
+
+    def restore(self) -> None:
+        """Undo the last change of a source, also one that a killed run has left."""
+        if self._original.exists():
+            self._write(*json.loads(self._original.read_text(encoding="utf-8")))
+            self._original.unlink()
 
     @contextmanager
     def with_bytecode(self, modules: Mapping[str, ast.Module]) -> Iterator[None]:

@@ -82,7 +82,7 @@ class Scripted:
 
 
 @pytest.mark.parametrize(
-    ("budget", "outcome"), [(5, (True, "by sharp")), (4, (False, "1 of the 2 tests that it may affect"))]
+    ("budget", "outcome"), [(6, (True, "by sharp")), (4, (False, "1 of the 2 tests that it may affect"))]
 )
 def test_a_catch_needs_a_test_within_the_budget_that_passes_without_the_mutant(budget, outcome) -> None:
     recording = Recording(MUTANTS, {"sharp": 3, "blunt": 2, "flaky": 1}, [], {})

@@ -12,6 +12,9 @@ from tests.mutation.recording import Recording
 _SPARE_SECONDS = 20
 """For imports and the compilation of kernels. A mutant counts as endless after this and twice the time of its tests."""
 
+_SECONDS_PER_FILE = 0.2
+"""For the collection of a file's tests, which the recording leaves out."""
+
 
 class Outcome(NamedTuple):
     is_caught: bool
@@ -40,6 +43,8 @@ class Trials:
 
         # If no test has started, an import has failed.
         last, _ = (self._checkout.records("started") or [[chosen[0], ""]])[-1]
+        if status != ExitCode.TESTS_FAILED and self._run(chosen) != ExitCode.OK:
+            return Outcome(False, "its tests do not run to their end, even without it")
         if last not in self._passes_alone:
             self._passes_alone[last] = self._run([last]) == ExitCode.OK
         if not self._passes_alone[last]:
@@ -50,11 +55,15 @@ class Trials:
     def _affordable(self, tests: list[str]) -> list[str]:
         """Return the first test, and each further one that still fits."""
         chosen: list[str] = []
+        files = set[str]()
         left = self._seconds
         for test in tests:
-            if not chosen or self._recording.seconds[test] <= left:
+            file, _, _ = test.partition("::")
+            seconds = self._recording.seconds[test] + _SECONDS_PER_FILE * (file not in files)
+            if not chosen or seconds <= left:
                 chosen.append(test)
-                left -= self._recording.seconds[test]
+                files.add(file)
+                left -= seconds
         return chosen
 
     def _run(self, tests: list[str]) -> int:
