@@ -54,6 +54,12 @@ def test_the_border(body, engine):
     assert uniqueness(cls, engine, start_within=3).outcome is Outcome.VIOLATED
 
 
+@pytest.mark.soundness
+def test_a_window_is_not_rounded_down_to_the_ticks_of_a_timer():
+    with pytest.raises(UsageError, match="whole number"):
+        uniqueness(load_class(HEAD + TIMER), start_within=2.5)
+
+
 @pytest.mark.parametrize("name", ["timeout", "timer", "both"])
 def test_the_border_in_zones(name):
     cls = load_class(HEAD + BODIES[name])

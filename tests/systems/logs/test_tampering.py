@@ -147,6 +147,7 @@ def test_tampered_logs_are_never_accepted(tmp_path: Path, kind: Callable[..., No
     assert 1 in statuses or all(depends_on_clocks)
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(
     ("sample", "rule", "place"),
     [

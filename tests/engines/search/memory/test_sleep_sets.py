@@ -234,6 +234,7 @@ def test_a_thousand_steps_are_grouped_with_few_comparisons(monkeypatch: pytest.M
     assert 0 < next(comparisons) < len(footprints) ** 2 // 10
 
 
+@pytest.mark.soundness
 def test_a_read_conflicts_with_a_write() -> None:
     reads, changes, elsewhere = Footprint(0, 1, 1, 2), Footprint(1, 1, 1, 1), Footprint(2, 1, 4, 4)
     assert not reads.left_commutes(changes) and not changes.left_commutes(reads)
@@ -373,6 +374,7 @@ def by_name(model: Any) -> dict[str, Footprint]:
     return {rule_of[one.first]: one for one in footprints_of(system)}
 
 
+@pytest.mark.soundness
 def test_a_push_left_commutes_with_a_pop() -> None:
     """But not the other way round, and not where anybody looks how long the queue is."""
     found = by_name(Lines())
@@ -387,6 +389,7 @@ def test_a_push_left_commutes_with_a_pop() -> None:
     assert not found["turn"].left_commutes(found["put_if_open"])
 
 
+@pytest.mark.soundness
 def test_a_pop_may_read_only_the_head() -> None:
     """Every way to look at a queue by itself, whatever the language makes of it."""
     terms = Terms()
