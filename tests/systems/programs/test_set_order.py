@@ -25,7 +25,7 @@ def changed(old, new): return [*(new.keys() - old.keys())]
 def lowered(names): return sorted(frozenset(name.lower() for name in names))
 """
 TOP = """
-import ast, collections, copy, dataclasses, functools, hashlib, heapq, itertools, json, marshal, operator, pickle, sys
+import ast, collections, copy, dataclasses, functools, heapq, itertools, json, marshal, operator, pickle, sys
 sys.path.append({libraries!r})
 import library
 CONSTANT = frozenset("ab")
@@ -39,6 +39,7 @@ ORDERED = [
     "names = []; names += {'a', 'b'}; return names",
     "return [*collections.Counter({'a', 'b'})]",
     "return [*collections.OrderedDict.fromkeys(CONSTANT)]",
+    "import builtins; return [*getattr(builtins, 'frozendict', dict).fromkeys({'a', 'b'})]",
     "return heapq.nlargest(1, {'a', 'b'}, key=len)",
     "return [*itertools.batched({'a', 'b'}, 1)]",
     "return [*itertools.chain.from_iterable([{'a', 'b'}])]",
@@ -97,6 +98,7 @@ BLIND = [
     "s = {'a', 'b'}; return type(s) is set, s.__class__, type(CONSTANT), isinstance(s, set), type(Peers(s) | s)",
     "return type(copy.copy(Peers('ab'))).__name__, set(), frozenset(), Peers(), {'a'}, list({8, 0})",
     "print({'a', 'b'}, f'{CONSTANT}', end='')",
+    "import logging; logging.warning('%s, %r', {'a', 'b'}, CONSTANT)",
     "try: CONSTANT[0]\nexcept TypeError as error: return str(error)",
 ]
 LIMITED = {
