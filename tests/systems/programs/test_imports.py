@@ -585,6 +585,13 @@ def test_an_import_changes_that_state_in_each_process(jobs, tmp_path):
         assert [jobs.run(source), jobs.run(source)] == [really(source, tmp_path)] * 2, reading
 
 
+@pytest.mark.parametrize("change", ["prec = 1", "traps[decimal.Inexact] = True"])
+def test_the_default_context_of_decimal_cannot_pass_between_processes(jobs, change):
+    with pytest.raises(ModelMistake, match=r"decimal\.getcontext\(\)"):
+        jobs.run(f"import decimal\ndecimal.DefaultContext.{change}")
+    assert jobs.run("import decimal\nresult = str(decimal.Decimal(1) / 3)") == "0." + "3" * 28
+
+
 def test_an_import_sees_the_name_of_its_host(jobs, tmp_path):
     readings = {"by_os": "seen = os.uname()[1]", "by_platform": "seen = platform.node()"}
     head = install_readers(tmp_path, readings | {"portable": "seen = platform.system(), decimal.Decimal(1) + 1"})

@@ -233,6 +233,7 @@ class ProgramProcess(VirtualProcess):
         return self.orders.explored is not None or len(self.chosen) < len(self._move.choices) or is_sampled
 
     def _raise_if_failed(self, version: int) -> None:
+        self.modules.decimal_defaults.require_unchanged()
         # A thread only records its exception, and a late import raises none, so the version is compared.
         if self.world.version != version:
             raise Retuned

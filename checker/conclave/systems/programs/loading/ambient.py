@@ -8,11 +8,13 @@ import decimal
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import Context, copy_context
+from operator import attrgetter
 from types import FrameType
 from typing import Any
 
 from greenlet import getcurrent
 
+from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.import_draws import is_stdlib
 from conclave.systems.programs.loading.at_import import ImportMachine
 from conclave.systems.programs.machine import threads
@@ -35,6 +37,23 @@ _NO_SETTINGS = frozenset(
 """The fields of a machine that tell an import nothing about its process. Each other one counts."""
 _ASKING_FOR_THREAD = (threads.get_ident, threads.Local.__getattribute__, threads.Local.__setattr__)
 _ASKING_CODES = frozenset(id(function.__code__) for function in _ASKING_FOR_THREAD)
+_DECIMAL_FIELDS = ("prec", "rounding", "Emin", "Emax", "capitals", "clamp", "traps")
+_decimal_fields = attrgetter(*_DECIMAL_FIELDS)
+
+
+class DecimalDefaults:
+    """Guards ``decimal.DefaultContext``, of which the checker's Python has one for all processes."""
+
+    def __init__(self) -> None:
+        self._first = decimal.DefaultContext.copy()
+        """Its ``traps`` point into its memory, and must not be kept without it."""
+
+    def require_unchanged(self) -> None:
+        if _decimal_fields(decimal.DefaultContext) != _decimal_fields(self._first):
+            for name in _DECIMAL_FIELDS:
+                setattr(decimal.DefaultContext, name, getattr(self._first, name))
+            problem = "the program changes decimal.DefaultContext, which all processes of a check would share"
+            raise ModelMistake(problem, "change decimal.getcontext() instead", None)
 
 
 class WatchedMachine(ImportMachine):

@@ -25,7 +25,7 @@ from conclave.systems.programs import departures
 from conclave.systems.programs.drivers import hooks as drivers
 from conclave.systems.programs.identity.journal import Change, Journal
 from conclave.systems.programs.loading import kernel, library, stand_ins, versions
-from conclave.systems.programs.loading.ambient import WatchedMachine
+from conclave.systems.programs.loading.ambient import DecimalDefaults, WatchedMachine
 from conclave.systems.programs.loading.at_import import ImportMachine, answering
 from conclave.systems.programs.loading.code import compile_file, is_installed
 from conclave.systems.programs.loading.compiled import Admitted, CompiledPackages, NotVirtual, is_dispensable
@@ -57,6 +57,7 @@ class Modules:
     def __init__(self, path: Sequence[str], harmless: Sequence[str]) -> None:
         self.journal = Journal()
         self.compiled = CompiledPackages(harmless)
+        self.decimal_defaults = DecimalDefaults()
         self.notes: set[str] = set()
         """What the user should know about the libraries."""
         self.owner: Any = None
