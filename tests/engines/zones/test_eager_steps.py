@@ -9,6 +9,7 @@ import numpy as np
 import pytest
 
 from conclave import (
+    UNLIMITED,
     Anything,
     Election,
     Map,
@@ -496,6 +497,32 @@ class PromptBehindAnother(LateStamp):
         return i == 2 and self.x[i] == 0
 
 
+class PromptOnceTold(LateStamp):
+    """Node 2 may take until 15 to pass on what is on the wire, but only while message 1 has not come."""
+
+    end = 18
+    wire = Network(Election.Node, carries=None)
+
+    def act(self, i):
+        if i == 0:
+            self.wire.send(0, 2, None)
+
+    def hear(self, i, message):
+        self.x[i] = 1
+
+    @receive(wire)
+    def on_wire(self, i, sender, message):
+        self.net.send(2, 1, 0)
+
+    @receive(wire, prompt=True)
+    def on_wire_when_told(self, i, sender, message):
+        when(self.x[i] == 1)
+        self.net.send(2, 1, 0)
+
+    def is_bad(self, i):
+        return i == 1 and self.x[i] == 0
+
+
 class AnswersOverRelay(Trio):
     """Messages to node 2 pass node 0, which alone may crash: after its own message, and before the answer of node 1."""
 
@@ -554,6 +581,7 @@ WITNESSES = [
     AnswersAfterZero,
     AnswersOverPromptLink,
     PromptBehindAnother,
+    PromptOnceTold,
     AnswersOverRelay,
     RefusesAtFirst,
 ]
@@ -889,6 +917,72 @@ def test_a_crash_that_other_nodes_notice_has_to_come_first(model):
     zones = searches.eager().runs.zones
     (has_crash_left,) = zones.values([zones.space.system.terms.and_(*searches.locality.alive)])
     assert zones.is_eager().any() and not has_crash_left[zones.sources[zones.is_eager()]].any()
+
+
+class RefundsCrash(Trio):
+    """A crash between the two messages is free, so a second node may crash."""
+
+    crashes = Param(1)
+    sends = (((2, 1), (2, 2)), (), ())
+
+    def forget(self, i):
+        if self.x[i] == 1:
+            self.crashes_left = 1
+
+    @invariant
+    def holds(self):
+        return sum(self.is_alive(i) for i in self.Node) >= 2
+
+
+class RelaysWhenDown(Trio):
+    """Node 2 counts as alive after its crash, and only then passes on the rival of message 1."""
+
+    crashes = Param(1)
+    sends = Relayed.sends
+
+    def crash(self, i):
+        when(i == 2)
+        super().crash(i)
+
+    def is_alive(self, i):
+        return i == 2 or self.alive[i]
+
+    def hear(self, i, message):
+        if i != 2:
+            self.has_rung[i] = self.has_rung[i] or (message == 1 and self.x[i] == 2)
+            self.x[i] = message
+        elif not self.alive[i]:
+            self.net.send(2, 1, message)
+
+    def is_bad(self, i):
+        return self.has_rung[i]
+
+
+class FailsToForget(Trio):
+    """The crash of node 0 is a model error if node 2 has its message before node 1."""
+
+    sends = (((1, 2), (2, 2)), (), ())
+
+    def crash(self, i):
+        when(i == 0)
+        super().crash(i)
+
+    def forget(self, i):
+        if self.has_started[i] and self.x[2] > self.x[1]:
+            raise ValueError
+
+
+@pytest.mark.parametrize(("model", "name"), [(RefundsCrash, "holds"), (RelaysWhenDown, "uniqueness")])
+def test_a_crash_with_other_effects_than_the_usual_hides_no_violation(model, name):
+    searches = Searches(model(), [name])
+    assert searches.exact().verdicts[name].sign == "✗"
+    verdicts = {} if searches.locality is None else searches.eager(has_hulls=False).verdicts
+    assert name not in verdicts or verdicts[name].sign == "✗"
+
+
+def test_a_crash_without_a_budget_is_not_local_if_another_node_can_make_it_fail():
+    searches = Searches(FailsToForget(crashes=UNLIMITED), ["uniqueness"])
+    assert searches.exact() is None and searches.locality is None
 
 
 def test_a_declared_capacity_turns_eager_steps_off():
