@@ -14,9 +14,12 @@ from tests.laws.relations import assert_same_answer, require
 pytestmark = pytest.mark.soundness
 
 ELECTION = """
+import logging
+
 from conclave import Election, Map, Network, Party, Var, receive, restart_timer, timeout, when
 
 N = Election.Node
+logger = logging.getLogger("election")
 
 
 def is_heard(m, i, j):
@@ -63,6 +66,8 @@ WAYS_TO_HEAR = {
     "a variable": "not self.cut_for_good[i][j]",
     "a helper": "is_heard(self, i, j)",
     "an alias": "(reaches := self.reaches)(i, j)",
+    "gets_through": "self.gets_through(i, j)",
+    "majority_is_up": "self.majority_is_up()",
 }
 
 MONITORS = {
@@ -80,6 +85,28 @@ MONITORS = {
     @timeout(monitor=monitor, after=4)
     def look(self, monitor):
         self.saw_leader = any(self.is_leader(i) for i in self.Node)
+""",
+    "that logs": """
+    @timeout(monitor=monitor, after=4)
+    def look(self, monitor):
+        print(end="")
+        logging.debug("looking")
+        logger.debug("node 0 follows %s", self.leader[0])
+""",
+    "with local collections": """
+    saw_leader = Var(bool)
+
+    @timeout(monitor=monitor, after=4)
+    def look(self, monitor):
+        leaders = []
+        followed = {}
+        missing = len(self.Node)
+        for i in self.Node:
+            followed[i] = self.leader[i]
+            if self.is_leader(i):
+                leaders.append(i)
+                missing -= 1
+        self.saw_leader = len(leaders) > missing + followed[0]
 """,
     "with a network": """
     reports = Network(N, monitor, carries=None)
@@ -157,6 +184,18 @@ STORES = {
         leaders = self.leader
         leaders[0] = 0
 """,
+    "a local list": """
+    def take_over(self, i):
+        answers = []
+        answers.append(self.reaches(i, self.monitor))
+        self.leader[i] = i if all(answers) else 0
+""",
+    "a write through a local list": """
+    @timeout(store=monitor, after=4)
+    def appoint(self, store):
+        tables = [self.leader]
+        tables[0][0] = 0
+""",
     "a restarted timer": """
     @timeout(store=monitor, after=4)
     def calm(self, store):
@@ -214,7 +253,7 @@ def test_a_monitor_changes_no_need_of_a_leader(way: str) -> None:
             assert needs(with_party(plain, members)) == expected, monitor
 
 
-@pytest.mark.parametrize("way", ["reaches", "no link", "suspects", "an alias", "a helper", "a variable", "can_hear"])
+@pytest.mark.parametrize("way", WAYS_TO_HEAR)
 def test_a_store_replaces_the_links_to_the_quorum_only_if_the_nodes_do_not_use_them(way: str) -> None:
     for store, members in STORES.items():
         assert needs(with_party(election(way), members)) == (way != "no link", False, False), store

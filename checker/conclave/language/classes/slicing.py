@@ -8,7 +8,7 @@ import ast
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import lru_cache
-from types import FunctionType
+from types import FunctionType, ModuleType
 from typing import Any
 
 from conclave.base.syntax import definition_of, walk_code
@@ -16,8 +16,10 @@ from conclave.language.classes.bytecode import function_of, is_environment_class
 from conclave.language.classes.referenced_names import helpers_of, names_in, reachable
 
 _ANYTHING = "*"
-_WITHOUT_WRITES = frozenset({"when", "within", "restart_timer"})
+_WITHOUT_WRITES = frozenset({"when", "within", "restart_timer", "print"})
 """A restart counts as a call of its timeout, since it names that method."""
+_NEW_VALUES = (ast.Constant, ast.List, ast.Set, ast.Dict, ast.ListComp, ast.SetComp, ast.DictComp, ast.BinOp)
+_MAKE_NEW_VALUES = frozenset({"list", "set", "dict", "sorted", "len", "sum", "int"})
 _HOOKS = ("is_leader", "leader_of", "forget", "wake", "forget_party", "wake_party")
 
 
@@ -178,6 +180,9 @@ class _Code:
             node.func for node in nodes if isinstance(node, ast.Call) and self._may_write(function, node, nodes)
         ]
         changed += [node.target for node in nodes if isinstance(node, ast.AugAssign) and _may_mutate(node)]
+        private = _private_names(function)
+        binds |= private.intersection(map(_holder_of, changed))
+        changed = [place for place in changed if _holder_of(place) not in private]
         is_jump = isinstance(roots[0], ast.Return | ast.Break | ast.Continue)
         return _Statement(
             line,
@@ -199,7 +204,8 @@ class _Code:
             return True
         name = last_name(call.func)
         is_for_effect = any(isinstance(node, ast.Expr) and node.value is call for node in nodes)
-        return is_for_effect and name not in _WITHOUT_WRITES and not functions_named(self._cls, function, [name])
+        is_known = name in _WITHOUT_WRITES or _is_logging(function, call)
+        return is_for_effect and not is_known and not functions_named(self._cls, function, [name])
 
     def _variable_at(self, place: ast.AST) -> str:
         """Return the variable in a place such as ``self.votes[i].add``. A local name may stand for any."""
@@ -207,6 +213,39 @@ class _Code:
             place = place.value
         is_variable = isinstance(place, ast.Attribute) and place.attr in self._cls.declared_variables
         return last_name(place) if is_variable else _ANYTHING
+
+
+def _is_logging(function: FunctionType, call: ast.Call) -> bool:
+    """Return whether a call is to the module ``logging``, or to a global logger."""
+    holder = function.__globals__.get(_holder_of(call.func))
+    return (holder.__name__ if isinstance(holder, ModuleType) else type(holder).__module__) == "logging"
+
+
+def _holder_of(place: ast.AST) -> str:
+    """Return the name ``x`` for ``x``, ``x[k]`` and ``x.add``; nothing for another place."""
+    holder = place.value if isinstance(place, ast.Attribute | ast.Subscript) else place
+    return holder.id if isinstance(holder, ast.Name) else ""
+
+
+@lru_cache(maxsize=16)
+def _private_names(function: FunctionType) -> frozenset[str]:
+    """Return the local names that only ever stand for values that the function has made, and so for no variable."""
+    tree = function_tree(function)
+    nodes = walk_code([tree] if tree else [])
+    made: list[ast.AST] = []
+    for node in nodes:
+        match node:
+            case ast.Assign([target], value) | ast.AnnAssign(target, _, value) if _is_new_value(value):
+                made.append(target)
+            case ast.AugAssign(target):
+                made.append(target)
+    others = {node.id for node in nodes if isinstance(node, ast.Name) and _is_target(node) and node not in made}
+    others |= {node.arg if isinstance(node, ast.arg) else getattr(node, "name", "") for node in nodes}
+    return frozenset(node.id for node in made if isinstance(node, ast.Name)) - others
+
+
+def _is_new_value(value: ast.AST | None) -> bool:
+    return isinstance(value, _NEW_VALUES) or (isinstance(value, ast.Call) and last_name(value.func) in _MAKE_NEW_VALUES)
 
 
 def _is_target(node: ast.AST) -> bool:
