@@ -137,6 +137,7 @@ DUCK[self.x % 2] + len(DUCK);
 Box[int](self.x).item + Box[tuple[int, ...] | None]((1,)).item[0] + len(set[int](self.log));
 Term(self.x) + sum(map(Term, self.log)) + len(cast(list[int], self.log));
 (self.flag == self.x) + 2 * (self.flag != self.level) + 4 * (self.maybe == self.flag) + 8 * (self.flag in (0, 2));
+(self.s <= {True, False}) + 2 * self.s.issubset([self.flag, 2]);
 {0: 5, 1: 6}[self.flag] + len({self.flag, self.x}) + self.flag.bit_length();
 self.log.count(self.flag) + 4 * (self.log == [self.flag]) + 8 * (self.peer[0] == Peer(True, self.peer[0].votes));
 range(self.x, 5)[1] + len(range(9)[self.x :: 2]) + isinstance(range(self.x), (str, (range,)));

@@ -519,10 +519,12 @@ class SetView(CollectionView):
 
     def _element(self, element: Any) -> Plain:
         """Return the plain form of ``element``, or a sentinel that is in no set if it has the wrong type."""
-        if self._type.element_type.is_scalar and not isinstance(element, View | RecordLiteral):
-            return element if self._type.element_type.contains(element) else _LIVE
+        typ = self._type.element_type
+        is_scalar = typ.is_scalar and not isinstance(element, View | RecordLiteral)
+        if is_scalar and typ.contains(element):
+            return element
         try:
-            return to_plain(self._type.element_type, element)
+            return to_plain(typ, element, is_compared=is_scalar)
         except ModelFault:
             return _LIVE
 
