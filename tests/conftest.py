@@ -30,6 +30,8 @@ pytest.register_assert_rewrite(
     "tests.engines.zones.against_exact_zones",
     "tests.engines.zones.against_ticks",
     "tests.page_reader",
+    "tests.reductions.agreement",
+    "tests.reductions.reductions",
     "tests.released.stored_suites",
     "tests.systems.programs.comparisons.postgres_scripts",
     "tests.systems.programs.comparisons.redis_scripts",
